@@ -11,8 +11,8 @@ import dev.stator.replication.GroupId;
 import dev.stator.router.operations.admin.OperatorRequest;
 import dev.stator.simulator.check.ArchiveChecker;
 import dev.stator.simulator.check.Checkers;
+import dev.stator.simulator.check.Descriptions;
 import dev.stator.simulator.check.Property;
-import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedArchive;
 import dev.stator.simulator.cluster.SimulatedCluster;
@@ -51,7 +51,7 @@ final class ArchivedHistory {
     private static final long CATCHING_UP_NANOS_MAX = 150 * SECOND;
 
     /** In log objects. A bulk load can leave tens of thousands. */
-    private static final long WORKED_OFF_MIN = 1_000;
+    private static final long BACKLOG_PROGRESS_MIN = 1_000;
 
     private static final long CONFIRM_NANOS = 5 * SECOND;
 
@@ -62,7 +62,7 @@ final class ArchivedHistory {
     private static final long NO_SKEW_NANOS = 5 * SECOND / 1_000;
 
     /** Covers two skews, and the age that a transaction's timestamp may have. */
-    private static final long SKEWED_SETTLE_LAG_MILLIS = 21_000;
+    private static final long SKEWED_CLOSE_LAG_MILLIS = 21_000;
 
     private static final long SMALL_SPOOL_BYTES = 200_000;
 
@@ -85,7 +85,7 @@ final class ArchivedHistory {
     private final Set<Long> epochs = new TreeSet<>();
 
     /** Whether the feature level that copes with wrong clocks was in force before any was wrong. */
-    private boolean copesWithClocks;
+    private boolean toleratesWrongClocks;
 
     private boolean isOver;
     private int rebuilt;
@@ -95,8 +95,8 @@ final class ArchivedHistory {
         this.simulation = cluster.simulation();
         this.checkers = checkers;
         this.random = simulation.split();
-        hasFaults = !swarm.lots().isEmpty();
-        boolean isSkewed = swarm.brings(Fault.CLOCK) || swarm.brings(Fault.DRIFT);
+        hasFaults = !swarm.weightedFaults().isEmpty();
+        boolean isSkewed = swarm.includes(Fault.CLOCK) || swarm.includes(Fault.DRIFT);
         boolean isSmall = hasFaults && random.nextInt(6) == 0;
         long smallBytes = swarm.bulk() ? LEAST_SETTING_BYTES : SMALL_SPOOL_BYTES;
         archive =
@@ -106,10 +106,10 @@ final class ArchivedHistory {
                         BlockSeal.PLAIN,
                         random.nextBoolean(),
                         500 + random.nextLong(2_500),
-                        isSkewed ? SKEWED_SETTLE_LAG_MILLIS : random.nextInt(3) * 500L,
+                        isSkewed ? SKEWED_CLOSE_LAG_MILLIS : random.nextInt(3) * 500L,
                         isSmall ? smallBytes : Long.MAX_VALUE / 4,
-                        SimulatedArchive.Keeping.USUAL);
-        mayLoseEntries = isSmall || swarm.brings(Fault.DAMAGE) || swarm.brings(Fault.DISK);
+                        SimulatedArchive.StorageOptions.USUAL);
+        mayLoseEntries = isSmall || swarm.includes(Fault.DAMAGE) || swarm.includes(Fault.DISK);
         cluster.addArchive(archive);
         checkers.restores().turnOn();
         checker = new ArchiveChecker(cluster, archive, checkers.violations());
@@ -119,7 +119,7 @@ final class ArchivedHistory {
 
     void startClient(Optional<VectorClient> vectors) {
         client.start(vectors);
-        watch();
+        monitor();
     }
 
     void awaitFirstRestore() {
@@ -162,39 +162,39 @@ final class ArchivedHistory {
     }
 
     private boolean isSkewed() {
-        return archive.settleLagMillis() == SKEWED_SETTLE_LAG_MILLIS;
+        return archive.closeLagMillis() == SKEWED_CLOSE_LAG_MILLIS;
     }
 
     private boolean hasAClockJumped() {
         return isSkewed() || wasAClockWrong();
     }
 
-    private boolean areMomentsPromised() {
-        return copesWithClocks || !wasAClockWrong();
+    private boolean areRestorePointsGuaranteed() {
+        return toleratesWrongClocks || !wasAClockWrong();
     }
 
     /** Timestamps say nothing about the time once a wall clock was off by hours. */
     private boolean wasAClockWrong() {
-        return Stream.concat(cluster.nodes().stream(), cluster.apart().stream())
+        return Stream.concat(cluster.nodes().stream(), cluster.nonMembers().stream())
                 .anyMatch(node -> node.wallClock().wasWrong());
     }
 
-    private void watch() {
+    private void monitor() {
         if (!isOver) {
-            copesWithClocks |= !wasAClockWrong() && areEntriesDated();
-            checker.status().ifPresent(this::watch);
-            simulation.after(random.nextLong(2 * READ_EVERY_NANOS), this::watch);
+            toleratesWrongClocks |= !wasAClockWrong() && hasTimeRecords();
+            checker.status().ifPresent(this::monitor);
+            simulation.after(random.nextLong(2 * READ_EVERY_NANOS), this::monitor);
         }
     }
 
     /** Without an upgrade, the shards of some histories run at a lower level than their nodes. */
-    private boolean areEntriesDated() {
+    private boolean hasTimeRecords() {
         return cluster.versions().isUpgrade()
                 ? cluster.versions().isInForce(FeatureLevel.TIME_RECORDS)
-                : cluster.setup().usual().snapshotLevel() >= FeatureLevel.TIME_RECORDS;
+                : cluster.setup().usual().shardLevel() >= FeatureLevel.TIME_RECORDS;
     }
 
-    private void watch(ArchiveStatus status) {
+    private void monitor(ArchiveStatus status) {
         if (epochs.add(status.epoch()) && epochs.size() > 1 && !faults.hasDamaged()) {
             violation("a new epoch without a cause");
         }
@@ -202,7 +202,7 @@ final class ArchivedHistory {
             if (hasCause(finding)) {
                 simulation.happened(RareEvent.ARCHIVE_FINDING);
             } else {
-                violation("a false alarm: " + Words.of(finding));
+                violation("a false alarm: " + Descriptions.of(finding));
             }
         }
         if (!status.windows().isEmpty()) {
@@ -247,14 +247,16 @@ final class ArchivedHistory {
             }
         } catch (IOException e) {
             if (!faults.hasDamaged() && (checker.isLatest(status) || !mayHaveGaps())) {
-                violation("%s cannot be read at %d: %s".formatted(Words.of(window), micros, e));
+                violation(
+                        "%s cannot be read at %d: %s"
+                                .formatted(Descriptions.of(window), micros, e));
             }
         }
     }
 
     /** Restores the tables as the clients have left them, and lets the client rest. */
     void restoreLast() {
-        client.finish(areMomentsPromised());
+        client.finish(areRestorePointsGuaranteed());
         if (!hasArchive()) {
             return;
         }
@@ -270,7 +272,7 @@ final class ArchivedHistory {
                                     what.get()
                                             + "; "
                                             + checker.status()
-                                                    .map(Words::of)
+                                                    .map(Descriptions::of)
                                                     .orElse("no archivist has its epoch open")));
         }
     }
@@ -284,7 +286,7 @@ final class ArchivedHistory {
             if (leftNanos() <= 0) {
                 long before = backlog;
                 backlog = logObjects();
-                if (before - backlog >= WORKED_OFF_MIN) {
+                if (before - backlog >= BACKLOG_PROGRESS_MIN) {
                     endNanos = simulation.nowNanos() + CATCHING_UP_NANOS_MAX;
                 }
             }
@@ -296,7 +298,9 @@ final class ArchivedHistory {
         }
 
         private long logObjects() {
-            return archive.place().names().stream().filter(name -> name.contains("/logs/")).count();
+            return archive.location().names().stream()
+                    .filter(name -> name.contains("/logs/"))
+                    .count();
         }
     }
 
@@ -320,20 +324,20 @@ final class ArchivedHistory {
                         .toList();
         Deadline deadline = new Deadline();
         List<GroupId> left = new ArrayList<>(groups);
-        Optional<String> obstacle = checker.rebuild(left);
-        while (obstacle.isPresent() && !deadline.hasPassed()) {
+        Optional<String> problem = checker.rebuild(left);
+        while (problem.isPresent() && !deadline.hasPassed()) {
             simulation.runFor(SECOND);
-            obstacle = checker.rebuild(left);
+            problem = checker.rebuild(left);
         }
         isOver = true;
         if (simulation.stopped()) {
             return;
         }
-        obstacle.ifPresent(what -> violation("the archive does not catch up: " + what));
+        problem.ifPresent(what -> violation("the archive does not catch up: " + what));
         rebuilt = groups.size();
         checkers.restores().checkBackups();
         long skewNanos = isSkewed() ? SKEW_NANOS : NO_SKEW_NANOS;
-        if (areMomentsPromised()) {
+        if (areRestorePointsGuaranteed()) {
             checkers.restores().checkByTrueTime(skewNanos);
         }
         if (!wasAClockWrong()) {

@@ -5,12 +5,12 @@ import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.replication.Member;
 import dev.stator.simulator.check.AtRestChecker;
 import dev.stator.simulator.check.Checkers;
-import dev.stator.simulator.check.HealedRecordsChecker;
 import dev.stator.simulator.check.LocalIndexChecker;
 import dev.stator.simulator.check.PreparedItemsChecker;
 import dev.stator.simulator.check.ProgressChecker;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.ReplicasEqualChecker;
+import dev.stator.simulator.check.StreamRepairChecker;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
@@ -19,10 +19,10 @@ import dev.stator.simulator.feature.Feature;
 import dev.stator.simulator.global.GlobalHistory;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.workload.ExpiringTable;
-import dev.stator.simulator.workload.FinalReading;
+import dev.stator.simulator.workload.FinalReader;
 import dev.stator.simulator.workload.IndexClient;
 import dev.stator.simulator.workload.PolicyClient;
-import dev.stator.simulator.workload.StreamReading;
+import dev.stator.simulator.workload.StreamReader;
 import dev.stator.simulator.workload.TriggerClient;
 import dev.stator.simulator.workload.VectorClient;
 import dev.stator.simulator.workload.Workload;
@@ -44,21 +44,21 @@ final class ChecksAtRest {
     /** Until nothing moves any more, and what is left of faults and dropped tables is gone. */
     private static final long SETTLING_NANOS_MAX = 90 * SECOND;
 
-    private static final int WAITS_BESIDE_MOVES_MAX = 10;
+    private static final int WAITS_MAX = 10;
     private static final int DISKS_REPLACED_ONE_IN = 2;
 
-    private final Mixture mixture;
+    private final Scenario scenario;
     private final Simulation simulation;
     private final SimulatedCluster cluster;
     private final Checkers checkers;
     private final Workload workload;
 
-    ChecksAtRest(Mixture mixture) {
-        this.mixture = mixture;
-        this.simulation = mixture.simulation;
-        this.cluster = mixture.cluster;
-        this.checkers = mixture.checkers;
-        this.workload = mixture.workload;
+    ChecksAtRest(Scenario scenario) {
+        this.scenario = scenario;
+        this.simulation = scenario.simulation;
+        this.cluster = scenario.cluster;
+        this.checkers = scenario.checkers;
+        this.workload = scenario.workload;
     }
 
     void run() {
@@ -66,32 +66,32 @@ final class ChecksAtRest {
                 List.<Runnable>of(
                         this::readEverything,
                         this::compareReplicas,
-                        this::checkHealedRecords,
-                        () -> mixture.policies.ifPresent(PolicyClient::checkAtRest),
+                        this::checkRepairedRecords,
+                        () -> scenario.policies.ifPresent(PolicyClient::checkAtRest),
                         this::loseRecords)) {
             if (!simulation.stopped()) {
                 step.run();
             }
         }
-        mixture.large.ifPresent(LargeCluster::measureRest);
+        scenario.large.ifPresent(LargeCluster::measureRest);
         checkers.checkLinearizability();
-        if (mixture.has(Feature.TRANSACTIONS) && !simulation.stopped()) {
+        if (scenario.has(Feature.TRANSACTIONS) && !simulation.stopped()) {
             workload.checkTransactions();
         }
     }
 
     private List<ReplicaDescriptor> groups() {
-        return mixture.groups();
+        return scenario.groups();
     }
 
     private void readEverything() {
-        FinalReading reading = workload.readEverything();
+        FinalReader reading = workload.readEverything();
         simulation.runUntil(reading::done, READING_NANOS_MAX);
         if (!reading.done() && !simulation.stopped()) {
             checkers.violations().add(Property.PROGRESS, "the items cannot be read at the end");
         }
-        mixture.throttling.ifPresent(ThrottledHistory::end);
-        mixture.vectors.ifPresent(VectorClient::checkAtRest);
+        scenario.throttling.ifPresent(ThrottledHistory::end);
+        scenario.vectors.ifPresent(VectorClient::checkAtRest);
         List<IndexClient> walks = workload.walkIndexes();
         simulation.runUntil(() -> walks.stream().allMatch(IndexClient::done), READING_NANOS_MAX);
         if (!walks.stream().allMatch(IndexClient::done)) {
@@ -101,23 +101,23 @@ final class ChecksAtRest {
                 () -> PreparedItemsChecker.held(cluster, groups()).isEmpty(), ENDING_NANOS_MAX);
         workload.expiring().ifPresent(ExpiringTable::awaitExpiries);
         Optional<TriggerClient> mapped =
-                mixture.triggers.filter(_ -> cluster.versions().hasRisenTo(FeatureLevel.TRIGGERS));
+                scenario.triggers.filter(_ -> cluster.versions().hasRisenTo(FeatureLevel.TRIGGERS));
         mapped.ifPresent(TriggerClient::awaitEnabled);
-        readStreams(mixture.reader);
+        readStreams(scenario.reader);
         mapped.ifPresent(TriggerClient::finish);
-        mixture.archive.ifPresent(ArchivedHistory::restoreLast);
+        scenario.archive.ifPresent(ArchivedHistory::restoreLast);
         PreparedItemsChecker.held(cluster, groups())
                 .ifPresent(held -> checkers.violations().add(Property.PREPARED_ITEMS, held));
         awaitReplicas();
     }
 
     private void compareReplicas() {
-        if (mixture.scrub.isPresent()) {
-            mixture.scrub.get().healWrongRow(groups());
+        if (scenario.scrub.isPresent()) {
+            scenario.scrub.get().checkWrongRowIsRepaired(groups());
             awaitReplicas();
         }
-        if (mixture.archive.isPresent()) {
-            mixture.archive.get().check(mixture.groupsOfItems());
+        if (scenario.archive.isPresent()) {
+            scenario.archive.get().check(scenario.groupsOfItems());
             awaitReplicas();
         }
         checkers.progress().checkCaughtUp(cluster, groups());
@@ -126,40 +126,41 @@ final class ChecksAtRest {
         }
         new ReplicasEqualChecker(checkers.violations()).check(cluster, groups());
         new LocalIndexChecker(checkers.violations()).check(cluster, groups());
-        mixture.regions.ifPresent(GlobalHistory::removeOtherRegions);
-        awaitBesideMoves(() -> AtRestChecker.unsettled(cluster).isEmpty(), SETTLING_NANOS_MAX);
-        AtRestChecker.unsettled(cluster)
+        scenario.regions.ifPresent(GlobalHistory::removeOtherRegions);
+        awaitWhileProgressing(
+                () -> AtRestChecker.firstProblem(cluster).isEmpty(), SETTLING_NANOS_MAX);
+        AtRestChecker.firstProblem(cluster)
                 .ifPresent(what -> checkers.violations().add(Property.AT_REST, what));
     }
 
     private void awaitReplicas() {
-        awaitBesideMoves(
+        awaitWhileProgressing(
                 () -> ReplicasEqualChecker.lagging(cluster, groups()).isEmpty(), QUIET_NANOS_MAX);
     }
 
     private boolean hasLevel(int level) {
         return cluster.versions().hasRisenTo(level)
-                && cluster.setup().usual().snapshotLevel() >= level;
+                && cluster.setup().usual().shardLevel() >= level;
     }
 
-    private boolean areAllNodesSound() {
+    private boolean areAllNodesIntact() {
         return cluster.nodes().stream().allMatch(node -> node.isRunning() && !node.damaged());
     }
 
-    private void checkHealedRecords() {
-        if (!mixture.has(Feature.STREAMS) || !hasLevel(FeatureLevel.STREAM_REPAIRS)) {
+    private void checkRepairedRecords() {
+        if (!scenario.has(Feature.STREAMS) || !hasLevel(FeatureLevel.STREAM_REPAIRS)) {
             return;
         }
         cluster.nodes().forEach(node -> node.changeFiles().reveal());
-        awaitBesideMoves(() -> HealedRecordsChecker.isHealed(cluster), QUIET_NANOS_MAX);
-        HealedRecordsChecker.check(cluster, checkers.violations());
+        awaitWhileProgressing(() -> StreamRepairChecker.isRepaired(cluster), QUIET_NANOS_MAX);
+        StreamRepairChecker.check(cluster, checkers.violations());
         boolean replacesDisks =
-                mixture.hasPlantedBug()
-                        ? mixture.options.bug() == PlantedBug.SKIP_HEALED_RECORD
-                        : mixture.random.nextInt(DISKS_REPLACED_ONE_IN) == 0
-                                && mixture.large.isEmpty()
-                                && !mixture.swarm.bulk();
-        if (replacesDisks && areAllNodesSound()) {
+                scenario.hasPlantedBug()
+                        ? scenario.options.bug() == PlantedBug.SKIP_HEALED_RECORD
+                        : scenario.random.nextInt(DISKS_REPLACED_ONE_IN) == 0
+                                && scenario.large.isEmpty()
+                                && !scenario.swarm.bulk();
+        if (replacesDisks && areAllNodesIntact()) {
             List.copyOf(cluster.nodes()).forEach(this::replaceDisk);
             checkers.streams().readAgain();
             readStreams(Optional.empty());
@@ -167,10 +168,10 @@ final class ChecksAtRest {
     }
 
     private void loseRecords() {
-        if ((!mixture.hasPlantedBug() || mixture.options.bug() == PlantedBug.END_UNKNOWN_SHARD)
+        if ((!scenario.hasPlantedBug() || scenario.options.bug() == PlantedBug.END_UNKNOWN_SHARD)
                 && hasLevel(FeatureLevel.STREAM_ENDS)
-                && areAllNodesSound()) {
-            mixture.triggers.ifPresent(client -> client.loseRecords(this::isHealthy));
+                && areAllNodesIntact()) {
+            scenario.triggers.ifPresent(client -> client.loseRecords(this::isHealthy));
         }
     }
 
@@ -185,12 +186,12 @@ final class ChecksAtRest {
         node.wipe();
         node.replaceDisk();
         node.start();
-        awaitBesideMoves(
+        awaitWhileProgressing(
                 () -> node.isRunning() && isHealthy() && hasAllItsReplicas(node),
                 SETTLING_NANOS_MAX);
         if (!simulation.stopped()) {
             checkers.progress().checkCaughtUp(cluster, groups());
-            HealedRecordsChecker.check(cluster, checkers.violations());
+            StreamRepairChecker.check(cluster, checkers.violations());
         }
     }
 
@@ -201,11 +202,11 @@ final class ChecksAtRest {
                 .flatMap(other -> other.replicas().stream())
                 .filter(replica -> replica.configuration().all().contains(member))
                 .allMatch(replica ->
-                        node.replica(replica.group()).filter(ReplicaStatus::whole).isPresent());
+                        node.replica(replica.group()).filter(ReplicaStatus::hasItems).isPresent());
     }
 
     private boolean isHealthy() {
-        return HealedRecordsChecker.isHealed(cluster)
+        return StreamRepairChecker.isRepaired(cluster)
                 && ProgressChecker.unserved(cluster, groups()).isEmpty()
                 && ReplicasEqualChecker.lagging(cluster, groups()).isEmpty();
     }
@@ -214,21 +215,21 @@ final class ChecksAtRest {
      * Replicas move, catch up and fetch records at a bounded rate, so the time begins anew while
      * they do.
      */
-    private void awaitBesideMoves(BooleanSupplier condition, long nanosMax) {
+    private void awaitWhileProgressing(BooleanSupplier condition, long nanosMax) {
         long records = 0;
-        for (int waits = 0; waits < WAITS_BESIDE_MOVES_MAX; waits++) {
+        for (int waits = 0; waits < WAITS_MAX; waits++) {
             long before = configurationLsns();
             long behind = entriesBehind();
-            long whole = wholeReplicas();
+            long intact = intactReplicas();
             simulation.runUntil(condition, nanosMax);
             if (simulation.stopped() || condition.getAsBoolean()) {
                 return;
             }
             long recordsBefore = records;
-            records = HealedRecordsChecker.recordsOfLacking(cluster);
+            records = StreamRepairChecker.recordsOfLacking(cluster);
             if (configurationLsns() == before
                     && entriesBehind() >= behind
-                    && wholeReplicas() <= whole
+                    && intactReplicas() <= intact
                     && records == recordsBefore) {
                 return;
             }
@@ -249,10 +250,10 @@ final class ChecksAtRest {
                 .sum();
     }
 
-    private long wholeReplicas() {
+    private long intactReplicas() {
         return cluster.nodes().stream()
                 .flatMap(node -> node.replicas().stream())
-                .filter(ReplicaStatus::whole)
+                .filter(ReplicaStatus::hasItems)
                 .count();
     }
 
@@ -263,10 +264,10 @@ final class ChecksAtRest {
                 .sum();
     }
 
-    private void readStreams(Optional<StreamReading> reader) {
-        if (mixture.has(Feature.STREAMS)) {
-            reader.ifPresent(StreamReading::finish);
-            StreamReading streams = reader.orElseGet(workload::readStreams);
+    private void readStreams(Optional<StreamReader> reader) {
+        if (scenario.has(Feature.STREAMS)) {
+            reader.ifPresent(StreamReader::finish);
+            StreamReader streams = reader.orElseGet(workload::readStreams);
             simulation.runUntil(streams::done, READING_NANOS_MAX);
             if (!streams.done()) {
                 checkers.streams().unreadable("a table");

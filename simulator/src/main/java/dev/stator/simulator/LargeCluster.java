@@ -22,12 +22,12 @@ final class LargeCluster {
     private static final long SECOND = 1_000_000_000L;
 
     /** For each partition, to make it and to fill it; and to heal each replica that was lost. */
-    private static final long MAKING_NANOS_MAX = SECOND / 20;
+    private static final long CREATION_NANOS_MAX = SECOND / 20;
 
-    private static final long HEALING_NANOS_MAX = SECOND;
+    private static final long REBUILD_NANOS_MAX = SECOND;
 
     /** Besides, for all of them. */
-    private static final long PATIENCE_NANOS = 60 * SECOND;
+    private static final long BASE_TIMEOUT_NANOS = 60 * SECOND;
 
     private final ClusterSize size;
     private final SimulatedCluster cluster;
@@ -47,7 +47,7 @@ final class LargeCluster {
     /** Makes the partitions, and writes an item to each. */
     void build(Workload workload) {
         long begunNanos = simulation.nowNanos();
-        long nanosMax = PATIENCE_NANOS + size.partitions() * MAKING_NANOS_MAX;
+        long nanosMax = BASE_TIMEOUT_NANOS + size.partitions() * CREATION_NANOS_MAX;
         ManyPartitions partitions = new ManyPartitions(workload, size.partitions());
         simulation.runUntil(workload::tablesReady, nanosMax);
         if (!workload.tablesReady()) {
@@ -82,18 +82,18 @@ final class LargeCluster {
     }
 
     /** Waits until the node that was lost is made up for. */
-    void awaitHealing() {
+    void awaitRebuild() {
         LostNode node = lost;
         if (node == null) {
             return;
         }
         simulation.runUntil(
-                () -> node.unhealed().isEmpty(),
-                PATIENCE_NANOS + node.replicas() * HEALING_NANOS_MAX);
+                () -> node.firstDegraded().isEmpty(),
+                BASE_TIMEOUT_NANOS + node.replicas() * REBUILD_NANOS_MAX);
         if (simulation.stopped()) {
             return;
         }
-        node.unhealed()
+        node.firstDegraded()
                 .ifPresentOrElse(
                         group ->
                                 violations.add(

@@ -1,14 +1,14 @@
 package dev.stator.simulator;
 
 import dev.stator.simulator.capacity.CapacityCommand;
-import dev.stator.simulator.cluster.Versions;
+import dev.stator.simulator.cluster.NodeVersions;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.feature.Feature;
 import dev.stator.simulator.feature.FeatureFlags;
 import dev.stator.simulator.global.GlobalHistory;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.simulator.recovery.Incident;
+import dev.stator.simulator.recovery.RecoveryIncident;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -181,7 +181,7 @@ public final class Main implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "Faults at most, apart from those of formation and gray-failure; as many as come by default.")
-    private long strikes = RunOptions.ALL_STRIKES;
+    private long faultsMax = RunOptions.UNLIMITED_FAULTS;
 
     @Option(
             names = "--plant",
@@ -201,8 +201,8 @@ public final class Main implements Callable<Integer> {
     static final class IncidentNames implements Iterable<String> {
         static List<String> all() {
             return Stream.<Enum<?>>concat(
-                            Arrays.stream(GlobalHistory.Incident.values()),
-                            Arrays.stream(Incident.values()))
+                            Arrays.stream(GlobalHistory.RegionIncident.values()),
+                            Arrays.stream(RecoveryIncident.values()))
                     .map(Enum::name)
                     .toList();
         }
@@ -232,7 +232,7 @@ public final class Main implements Callable<Integer> {
     }
 
     /** A range of seeds; without an end where time is what ends the run. */
-    private record Range(long first, long last) {}
+    private record SeedRange(long first, long last) {}
 
     @Override
     public Integer call() {
@@ -261,27 +261,27 @@ public final class Main implements Callable<Integer> {
         return known;
     }
 
-    private ParameterException wrong(String message) {
+    private ParameterException usageError(String message) {
         return new ParameterException(spec().commandLine(), message);
     }
 
     private RunOptions options() {
-        if (seconds < 0 || strikes < 0 || clients < 1 || jobs < 1) {
-            throw wrong(
+        if (seconds < 0 || faultsMax < 0 || clients < 1 || jobs < 1) {
+            throw usageError(
                     "--seconds and --strikes must not be negative, --clients and --jobs at least"
                             + " 1.");
         }
         if (minutes != null && minutes < 1) {
-            throw wrong("--minutes must be at least 1.");
+            throw usageError("--minutes must be at least 1.");
         }
         if (seed != null && seeds != null) {
-            throw wrong("--seed and --seeds exclude each other.");
+            throw usageError("--seed and --seeds exclude each other.");
         }
         if (everyEvent && seeds == null && minutes == null) {
-            throw wrong("--every-event needs --seeds or --minutes.");
+            throw usageError("--every-event needs --seeds or --minutes.");
         }
         if (incident != null && !IncidentNames.all().contains(incident)) {
-            throw wrong("--incident knows no '" + incident + "'.");
+            throw usageError("--incident knows no '" + incident + "'.");
         }
         try {
             boolean drawsOthers = !without.equals("all");
@@ -295,7 +295,7 @@ public final class Main implements Callable<Integer> {
                             seconds,
                             clients,
                             faultKinds(),
-                            strikes,
+                            faultsMax,
                             bug,
                             size(),
                             upgradeFrom(),
@@ -304,7 +304,7 @@ public final class Main implements Callable<Integer> {
             var _ = options.featuresOf(0);
             return options;
         } catch (IllegalArgumentException e) {
-            throw wrong(String.valueOf(e.getMessage()));
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 
@@ -320,7 +320,8 @@ public final class Main implements Callable<Integer> {
                         Arrays.stream(known)
                                 .filter(each -> nameOf.apply(each).equals(name))
                                 .findFirst()
-                                .orElseThrow(() -> wrong(option + " knows no '" + name + "'.")))
+                                .orElseThrow(
+                                        () -> usageError(option + " knows no '" + name + "'.")))
                 .toList();
     }
 
@@ -328,9 +329,11 @@ public final class Main implements Callable<Integer> {
         if (upgradeFrom == null) {
             return OptionalInt.empty();
         }
-        if (!Versions.RELEASED.contains(upgradeFrom)) {
-            throw wrong(
-                    "--upgrade-from must be one of the released levels " + Versions.RELEASED + ".");
+        if (!NodeVersions.RELEASED.contains(upgradeFrom)) {
+            throw usageError(
+                    "--upgrade-from must be one of the released levels "
+                            + NodeVersions.RELEASED
+                            + ".");
         }
 
         return OptionalInt.of(upgradeFrom);
@@ -341,18 +344,18 @@ public final class Main implements Callable<Integer> {
             return Optional.empty();
         }
         if (nodes == null || partitions == null) {
-            throw wrong("--nodes and --partitions go together.");
+            throw usageError("--nodes and --partitions go together.");
         }
         ClusterSize size;
         try {
             size = new ClusterSize(nodes, partitions);
         } catch (IllegalArgumentException e) {
-            throw wrong(String.valueOf(e.getMessage()));
+            throw usageError(String.valueOf(e.getMessage()));
         }
         long neededMiB = (jobs * size.heapBytes()) >> MIB_SHIFT;
         long heapMiB = Runtime.getRuntime().maxMemory() >> MIB_SHIFT;
         if (neededMiB > heapMiB) {
-            throw wrong(
+            throw usageError(
                     "That needs about %d MiB of heap, and there are %d: set -Xmx in STATOR_JAVA_OPTS."
                             .formatted(neededMiB, heapMiB));
         }
@@ -367,7 +370,7 @@ public final class Main implements Callable<Integer> {
         };
     }
 
-    private Range range() {
+    private SeedRange range() {
         String given = seeds;
         if (given != null) {
             int dots = given.indexOf("..");
@@ -375,17 +378,17 @@ public final class Main implements Callable<Integer> {
                 long first = Long.parseLong(dots < 0 ? given : given.substring(0, dots));
                 long last = dots < 0 ? first : Long.parseLong(given.substring(dots + 2));
                 if (last < first) {
-                    throw wrong("--seeds " + given + " has no seed.");
+                    throw usageError("--seeds " + given + " has no seed.");
                 }
-                return new Range(first, minutes == null ? last : Long.MAX_VALUE);
+                return new SeedRange(first, minutes == null ? last : Long.MAX_VALUE);
             } catch (NumberFormatException e) {
-                throw wrong("--seeds must be like 1..100, not '" + given + "'.");
+                throw usageError("--seeds must be like 1..100, not '" + given + "'.");
             }
         }
         if (minutes == null) {
-            throw wrong("One of --seed, --seeds and --minutes is needed.");
+            throw usageError("One of --seed, --seeds and --minutes is needed.");
         }
-        return new Range(seed == null ? System.currentTimeMillis() : seed, Long.MAX_VALUE);
+        return new SeedRange(seed == null ? System.currentTimeMillis() : seed, Long.MAX_VALUE);
     }
 
     private boolean runOne(long theSeed, RunOptions options, PrintWriter out) {
@@ -409,13 +412,13 @@ public final class Main implements Callable<Integer> {
     }
 
     /** Ends at the first violation, but for a run over a time. */
-    private boolean runMany(Range range, RunOptions options, PrintWriter out) {
+    private boolean runMany(SeedRange range, RunOptions options, PrintWriter out) {
         long begunNanos = System.nanoTime();
         Integer limit = minutes;
-        SeedSweep sweep =
-                new SeedSweep(options, jobs, limit == null, verdict -> report(verdict, out));
+        SeedRunner runner =
+                new SeedRunner(options, jobs, limit == null, verdict -> report(verdict, out));
         Optional<Verdict> failed =
-                sweep.run(
+                runner.run(
                         range.first(),
                         range.last(),
                         () ->
@@ -423,11 +426,11 @@ public final class Main implements Callable<Integer> {
                                         || System.nanoTime() - begunNanos
                                                 < limit * NANOS_PER_MINUTE);
         out.println();
-        sweep.totals().lines().forEach(out::println);
+        runner.totals().lines().forEach(out::println);
         if (options.size().isEmpty()) { // A hundred large histories would take hours.
             failed.ifPresent(verdict -> explain(verdict, options, out));
         }
-        return failed.isEmpty() && (!everyEvent || sweep.totals().hasNoHoles());
+        return failed.isEmpty() && (!everyEvent || runner.totals().hasFullCoverage());
     }
 
     private void report(Verdict verdict, PrintWriter out) {
@@ -447,12 +450,12 @@ public final class Main implements Callable<Integer> {
         out.println("looking for the shortest prefix of seed " + verdict.seed() + " that fails …");
         out.flush();
         RunOptions shortest =
-                new Shortening(verdict.seed(), options).run(verdict.extent().strikes());
+                new Shrinker(verdict.seed(), options).run(verdict.statistics().faultCount());
         out.println(
                 "  %d of %d faults, within %d s"
                         .formatted(
-                                Math.min(shortest.strikesMax(), verdict.extent().strikes()),
-                                verdict.extent().strikes(),
+                                Math.min(shortest.faultsMax(), verdict.statistics().faultCount()),
+                                verdict.statistics().faultCount(),
                                 shortest.faultSeconds()));
         out.println("  replay: " + shortest.command(verdict.seed()));
     }

@@ -3,9 +3,9 @@ package dev.stator.simulator;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
+import dev.stator.simulator.cluster.NodeVersions;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.simulator.cluster.Versions;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ final class RollingUpgrade {
 
     private final SimulatedCluster cluster;
     private final Simulation simulation;
-    private final Versions versions;
+    private final NodeVersions versions;
     private final Violations violations;
     private final int fromLevel;
     private final SplittableRandom random;
@@ -43,7 +43,7 @@ final class RollingUpgrade {
 
     private final long pauseNanosMax;
     private long dueNanos;
-    private boolean hurried;
+    private boolean skipsPauses;
 
     /** The number of the start of the first waiting node that was asked to stop; zero before. */
     private long stoppedStart;
@@ -86,7 +86,7 @@ final class RollingUpgrade {
     }
 
     private void poll() {
-        if (hurried || simulation.nowNanos() >= dueNanos) {
+        if (skipsPauses || simulation.nowNanos() >= dueNanos) {
             advance(waiting.getFirst());
         }
         if (!waiting.isEmpty()) {
@@ -97,21 +97,21 @@ final class RollingUpgrade {
     /** A node that a fault has brought down gets its version when the nemesis starts it. */
     private void advance(Restart restart) {
         SimulatedNode node = restart.node();
-        boolean goesBack = restart.level() == fromLevel;
-        boolean hasIt = versions.offeredBy(node) == restart.level();
+        boolean isRollback = restart.level() == fromLevel;
+        boolean hasVersion = versions.offeredBy(node) == restart.level();
         if (node.lost()
                 || !cluster.nodes().contains(node)
-                || (goesBack && !hasIt && stoppedStart == 0 && !isLevelHeld())) {
+                || (isRollback && !hasVersion && stoppedStart == 0 && !isLevelHeld())) {
             next();
             return;
         }
         versions.install(node, restart.level());
-        if (hasIt && node.isRunning()) {
-            if (goesBack) {
+        if (hasVersion && node.isRunning()) {
+            if (isRollback) {
                 simulation.happened(RareEvent.NODE_ROLLED_BACK);
             }
             next();
-        } else if (!hasIt && node.isUp() && stoppedStart != node.starts()) {
+        } else if (!hasVersion && node.isUp() && stoppedStart != node.starts()) {
             stoppedStart = node.starts();
             simulation.note(
                     node.name() + " is restarted with the version of level " + restart.level());
@@ -129,9 +129,9 @@ final class RollingUpgrade {
         return versions.members().stream()
                 .anyMatch(node ->
                         versions.offeredBy(node) == fromLevel
-                                && node.known()
+                                && node.knownNodes()
                                         .find(node.id())
-                                        .filter(place -> !place.isDraining())
+                                        .filter(listed -> !listed.isDraining())
                                         .isPresent());
     }
 
@@ -140,7 +140,7 @@ final class RollingUpgrade {
         if (versions.isInForce(FeatureLevel.HIGHEST)) {
             simulation.happened(RareEvent.LEVEL_RISEN_AMONG_FAULTS);
         }
-        hurried = true;
+        skipsPauses = true;
         simulation.runUntil(waiting::isEmpty, FINISH_NANOS_MAX);
         if (!waiting.isEmpty() && !simulation.stopped()) {
             violations.add(

@@ -6,7 +6,7 @@ import dev.stator.simulator.feature.Feature;
 import dev.stator.simulator.feature.FeatureFlags;
 import dev.stator.simulator.global.GlobalHistory;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.simulator.recovery.Incident;
+import dev.stator.simulator.recovery.RecoveryIncident;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -21,7 +21,7 @@ import java.util.Set;
  * @param faultSeconds of simulated time in which faults come
  * @param clients at a time
  * @param faults the kinds that may come
- * @param strikesMax faults at most, to make a history shorter that fails
+ * @param faultsMax faults at most, to make a history shorter that fails
  * @param size empty where the seed draws a small cluster
  * @param upgradeFrom the released level that the cluster begins at; empty where the seed decides
  * @param incident the name of the first incident, of a recovery history or of several regions;
@@ -32,21 +32,21 @@ public record RunOptions(
         int faultSeconds,
         int clients,
         List<Fault> faults,
-        long strikesMax,
+        long faultsMax,
         PlantedBug bug,
         Optional<ClusterSize> size,
         OptionalInt upgradeFrom,
         FeatureFlags flags,
         Optional<String> incident)
         implements RunOptionsWithers {
-    public static final long ALL_STRIKES = Long.MAX_VALUE;
+    public static final long UNLIMITED_FAULTS = Long.MAX_VALUE;
 
     public static final RunOptions DEFAULT =
             new RunOptions(
                     20,
                     8,
                     List.of(Fault.values()),
-                    ALL_STRIKES,
+                    UNLIMITED_FAULTS,
                     PlantedBug.NONE,
                     Optional.empty(),
                     OptionalInt.empty(),
@@ -54,12 +54,12 @@ public record RunOptions(
                     Optional.empty());
 
     /** What a large cluster may have. */
-    private static final Set<Feature> OF_LARGE =
+    private static final Set<Feature> LARGE_CLUSTER_FEATURES =
             Set.of(Feature.INDEXES, Feature.TRANSACTIONS, Feature.STREAMS, Feature.SPLITS);
 
     public RunOptions {
         faults = List.copyOf(faults);
-        if (faultSeconds < 0 || clients < 1 || strikesMax < 0) {
+        if (faultSeconds < 0 || clients < 1 || faultsMax < 0) {
             throw new IllegalArgumentException("a history without time or clients");
         }
     }
@@ -101,18 +101,18 @@ public record RunOptions(
     public Set<Feature> featuresOf(long seed) {
         List<Feature> needed = new ArrayList<>(bug.needs());
         upgradeFrom.ifPresent(_ -> needed.add(Feature.UPGRADE));
-        incident(Incident.class).ifPresent(_ -> needed.add(Feature.RECOVERY));
-        incident(GlobalHistory.Incident.class).ifPresent(_ -> needed.add(Feature.REGIONS));
+        incident(RecoveryIncident.class).ifPresent(_ -> needed.add(Feature.RECOVERY));
+        incident(GlobalHistory.RegionIncident.class).ifPresent(_ -> needed.add(Feature.REGIONS));
         FeatureFlags all = flags.with(needed);
         if (!all.on().contains(Feature.GRAY_FAILURE) && !faults.contains(Fault.PARTITION)) {
             all = all.without(List.of(Feature.GRAY_FAILURE));
         }
         if (size.isPresent()) {
-            if (!OF_LARGE.containsAll(all.on())) {
+            if (!LARGE_CLUSTER_FEATURES.containsAll(all.on())) {
                 throw new IllegalArgumentException(
                         "A cluster of --nodes can have only indexes, transactions, streams and splits.");
             }
-            all = all.without(EnumSet.complementOf(EnumSet.copyOf(OF_LARGE)));
+            all = all.without(EnumSet.complementOf(EnumSet.copyOf(LARGE_CLUSTER_FEATURES)));
         }
         return (bug == PlantedBug.NONE ? all : all.withoutOthers()).draw(seed);
     }
@@ -146,8 +146,8 @@ public record RunOptions(
         upgradeFrom.ifPresent(level -> words.add("--upgrade-from " + level));
         size.ifPresent(large ->
                 words.add("--nodes " + large.nodes() + " --partitions " + large.partitions()));
-        if (strikesMax != ALL_STRIKES) {
-            words.add("--strikes " + strikesMax);
+        if (faultsMax != UNLIMITED_FAULTS) {
+            words.add("--strikes " + faultsMax);
         }
         if (bug != PlantedBug.NONE) {
             words.add("--plant " + bug);

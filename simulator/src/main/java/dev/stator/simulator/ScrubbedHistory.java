@@ -10,9 +10,9 @@ import dev.stator.protocol.store.StoreRange;
 import dev.stator.protocol.store.StoreValue;
 import dev.stator.protocol.store.StoreWrite;
 import dev.stator.replication.GroupId;
+import dev.stator.simulator.check.Descriptions;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violations;
-import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.cluster.SimulatedScrub;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * heal it.
  */
 final class ScrubbedHistory {
-    private static final long HEALING_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+    private static final long REPAIR_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
     private final SimulatedCluster cluster;
     private final Simulation simulation;
@@ -78,31 +78,31 @@ final class ScrubbedHistory {
         } else {
             violations.add(
                     Property.SCRUB,
-                    "a false alarm in group %s: %s".formatted(group, Words.of(finding)));
+                    "a false alarm in group %s: %s".formatted(group, Descriptions.of(finding)));
         }
     }
 
     /** Makes one row wrong, waits until it is healed, and then lets the scrub rest. */
-    void healWrongRow(List<ReplicaDescriptor> groups) {
+    void checkWrongRowIsRepaired(List<ReplicaDescriptor> groups) {
         SplittableRandom random = simulation.split();
-        List<ReplicaDescriptor> whole = groups.stream().filter(this::hasThreeCopies).toList();
-        int first = whole.isEmpty() ? 0 : random.nextInt(whole.size());
-        for (int i = 0; i < whole.size() && wrong == null; i++) { // A group may have too few rows.
-            ReplicaDescriptor group = whole.get((first + i) % whole.size());
+        List<ReplicaDescriptor> intact = groups.stream().filter(this::hasThreeCopies).toList();
+        int first = intact.isEmpty() ? 0 : random.nextInt(intact.size());
+        for (int i = 0; i < intact.size() && wrong == null; i++) { // A group may have too few rows.
+            ReplicaDescriptor group = intact.get((first + i) % intact.size());
             List<SimulatedNode> followers =
                     nodesOf(group)
                             .filter(node -> !node.replica(group.group()).orElseThrow().leads())
                             .toList();
-            spoil(group, followers.get(random.nextInt(followers.size())), random);
+            corruptRow(group, followers.get(random.nextInt(followers.size())), random);
         }
         WrongRow row = wrong;
         if (row != null) {
             simulation.runUntil(
-                    () -> isHealed(row) || hasLeft(row) || mayBeCopied(row), HEALING_NANOS_MAX);
-            if (isHealed(row)) {
+                    () -> isRepaired(row) || hasLeft(row) || mayBeCopied(row), REPAIR_NANOS_MAX);
+            if (isRepaired(row)) {
                 simulation.happened(RareEvent.SCRUB_HEALED);
             } else if (mayBeCopied(row)) {
-                takeBack(row);
+                revert(row);
             } else if (!simulation.stopped() && !hasLeft(row)) {
                 violations.add(
                         Property.SCRUB,
@@ -110,7 +110,7 @@ final class ScrubbedHistory {
                                 .formatted(row.group(), row.node().name()));
             }
         }
-        scrub.rest(true);
+        scrub.setPaused(true);
     }
 
     private Stream<SimulatedNode> nodesOf(ReplicaDescriptor group) {
@@ -118,7 +118,7 @@ final class ScrubbedHistory {
     }
 
     private boolean hasThreeCopies(ReplicaDescriptor group) {
-        return cluster.setup().usual().snapshotLevel() >= FeatureLevel.SCRUB
+        return cluster.setup().usual().shardLevel() >= FeatureLevel.SCRUB
                 && cluster.versions().isInForce(FeatureLevel.SCRUB)
                 && !group.group().equals(GroupId.SYSTEM)
                 && group.members().size() == 3
@@ -127,11 +127,11 @@ final class ScrubbedHistory {
                                 !node.lost()
                                         && node.replica(group.group())
                                                 .filter(replica ->
-                                                        replica.whole() && !replica.damaged())
+                                                        replica.hasItems() && !replica.damaged())
                                                 .isPresent());
     }
 
-    private void spoil(ReplicaDescriptor group, SimulatedNode node, SplittableRandom random) {
+    private void corruptRow(ReplicaDescriptor group, SimulatedNode node, SplittableRandom random) {
         List<StoreWrite.Put> rows = new ArrayList<>();
         try {
             for (StoreRange range : StoreKey.sharedOf(group)) {
@@ -182,10 +182,10 @@ final class ScrubbedHistory {
         return row.node().replica(row.group()).filter(ReplicaStatus::leads).isPresent()
                 && cluster.nodes().stream()
                         .flatMap(node -> node.replica(row.group()).stream())
-                        .anyMatch(replica -> !replica.whole());
+                        .anyMatch(replica -> !replica.hasItems());
     }
 
-    private void takeBack(WrongRow row) {
+    private void revert(WrongRow row) {
         simulation.note("the wrong row is taken back, since a snapshot could copy it");
         byte[] right = row.right();
         store(
@@ -201,7 +201,7 @@ final class ScrubbedHistory {
         return row.node().replica(row.group()).isEmpty();
     }
 
-    private boolean isHealed(WrongRow row) {
+    private boolean isRepaired(WrongRow row) {
         return isFound
                 && scrub.hasEvidenceOf(row.key())
                 && Arrays.equals(valueOf(row.node(), row.key()), row.right());

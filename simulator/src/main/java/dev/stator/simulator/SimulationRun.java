@@ -13,10 +13,10 @@ import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.fault.FormationFaults;
 import dev.stator.simulator.feature.Feature;
-import dev.stator.simulator.feature.Pairs;
+import dev.stator.simulator.feature.FeaturePairs;
 import dev.stator.simulator.global.GlobalHistory;
-import dev.stator.simulator.recovery.Incident;
 import dev.stator.simulator.recovery.RecoveryHistory;
+import dev.stator.simulator.recovery.RecoveryIncident;
 import dev.stator.simulator.workload.TriggerClient;
 import dev.stator.simulator.workload.Workload;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ import java.util.Set;
  */
 public final class SimulationRun {
     private static final long SECOND = 1_000_000_000L;
-    private static final long HAND_OVER_NANOS_MAX = SECOND;
+    private static final long TRANSFER_NANOS_MAX = SECOND;
     private static final long START_NANOS = SECOND;
     private static final long CREATION_NANOS_MAX = 10 * SECOND;
     private static final long SERVING_NANOS = 3 * SECOND;
@@ -49,41 +49,41 @@ public final class SimulationRun {
 
     private final long seed;
     private final Trace trace;
-    private final Mixture mixture;
+    private final Scenario scenario;
     private final Simulation simulation;
     private final Checkers checkers;
     private final SimulatedCluster cluster;
     private final Workload workload;
 
     /** The features that were at work while faults struck. */
-    private Set<Feature> met = Set.of();
+    private Set<Feature> activeFeatures = Set.of();
 
     public SimulationRun(long seed, RunOptions options, Trace trace) {
         this(seed, options, trace, (checkers, _) -> checkers);
     }
 
     /** What stands between the cluster and those who check it, and passes on what it is told. */
-    public interface Watching {
+    public interface ObserverWrapper {
         /**
          * @param stop ends the history after the present event
          */
-        ClusterObserver watch(ClusterObserver checkers, Runnable stop);
+        ClusterObserver wrap(ClusterObserver checkers, Runnable stop);
     }
 
     /** The history is never a {@link RecoveryHistory}. */
-    public SimulationRun(long seed, RunOptions options, Trace trace, Watching watching) {
+    public SimulationRun(long seed, RunOptions options, Trace trace, ObserverWrapper wrapper) {
         this.seed = seed;
         this.trace = trace;
         this.simulation = new Simulation(seed, trace);
-        this.mixture =
-                new Mixture(
+        this.scenario =
+                new Scenario(
                         simulation,
                         options,
                         options.without(Feature.RECOVERY).featuresOf(seed),
-                        watching);
-        this.checkers = mixture.checkers;
-        this.cluster = mixture.cluster;
-        this.workload = mixture.workload;
+                        wrapper);
+        this.checkers = scenario.checkers;
+        this.cluster = scenario.cluster;
+        this.workload = scenario.workload;
     }
 
     /** Runs the history of any seed, also a {@link RecoveryHistory}. */
@@ -96,18 +96,18 @@ public final class SimulationRun {
         RecoveryHistory history =
                 new RecoveryHistory(
                         simulation,
-                        options.incident(Incident.class),
+                        options.incident(RecoveryIncident.class),
                         features.contains(Feature.SPLITS));
-        List<Violation> violations = history.run(options.bug(), options.strikesMax());
+        List<Violation> violations = history.run(options.bug(), options.faultsMax());
         return new Verdict(
                 seed,
                 violations,
                 trace.digest(),
                 List.of(
-                        Summary.featuresOf(features),
+                        HistorySummary.featuresOf(features),
                         "incidents  " + history.incidents(),
-                        Summary.extentOf(simulation)),
-                new Verdict.Extent(
+                        HistorySummary.extentOf(simulation)),
+                new Verdict.Statistics(
                         history.incidents().size(),
                         simulation.nowNanos(),
                         simulation.events(),
@@ -119,28 +119,28 @@ public final class SimulationRun {
     public Verdict run() {
         try {
             if (start()) {
-                if (mixture.has(Feature.GRAY_FAILURE)) {
-                    mixture.runGrayFailure();
+                if (scenario.has(Feature.GRAY_FAILURE)) {
+                    scenario.runGrayFailure();
                 }
-                if (mixture.has(Feature.RESTORES)) {
-                    mixture.archive.orElseThrow().awaitFirstRestore();
+                if (scenario.has(Feature.RESTORES)) {
+                    scenario.archive.orElseThrow().awaitFirstRestore();
                 }
                 runFaults();
-                runCalm();
+                runWithoutFaults();
                 stopClients();
-                new ChecksAtRest(mixture).run();
+                new ChecksAtRest(scenario).run();
             }
             return verdict();
         } finally {
-            mixture.regions.ifPresent(GlobalHistory::abandon);
+            scenario.regions.ifPresent(GlobalHistory::abandon);
         }
     }
 
     /** Returns whether the clients have begun. */
     private boolean start() {
         simulation.note("start of " + cluster.nodes().size() + " nodes");
-        if (mixture.has(Feature.FORMATION) && mixture.large.isEmpty()) {
-            new FormationFaults(cluster, mixture.options.faults())
+        if (scenario.has(Feature.FORMATION) && scenario.large.isEmpty()) {
+            new FormationFaults(cluster, scenario.options.faults())
                     .form()
                     .ifPresent(broken -> checkers.violations().add(Property.PROGRESS, broken));
         }
@@ -149,80 +149,86 @@ public final class SimulationRun {
         if (simulation.stopped()) {
             return false;
         }
-        mixture.addTables();
+        scenario.addTables();
         simulation.runUntil(workload::tablesReady, CREATION_NANOS_MAX);
         if (!workload.tablesReady()) {
             checkers.violations().add(Property.PROGRESS, "the tables do not come into being");
             return false;
         }
-        mixture.large.ifPresent(all -> all.build(workload));
-        mixture.triggers.ifPresent(TriggerClient::start);
-        mixture.regions.ifPresent(GlobalHistory::runUntilFaultsAtHome);
-        mixture.startClients();
+        scenario.large.ifPresent(all -> all.build(workload));
+        scenario.triggers.ifPresent(TriggerClient::start);
+        scenario.regions.ifPresent(GlobalHistory::runUntilFaultsAtHome);
+        scenario.startClients();
         return true;
     }
 
     private void runFaults() {
         EventCounts before = new EventCounts();
         before.add(simulation.events());
-        mixture.startFaults();
-        simulation.runFor(mixture.options.faultSeconds() * SECOND);
-        if (mixture.nemesis.strikes() > 0) {
-            met = Pairs.atWork(mixture.features, before, simulation.events());
+        scenario.startFaults();
+        simulation.runFor(scenario.options.faultSeconds() * SECOND);
+        if (scenario.nemesis.faultCount() > 0) {
+            activeFeatures =
+                    FeaturePairs.activeBetween(scenario.features, before, simulation.events());
         }
-        mixture.stopFaults();
+        scenario.stopFaults();
     }
 
-    private void runCalm() {
-        workload.easeFloods();
-        checkers.progress().calm();
-        checkers.expiries().calm();
+    private void runWithoutFaults() {
+        workload.slowFloods();
+        checkers.progress().faultsStopped();
+        checkers.expiries().faultsStopped();
         simulation.runFor(ProgressChecker.RECOVERY_NANOS);
         checkers.guarantees().clocksRight();
         simulation.runFor(SERVING_NANOS);
         // A leader that is exchanged hands over.
         simulation.runUntil(
-                () -> ProgressChecker.unserved(cluster, mixture.groups()).isEmpty(),
-                HAND_OVER_NANOS_MAX);
+                () -> ProgressChecker.unserved(cluster, scenario.groups()).isEmpty(),
+                TRANSFER_NANOS_MAX);
         if (!simulation.stopped()) {
-            checkers.progress().checkServed(cluster, mixture.groups());
+            checkers.progress().checkServed(cluster, scenario.groups());
         }
-        mixture.upgrade.ifPresent(RollingUpgrade::checkRisen);
+        scenario.upgrade.ifPresent(RollingUpgrade::checkRisen);
     }
 
     private void stopClients() {
         workload.stop();
         cluster.splitUpTo(0); // Those that are under way go on.
-        if (mixture.regions.isPresent()) {
-            mixture.throttling.ifPresent(ThrottledHistory::relax);
-            mixture.regions.get().runToItsEnd();
+        if (scenario.regions.isPresent()) {
+            scenario.throttling.ifPresent(ThrottledHistory::relax);
+            scenario.regions.get().runToItsEnd();
         }
-        mixture.throttling.ifPresent(ThrottledHistory::stopClients);
-        simulation.runUntil(mixture::areClientsIdle, QUIET_NANOS_MAX);
+        scenario.throttling.ifPresent(ThrottledHistory::stopClients);
+        simulation.runUntil(scenario::areClientsIdle, QUIET_NANOS_MAX);
         if (cluster.setup().usual().areSplitsFrequent()) {
             simulation.runFor(SERVING_NANOS);
         }
-        mixture.large.ifPresent(LargeCluster::awaitHealing);
+        scenario.large.ifPresent(LargeCluster::awaitRebuild);
     }
 
     private Verdict verdict() {
         List<Violation> violations = new ArrayList<>(checkers.violations().found());
         Map<Fault, Long> faults = new EnumMap<>(Fault.class);
-        faults.putAll(mixture.nemesis.counts());
-        long strikes = mixture.nemesis.strikes();
-        if (mixture.regions.isPresent()) {
-            GlobalHistory regions = mixture.regions.get();
+        faults.putAll(scenario.nemesis.counts());
+        long faultCount = scenario.nemesis.faultCount();
+        if (scenario.regions.isPresent()) {
+            GlobalHistory regions = scenario.regions.get();
             violations.addAll(regions.violationsElsewhere());
             regions.faultsElsewhere()
                     .forEach((kind, count) -> faults.merge(kind, count, Long::sum));
-            strikes += regions.faultsElsewhere().values().stream().mapToLong(Long::longValue).sum();
+            faultCount +=
+                    regions.faultsElsewhere().values().stream().mapToLong(Long::longValue).sum();
         }
         return new Verdict(
                 seed,
                 violations,
                 trace.digest(),
-                new Summary(mixture).lines(),
-                new Verdict.Extent(
-                        strikes, simulation.nowNanos(), simulation.events(), faults, met));
+                new HistorySummary(scenario).lines(),
+                new Verdict.Statistics(
+                        faultCount,
+                        simulation.nowNanos(),
+                        simulation.events(),
+                        faults,
+                        activeFeatures));
     }
 }

@@ -90,7 +90,7 @@ final class ThrottledHistory {
         phase++;
         if (random.nextBoolean()) {
             checker.expectOffFrom(simulation.nowNanos() + ProgressChecker.RECOVERY_NANOS);
-            repeat(phase, ThrottlingMode.OFF, List.of());
+            keepSetting(phase, ThrottlingMode.OFF, List.of());
         }
     }
 
@@ -98,7 +98,7 @@ final class ThrottledHistory {
     void relax() {
         phase++;
         checker.expectOffFrom(Long.MAX_VALUE);
-        repeat(
+        keepSetting(
                 phase,
                 ThrottlingMode.PROVISIONED,
                 limits(AMPLE_UNITS, AMPLE_UNITS, AMPLE_UNITS, AMPLE_UNITS));
@@ -107,7 +107,7 @@ final class ThrottledHistory {
     void stopClients() {
         phase++;
         checker.expectOffFrom(Long.MAX_VALUE);
-        repeat(phase, ThrottlingMode.PROVISIONED, limits(AMPLE_UNITS, 1, AMPLE_UNITS, 1));
+        keepSetting(phase, ThrottlingMode.PROVISIONED, limits(AMPLE_UNITS, 1, AMPLE_UNITS, 1));
     }
 
     /** Lets the routers come to rest. */
@@ -116,10 +116,10 @@ final class ThrottledHistory {
     }
 
     /** A request may be lost, and an earlier one may come late. */
-    private void repeat(int ofPhase, ThrottlingMode mode, List<Value> values) {
+    private void keepSetting(int ofPhase, ThrottlingMode mode, List<Value> values) {
         if (ofPhase == phase) {
             set(mode, values);
-            simulation.after(SECOND, () -> repeat(ofPhase, mode, values));
+            simulation.after(SECOND, () -> keepSetting(ofPhase, mode, values));
         }
     }
 
@@ -135,7 +135,7 @@ final class ThrottledHistory {
     private void set(ThrottlingMode mode, List<Value> values) {
         List<SimulatedNode> routers =
                 cluster.nodes().stream()
-                        .filter(node -> node.isRunning() && node.place().has(NodeRole.ROUTER))
+                        .filter(node -> node.isRunning() && node.descriptor().has(NodeRole.ROUTER))
                         .toList();
         if (routers.isEmpty()) {
             return;

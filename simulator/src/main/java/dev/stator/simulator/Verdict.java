@@ -17,21 +17,25 @@ import java.util.concurrent.ExecutionException;
  * @param summary in a few lines
  */
 public record Verdict(
-        long seed, List<Violation> violations, String digest, List<String> summary, Extent extent) {
+        long seed,
+        List<Violation> violations,
+        String digest,
+        List<String> summary,
+        Statistics statistics) {
 
     /**
      * How much there was of it.
      *
-     * @param strikes faults that were made
+     * @param faultCount faults that were made
      * @param simulatedNanos from its start to its end
-     * @param met the features that were at work while faults struck
+     * @param activeFeatures the features that were at work while faults struck
      */
-    public record Extent(
-            long strikes,
+    public record Statistics(
+            long faultCount,
             long simulatedNanos,
             EventCounts events,
             Map<Fault, Long> faults,
-            Set<Feature> met) {}
+            Set<Feature> activeFeatures) {}
 
     public Verdict {
         violations = List.copyOf(violations);
@@ -39,7 +43,7 @@ public record Verdict(
     }
 
     /** The simulator itself has failed, in the midst of a history. */
-    static Verdict broken(long seed, ExecutionException failure) {
+    static Verdict ofSimulatorFailure(long seed, ExecutionException failure) {
         return new Verdict(
                 seed,
                 List.of(
@@ -47,7 +51,7 @@ public record Verdict(
                                 Property.SIMULATOR, "it has failed itself: " + failure.getCause())),
                 "none",
                 List.of(),
-                new Extent(0, 0, new EventCounts(), Map.of(), Set.of()));
+                new Statistics(0, 0, new EventCounts(), Map.of(), Set.of()));
     }
 
     public boolean passed() {

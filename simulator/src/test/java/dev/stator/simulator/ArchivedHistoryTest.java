@@ -33,10 +33,10 @@ class ArchivedHistoryTest {
         boolean hasMet = false;
         for (long seed = 2; !hasMet && seed <= SEEDS_MAX; seed++) {
             Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
-            hasMet = verdict.extent().met().contains(Feature.ARCHIVE);
+            hasMet = verdict.statistics().activeFeatures().contains(Feature.ARCHIVE);
 
             assertThat(verdict.violations()).as(options.command(seed)).isEmpty();
-            assertThat(verdict.extent().events().times(RareEvent.TABLE_RESTORED)).isPositive();
+            assertThat(verdict.statistics().events().times(RareEvent.TABLE_RESTORED)).isPositive();
         }
         assertThat(hasMet).isTrue();
     }
@@ -48,8 +48,8 @@ class ArchivedHistoryTest {
         long repeated = -1;
         for (long seed = 2; repeated != 0 && seed <= SEEDS_MAX; seed++) {
             Verdict verdict = new SimulationRun(seed, options, new Trace(0, _ -> {})).run();
-            long entries = verdict.extent().events().times(RareEvent.ENTRY_UPLOADED);
-            repeated = verdict.extent().events().times(RareEvent.ENTRY_UPLOADED_AGAIN);
+            long entries = verdict.statistics().events().times(RareEvent.ENTRY_UPLOADED);
+            repeated = verdict.statistics().events().times(RareEvent.ENTRY_UPLOADED_AGAIN);
 
             assertThat(verdict.violations()).as("seed %d", seed).isEmpty();
             assertThat(repeated).as("seed %d, of %d entries", seed, entries).isLessThan(entries);
@@ -69,7 +69,7 @@ class ArchivedHistoryTest {
     void aPlantedBugIsCaught(PlantedBug bug, long firstSeed, String checker) {
         RunOptions options = SHORT.withBug(bug).withFaults(List.of(Fault.CRASH));
         Optional<Verdict> caught =
-                new SeedSweep(options, 1, true, _ -> {})
+                new SeedRunner(options, 1, true, _ -> {})
                         .run(firstSeed, firstSeed + SEEDS_MAX - 1, () -> true);
 
         assertThat(caught).as("%s in %d seeds", bug, SEEDS_MAX).isPresent();

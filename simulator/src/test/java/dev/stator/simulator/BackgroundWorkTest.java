@@ -68,7 +68,7 @@ class BackgroundWorkTest {
 
         OnePartition() {
             super(3);
-            cluster.putAtEase();
+            cluster.setLowUsage();
         }
 
         @Override
@@ -243,7 +243,7 @@ class BackgroundWorkTest {
                         30_000,
                         0,
                         Long.MAX_VALUE / 4,
-                        SimulatedArchive.Keeping.USUAL));
+                        SimulatedArchive.StorageOptions.USUAL));
         int items = 128;
         one.fill(items, LARGE_BYTES);
         if (isBusy) {

@@ -44,7 +44,7 @@ abstract class CalmCluster {
     static final long SECOND = 1_000 * MILLIS;
     static final String TABLE = "accounts";
 
-    static final UsualConditions USUAL = UsualConditions.CALM;
+    static final UsualConditions USUAL = UsualConditions.DEFAULT;
 
     final Simulation simulation;
     final SimulatedCluster cluster;

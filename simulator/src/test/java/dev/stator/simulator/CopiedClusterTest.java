@@ -43,7 +43,7 @@ class CopiedClusterTest {
                             500,
                             0,
                             1L << 30,
-                            SimulatedArchive.Keeping.USUAL);
+                            SimulatedArchive.StorageOptions.USUAL);
             cluster.addArchive(archive);
             checker = new ArchiveChecker(cluster, archive, violations);
             createTable(2);
@@ -78,9 +78,9 @@ class CopiedClusterTest {
 
         Map<String, Bytes> objectsOf(long epoch) throws IOException {
             Map<String, Bytes> objects = new TreeMap<>();
-            for (String name : archive.place().names()) {
+            for (String name : archive.location().names()) {
                 if (name.contains("/" + Epoch.digits(epoch) + "/")) {
-                    objects.put(name, Bytes.wrap(archive.place().contents().read(name)));
+                    objects.put(name, Bytes.wrap(archive.location().contents().read(name)));
                 }
             }
             return objects;
@@ -106,7 +106,7 @@ class CopiedClusterTest {
         world.stop();
         Map<String, Bytes> before = world.objectsOf(epoch);
 
-        world.cluster.nodes().forEach(SimulatedNode::putCopyBack);
+        world.cluster.nodes().forEach(SimulatedNode::restoreCopy);
         world.start();
         ArchiveStatus status = world.writeAndRebuild();
 

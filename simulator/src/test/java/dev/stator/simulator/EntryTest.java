@@ -51,7 +51,7 @@ class EntryTest {
                     new SimulatedCluster(
                             simulation,
                             new SimulatedCluster.Setup(
-                                    3, 1, false, 1, Timing.DEFAULT, UsualConditions.CALM, bug),
+                                    3, 1, false, 1, Timing.DEFAULT, UsualConditions.DEFAULT, bug),
                             checkers);
             first = cluster.nodes().get(0);
             second = cluster.nodes().get(1);
@@ -93,13 +93,13 @@ class EntryTest {
         void awaitFilled(SimulatedNode node) {
             await(
                     node.name() + " is filled",
-                    () -> node.replica(GroupId.SYSTEM).filter(ReplicaStatus::whole).isPresent());
+                    () -> node.replica(GroupId.SYSTEM).filter(ReplicaStatus::hasItems).isPresent());
         }
 
         /** Starts a node with a crash within a write, and again. Returns whether the crash came. */
         boolean crashesInWrite(SimulatedNode node, SimulatedDisk.Fault fault, int passing) {
             node.start();
-            node.entrance().crashInWrite(fault, passing);
+            node.launcher().crashInWrite(fault, passing);
             await("the start ends", () -> !node.isEntering());
             boolean hasCrashed = !node.isUp();
             node.start();
@@ -146,7 +146,7 @@ class EntryTest {
         world.simulation.runFor(3 * SECOND);
         assertThat(world.first.isEntering()).isTrue();
 
-        cut.mend();
+        cut.repair();
         world.await("it is refused", world.first::lost);
     }
 
@@ -157,9 +157,9 @@ class EntryTest {
         node.copyDisk();
         node.crash(Crash.POWER);
         node.start();
-        world.await("all have heard of the later run", node::mayPutCopyBack);
+        world.await("all have heard of the later run", node::mayRestoreCopy);
         node.crash(Crash.POWER);
-        node.putCopyBack();
+        node.restoreCopy();
         node.start();
 
         for (int i = 0; i < 1_000 && !node.lost(); i++) {
@@ -172,7 +172,7 @@ class EntryTest {
     @Test
     void aDiskIsReplacedOnlyWhenAllOtherNodesHaveAnswered() {
         World world = World.withTable(PlantedBug.NONE);
-        SimulatedNode newcomer = world.cluster.apart().getFirst();
+        SimulatedNode newcomer = world.cluster.nonMembers().getFirst();
         world.cluster.join(newcomer);
         world.await("the fourth node runs", newcomer::isRunning);
         NodeId former = world.first.id();
@@ -183,7 +183,7 @@ class EntryTest {
         world.simulation.runFor(8 * SECOND);
         assertThat(world.first.isEntering()).isTrue();
 
-        cut.mend();
+        cut.repair();
         world.await("it runs", world.first::isRunning);
         assertThat(world.first.id()).isEqualTo(former);
     }
@@ -211,7 +211,7 @@ class EntryTest {
     @MethodSource("writesOfJoin")
     void aJoinGoesOnAfterACrashInEachWrite(int passing) {
         World world = World.withTable(PlantedBug.NONE);
-        SimulatedNode newcomer = world.cluster.apart().getFirst();
+        SimulatedNode newcomer = world.cluster.nonMembers().getFirst();
         world.cluster.join(newcomer);
 
         assertThat(world.crashesInWrite(newcomer, SimulatedDisk.Fault.DIRECTORY_SYNC, passing))

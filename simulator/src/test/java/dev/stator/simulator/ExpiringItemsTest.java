@@ -29,7 +29,7 @@ class ExpiringItemsTest {
                         .withClients(1)
                         .withFaults(List.of())
                         .withBug(bug);
-        SeedSweep sweep = new SeedSweep(options, 1, true, verdict -> {});
+        SeedRunner sweep = new SeedRunner(options, 1, true, verdict -> {});
         // In some histories another check sees a consequence first.
         boolean isCaught =
                 LongStream.range(firstSeed, firstSeed + SEEDS_MAX)

@@ -53,7 +53,7 @@ class FairSharesTest {
 
         Tenants(long seed) {
             super(3, 0, seed);
-            cluster.putAtEase();
+            cluster.setLowUsage();
             createTable(1);
             model = new CostModel(Set.of(cluster.nodes().getFirst().id()), SLOWDOWN);
         }

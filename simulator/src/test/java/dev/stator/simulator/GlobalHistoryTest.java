@@ -6,7 +6,7 @@ import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violation;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Trace;
-import dev.stator.simulator.global.GlobalHistory.Incident;
+import dev.stator.simulator.global.GlobalHistory.RegionIncident;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
 import java.util.Optional;
@@ -32,16 +32,16 @@ class GlobalHistoryTest {
         "SECOND_CLUSTER, DUPLICATE_REFUSED",
         "REMOVED, WRITES_RECONCILED"
     })
-    void regionsConvergeAfterAnIncident(Incident incident, RareEvent event) {
+    void regionsConvergeAfterAnIncident(RegionIncident incident, RareEvent event) {
         RunOptions options = SHORT.withIncident(incident);
         boolean hasHappened = false;
         for (int round = 0; round < SEEDS_MAX && !hasHappened; round++) {
-            long seed = List.of(Incident.values()).indexOf(incident) + (long) round;
+            long seed = List.of(RegionIncident.values()).indexOf(incident) + (long) round;
             Verdict verdict = SimulationRun.verdictOf(seed, options, new Trace(0, _ -> {}));
             assertThat(verdict.violations()).as(options.command(seed)).isEmpty();
-            assertThat(verdict.extent().events().holes())
+            assertThat(verdict.statistics().events().missing())
                     .doesNotContain(RareEvent.TOMBSTONE_PURGED, RareEvent.DIFFERENCE_HEALED);
-            hasHappened = verdict.extent().events().times(event) > 0;
+            hasHappened = verdict.statistics().events().times(event) > 0;
         }
         assertThat(hasHappened).as("%s in %d seeds", event, SEEDS_MAX).isTrue();
     }
@@ -58,10 +58,10 @@ class GlobalHistoryTest {
         "OVERSTATE_ARRIVALS, LARGE_CALLS_LOST",
         "ADMIT_ANY_TERM, SECOND_CLUSTER"
     })
-    void aPlantedBugIsCaught(PlantedBug bug, Incident incident) {
+    void aPlantedBugIsCaught(PlantedBug bug, RegionIncident incident) {
         RunOptions options = SHORT.withFaults(List.of()).withBug(bug).withIncident(incident);
         Optional<Verdict> caught =
-                new SeedSweep(options, 1, true, _ -> {}).run(1, SEEDS_MAX, () -> true);
+                new SeedRunner(options, 1, true, _ -> {}).run(1, SEEDS_MAX, () -> true);
         assertThat(caught.orElseThrow().violations())
                 .map(Violation::property)
                 .containsAnyOf(

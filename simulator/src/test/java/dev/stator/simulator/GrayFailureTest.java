@@ -54,7 +54,7 @@ class GrayFailureTest extends CalmCluster {
                     assertThat(leaders())
                             .as("nothing arrives from %s at %s", from.name(), to.name())
                             .isEqualTo(leaders);
-                    cut.mend();
+                    cut.repair();
                     simulation.runFor(SECOND);
                 }
             }
@@ -78,7 +78,7 @@ class GrayFailureTest extends CalmCluster {
 
             assertThat(failures).as("beside %s", third.name()).isEmpty();
             assertThat(leaders()).isEqualTo(leaders);
-            cut.mend();
+            cut.repair();
             simulation.runFor(RETURN_NANOS);
         }
         assertThat(underWay).as("writes without an answer").isZero();
@@ -95,7 +95,7 @@ class GrayFailureTest extends CalmCluster {
             SimulatedNetwork.Cut cut = cut(cluster.nodes().getFirst(), DEAF);
             for (int millis = 0; millis < deafMillis + 100; millis += 100) {
                 if (millis == deafMillis) {
-                    cut.mend();
+                    cut.repair();
                 }
                 simulation.runFor(100 * MILLIS);
                 servedNanos = leaders().size() == groups ? simulation.nowNanos() : servedNanos;
@@ -190,7 +190,7 @@ class GrayFailureTest extends CalmCluster {
         for (long end = simulation.nowNanos() + nanos; simulation.nowNanos() < end; ) {
             SimulatedNetwork.Cut cut = cut(node, CUT_OFF);
             simulation.runFor(250 * MILLIS);
-            cut.mend();
+            cut.repair();
             simulation.runFor(450 * MILLIS);
         }
     }

@@ -31,7 +31,7 @@ class GrowAndShrinkTest {
         /** Of the four machines that may join, one is in a fourth zone. */
         Busy() {
             super(3, 4);
-            cluster.putAtEase();
+            cluster.setLowUsage();
             createTable(PARTITIONS);
         }
 
@@ -65,17 +65,17 @@ class GrowAndShrinkTest {
     }
 
     private static long wholeReplicas(SimulatedNode node) {
-        return node.replicas().stream().filter(ReplicaStatus::whole).count();
+        return node.replicas().stream().filter(ReplicaStatus::hasItems).count();
     }
 
     @Test
     void replicasSpreadOverNewNodesAndLeaveDrainedOnesAndNoWriteFails() {
         Busy busy = new Busy();
         List<SimulatedNode> founders = busy.cluster.nodes();
-        List<String> zones = founders.stream().map(node -> node.place().zone()).toList();
+        List<String> zones = founders.stream().map(node -> node.descriptor().zone()).toList();
         List<SimulatedNode> newcomers =
-                busy.cluster.apart().stream()
-                        .filter(node -> zones.contains(node.place().zone()))
+                busy.cluster.nonMembers().stream()
+                        .filter(node -> zones.contains(node.descriptor().zone()))
                         .toList();
         int groups = busy.leaders().size();
         assertThat(groups).isGreaterThan(PARTITIONS);

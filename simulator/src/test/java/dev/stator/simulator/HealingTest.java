@@ -27,7 +27,7 @@ class HealingTest {
         SixNodes(long seed) {
             super(3, 4, 8, seed);
             List<String> zones = cluster.nodes().stream().map(OperatedCluster::zone).toList();
-            for (SimulatedNode node : cluster.apart()) {
+            for (SimulatedNode node : cluster.nonMembers()) {
                 if (zones.contains(zone(node))) {
                     join(node);
                 }

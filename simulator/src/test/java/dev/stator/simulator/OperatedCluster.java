@@ -22,13 +22,13 @@ abstract class OperatedCluster extends CalmCluster {
     OperatedCluster(int nodes, int latecomers, int partitions, long seed) {
         super(nodes, latecomers, seed);
         random = new Random(seed);
-        cluster.putAtEase();
+        cluster.setLowUsage();
         createTable(partitions);
         groups = leaders().size();
     }
 
     static String zone(SimulatedNode node) {
-        return node.place().zone();
+        return node.descriptor().zone();
     }
 
     void join(SimulatedNode node) {
@@ -92,7 +92,7 @@ abstract class OperatedCluster extends CalmCluster {
                                 .filter(node -> !gone.contains(node))
                                 .filter(node ->
                                         node.replica(leader.group())
-                                                .filter(ReplicaStatus::whole)
+                                                .filter(ReplicaStatus::hasItems)
                                                 .isPresent())
                                 .map(OperatedCluster::zone)
                                 .distinct()

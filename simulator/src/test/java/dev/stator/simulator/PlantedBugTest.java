@@ -143,7 +143,7 @@ class PlantedBugTest {
         Search search = SEARCHES.getOrDefault(bug, Search.anyFaults(1, 0));
         RunOptions options = RunOptions.DEFAULT.withBug(bug).withFaults(search.faults());
         Optional<Verdict> caught =
-                new SeedSweep(options, 1, true, verdict -> {})
+                new SeedRunner(options, 1, true, verdict -> {})
                         .run(
                                 search.firstSeed(),
                                 search.firstSeed() + search.seedsMax() - 1,

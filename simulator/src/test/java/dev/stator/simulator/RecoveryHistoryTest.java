@@ -6,7 +6,7 @@ import dev.stator.simulator.check.Property;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.feature.Feature;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.simulator.recovery.Incident;
+import dev.stator.simulator.recovery.RecoveryIncident;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ class RecoveryHistoryTest {
         return SimulationRun.verdictOf(seed, options, new Trace(0, _ -> {}));
     }
 
-    private static RunOptions beginningWith(Incident incident) {
+    private static RunOptions beginningWith(RecoveryIncident incident) {
         return RunOptions.DEFAULT.withIncident(incident);
     }
 
@@ -38,12 +38,14 @@ class RecoveryHistoryTest {
 
     /** Only the first history goes on with other incidents. */
     @ParameterizedTest
-    @EnumSource(Incident.class)
-    void everyClaimHolds(Incident incident) {
-        long first = (long) List.of(Incident.values()).indexOf(incident) * SEEDS_OF_EACH_INCIDENT;
+    @EnumSource(RecoveryIncident.class)
+    void everyClaimHolds(RecoveryIncident incident) {
+        long first =
+                (long) List.of(RecoveryIncident.values()).indexOf(incident)
+                        * SEEDS_OF_EACH_INCIDENT;
         passes(first, beginningWith(incident));
         for (int round = 1; round < SEEDS_OF_EACH_INCIDENT; round++) {
-            passes(first + round, beginningWith(incident).withStrikesMax(1));
+            passes(first + round, beginningWith(incident).withFaultsMax(1));
         }
     }
 
@@ -54,8 +56,9 @@ class RecoveryHistoryTest {
         "HIDE_LOST_WINDOWS, DAMAGE, LOSSES",
         "LOAD_SKIPS_ITEM, TRANSFER, CONTENTS"
     })
-    void theSameHistoriesCatchAPlantedBug(PlantedBug bug, Incident incident, Property broken) {
-        RunOptions options = beginningWith(incident).withBug(bug).withStrikesMax(1);
+    void theSameHistoriesCatchAPlantedBug(
+            PlantedBug bug, RecoveryIncident incident, Property broken) {
+        RunOptions options = beginningWith(incident).withBug(bug).withFaultsMax(1);
         assertThat(
                         LongStream.rangeClosed(1, SEARCHED_SEEDS_MAX)
                                 .mapToObj(seed -> run(seed, options))
@@ -66,7 +69,7 @@ class RecoveryHistoryTest {
 
     @Test
     void clocksThatJumpBeyondThePeriodOfATableExpireNothing() {
-        passes(14, beginningWith(Incident.CLOCK_AHEAD).withStrikesMax(1));
+        passes(14, beginningWith(RecoveryIncident.CLOCK_AHEAD).withFaultsMax(1));
     }
 
     @Test
@@ -76,17 +79,17 @@ class RecoveryHistoryTest {
 
     @Test
     void aTableThatWasDeletedWhileClocksWereAheadTakesNoMomentsFromItsEpoch() {
-        passes(85, beginningWith(Incident.CLOCK_AHEAD).withStrikesMax(2));
+        passes(85, beginningWith(RecoveryIncident.CLOCK_AHEAD).withFaultsMax(2));
     }
 
     @Test
     void aTenureWhoseClocksWereAheadGivesTheOriginalNoMomentsOfItsCopy() {
-        passes(11, beginningWith(Incident.RUN_AHEAD).withStrikesMax(2));
+        passes(11, beginningWith(RecoveryIncident.RUN_AHEAD).withFaultsMax(2));
     }
 
     @Test
     void oneSeedIsOneHistory() {
-        RunOptions options = beginningWith(Incident.DISASTER_BESIDE_COPY).withStrikesMax(1);
+        RunOptions options = beginningWith(RecoveryIncident.DISASTER_BESIDE_COPY).withFaultsMax(1);
         assertThat(run(1, options).digest()).isEqualTo(run(1, options).digest());
     }
 }

@@ -142,7 +142,7 @@ class SecondFaultTest {
         }
 
         private SimulatedNode latecomerIn(String zone) {
-            return cluster.apart().stream()
+            return cluster.nonMembers().stream()
                     .filter(node -> zone(node).equals(zone))
                     .findFirst()
                     .orElseThrow();
@@ -182,7 +182,7 @@ class SecondFaultTest {
                 state.add(
                         node.replica(watched)
                                 .map(its ->
-                                        List.of(its.configuration(), its.whole(), its.leads())));
+                                        List.of(its.configuration(), its.hasItems(), its.leads())));
             }
             return state;
         }
@@ -278,13 +278,13 @@ class SecondFaultTest {
 
         private boolean isUnfilled(SimulatedNode node, GroupId group) {
             return emptied.contains(node)
-                    && node.replica(group).filter(ReplicaStatus::whole).isEmpty();
+                    && node.replica(group).filter(ReplicaStatus::hasItems).isEmpty();
         }
 
         /** The operator does no more than to give a zone a node where it has lost all. */
         void awaitWholeGroups() {
             simulation.runFor(SECOND + dice.nextLong(6 * SECOND));
-            for (SimulatedNode spare : cluster.apart()) {
+            for (SimulatedNode spare : cluster.nonMembers()) {
                 if (cluster.nodes().stream()
                         .filter(node -> zone(node).equals(zone(spare)))
                         .allMatch(gone::contains)) {

@@ -21,7 +21,7 @@ import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.feature.Feature;
-import dev.stator.simulator.feature.Pairs;
+import dev.stator.simulator.feature.FeaturePairs;
 import dev.stator.simulator.global.GlobalHistory;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -94,9 +94,9 @@ class SimulationTest {
 
     @Test
     void everyPairOfFeaturesIsInAMixture() {
-        Pairs pairs = new Pairs();
+        FeaturePairs pairs = new FeaturePairs();
         for (Set<Feature> mixture : MIXTURES) {
-            pairs.add(mixture.stream().filter(Pairs.COUNTED::contains).collect(toSet()));
+            pairs.add(mixture.stream().filter(FeaturePairs.COUNTED::contains).collect(toSet()));
         }
         assertThat(pairs.missing()).isEmpty();
     }
@@ -146,14 +146,14 @@ class SimulationTest {
     @Test
     void theScrubRaisesNoFalseAlarmAndHealsAWrongRow() {
         Verdict verdict = pass(1, RunOptions.DEFAULT.withFaultSeconds(3).withOnly(SCRUB));
-        assertThat(verdict.extent().events().times(RareEvent.SCRUB_HEALED)).isPositive();
+        assertThat(verdict.statistics().events().times(RareEvent.SCRUB_HEALED)).isPositive();
     }
 
     @Test
     void nothingIsViolatedWhileTablesAndPartitionsThrottle() {
         Verdict verdict =
                 pass(1, RunOptions.DEFAULT.withFaultSeconds(6).withOnly(THROTTLING, TRANSACTIONS));
-        assertThat(verdict.extent().events().holes())
+        assertThat(verdict.statistics().events().missing())
                 .doesNotContain(
                         RareEvent.REQUEST_THROTTLED,
                         RareEvent.PARTITION_THROTTLED,
@@ -163,7 +163,7 @@ class SimulationTest {
     @Test
     void vectorSearchesAreExactWhileTheirIndexesSplit() {
         Verdict verdict = pass(1, SHORT.withFaultSeconds(4).withClients(1).with(VECTORS, SPLITS));
-        assertThat(verdict.extent().events().holes())
+        assertThat(verdict.statistics().events().missing())
                 .doesNotContain(RareEvent.CACHED_VECTORS_SEARCHED, RareEvent.INDEX_SPLIT);
     }
 
@@ -174,7 +174,7 @@ class SimulationTest {
         Optional<EventCounts> found =
                 LongStream.rangeClosed(22, 82)
                         .mapToObj(seed -> pass(seed, damage))
-                        .map(verdict -> verdict.extent().events())
+                        .map(verdict -> verdict.statistics().events())
                         .filter(events -> events.times(RareEvent.TWO_DAMAGED_BESIDE_LOST_DISK) > 0)
                         .filter(events -> events.times(RareEvent.RANGE_REPAIRED) > 0)
                         .findFirst();
@@ -190,7 +190,7 @@ class SimulationTest {
                         SHORT.withClients(2)
                                 .with(ROLLBACK, Feature.STREAMS)
                                 .withUpgradeFrom(OptionalInt.of(level)));
-        assertThat(verdict.extent().events().times(RareEvent.NODE_ROLLED_BACK)).isPositive();
+        assertThat(verdict.statistics().events().times(RareEvent.NODE_ROLLED_BACK)).isPositive();
     }
 
     @ParameterizedTest
@@ -208,9 +208,9 @@ class SimulationTest {
                         1,
                         MIXED.withClients(2)
                                 .withOnly(all)
-                                .withIncident(GlobalHistory.Incident.AWAY));
-        assertThat(verdict.extent().met()).hasSizeGreaterThan(5);
-        assertThat(verdict.extent().events().holes())
+                                .withIncident(GlobalHistory.RegionIncident.AWAY));
+        assertThat(verdict.statistics().activeFeatures()).hasSizeGreaterThan(5);
+        assertThat(verdict.statistics().events().missing())
                 .doesNotContain(RareEvent.GLOBAL_TABLE_TRIGGERED, RareEvent.GLOBAL_TABLE_RESTORED);
     }
 
@@ -227,7 +227,7 @@ class SimulationTest {
                                 seed,
                                 SHORT.withFaultSeconds(3)
                                         .withClients(1)
-                                        .withIncident(GlobalHistory.Incident.DELETED),
+                                        .withIncident(GlobalHistory.RegionIncident.DELETED),
                                 new Trace(10_000, lines::add))
                         .run();
         lines.addAll(verdict.summary());
@@ -246,8 +246,8 @@ class SimulationTest {
     @Test
     void faultsThatAreLeftOutLeaveTheEarlierOnesAsTheyWere() {
         RunOptions few =
-                RunOptions.DEFAULT.withOnly().withFaults(List.of(Fault.CRASH)).withStrikesMax(2);
+                RunOptions.DEFAULT.withOnly().withFaults(List.of(Fault.CRASH)).withFaultsMax(2);
         Verdict verdict = pass(3, few);
-        assertThat(verdict.extent().strikes()).isEqualTo(2);
+        assertThat(verdict.statistics().faultCount()).isEqualTo(2);
     }
 }

@@ -3,8 +3,8 @@ package dev.stator.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.simulator.cluster.NodeVersions;
 import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.simulator.cluster.Versions;
 import org.junit.jupiter.api.Test;
 
 /** A history demands triggers and healed records exactly when their level has been reached. */
@@ -12,7 +12,7 @@ class VersionsTest {
     @Test
     void theLevelDoesNotRiseWhileAMemberIsDown() {
         CalmCluster calm = new CalmCluster(3) {};
-        Versions versions = calm.cluster.versions();
+        NodeVersions versions = calm.cluster.versions();
         versions.beginAt(9);
         calm.createTable(1);
         for (SimulatedNode node : calm.cluster.nodes()) {

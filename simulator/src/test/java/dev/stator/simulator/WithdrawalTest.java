@@ -56,7 +56,10 @@ class WithdrawalTest {
             for (long step = 0; step < seconds * 10; step++) {
                 simulation.runFor(SECOND / 10);
                 List<String> zones =
-                        withdrawn().stream().map(node -> node.place().zone()).distinct().toList();
+                        withdrawn().stream()
+                                .map(node -> node.descriptor().zone())
+                                .distinct()
+                                .toList();
                 assertThat(zones).as("seed %d (-Dseed)", seed).hasSizeLessThan(2);
                 stepsWithWithdrawal += zones.size();
             }

@@ -15,7 +15,7 @@ import dev.stator.replication.LogEntry;
 import dev.stator.replication.Member;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.cluster.ClusterObserver;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNetwork;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -50,9 +50,9 @@ final class ChangingGroup implements ClusterObserver {
                 new SimulatedCluster(
                         simulation,
                         new SimulatedCluster.Setup(
-                                NODES, 0, false, 1, Timing.DEFAULT, UsualConditions.CALM, bug),
+                                NODES, 0, false, 1, Timing.DEFAULT, UsualConditions.DEFAULT, bug),
                         this);
-        cluster.putAtEase();
+        cluster.setLowUsage();
         cluster.nodes().forEach(SimulatedNode::start);
         simulation.runFor(5 * SECOND);
     }
@@ -133,7 +133,7 @@ final class ChangingGroup implements ClusterObserver {
     }
 
     @Override
-    public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
+    public List<ShardMonitor> monitorsOf(SimulatedNode node, int shard) {
         return List.of(recorder.watchOf(node.id()));
     }
 
@@ -153,7 +153,7 @@ final class ChangingGroup implements ClusterObserver {
         if (!proposed.successors().isEmpty()) {
             SimulatedNetwork.Cut cut = cluster.network().cut();
             proposed.members().forEach(to -> cut.link(proposed.ballot().owner(), to.node()));
-            simulation.after(50 * MILLIS, cut::mend);
+            simulation.after(50 * MILLIS, cut::repair);
         }
     }
 

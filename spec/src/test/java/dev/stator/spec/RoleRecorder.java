@@ -12,7 +12,7 @@ import dev.stator.replication.GroupMessage;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,11 +38,11 @@ final class RoleRecorder {
     }
 
     /** The same for all runs of a node. */
-    ShardWatch watchOf(NodeId node) {
+    ShardMonitor watchOf(NodeId node) {
         return watches.computeIfAbsent(node, Watch::new);
     }
 
-    private final class Watch implements ShardWatch {
+    private final class Watch implements ShardMonitor {
         private final NodeId self;
         private Ballot promised = Ballot.NONE;
         private boolean hasLog;
@@ -188,7 +188,7 @@ final class RoleRecorder {
         }
 
         @Override
-        public void settled(Supplier<List<ReplicaStatus>> replicas) {
+        public void eventEnded(Supplier<List<ReplicaStatus>> replicas) {
             mayStartLog = false;
             leads = false;
             for (ReplicaStatus status : replicas.get()) {
@@ -203,8 +203,8 @@ final class RoleRecorder {
             if (leads) {
                 commits(status.committedLsn());
             }
-            if (status.whole() != hasItems) {
-                hasItems = status.whole();
+            if (status.hasItems() != hasItems) {
+                hasItems = status.hasItems();
                 steps.add(
                         hasItems
                                 ? new RoleStep.Installed(self, promised, status.baseLsn())

@@ -34,7 +34,7 @@ public class SignatureBenchmark extends MicroBenchmark {
 
     private final SigV4Verifier verifier =
             SigV4Verifier.strict(
-                    new SigV4Verifier.Keys(
+                    new SigV4Verifier.StrictConfig(
                             CredentialStore.of(
                                     Map.of(
                                             CREDENTIALS.key().id(),

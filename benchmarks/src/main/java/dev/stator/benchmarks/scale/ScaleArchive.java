@@ -22,8 +22,8 @@ import dev.stator.server.roles.archive.ArchiveAccess;
 import dev.stator.server.roles.archive.StepThread;
 import dev.stator.storageengine.disk.Disk;
 import dev.stator.storageengine.disk.MemoryDisk;
-import dev.stator.storagenode.shard.spool.Bases;
-import dev.stator.storagenode.shard.spool.Marks;
+import dev.stator.storagenode.shard.spool.FullCopies;
+import dev.stator.storagenode.shard.spool.Watermarks;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -201,7 +201,7 @@ final class ScaleArchive implements AutoCloseable {
         }
 
         @Override
-        public void collectWatermarks(Marks.Order order, Runnable then) {
+        public void collectWatermarks(Watermarks.Order order, Runnable then) {
             boolean isPeriodic =
                     NANOSECONDS.toMillis(System.nanoTime() - periodicNanos)
                             >= UPLOAD_MILLIS - STEP_MILLIS;
@@ -215,14 +215,14 @@ final class ScaleArchive implements AutoCloseable {
                         new TimeRecord(
                                 MILLISECONDS.toMicros(wallClockMillis()),
                                 TimeRecord.UncertainInterval.NONE);
-                spool.give(
+                spool.submit(
                         new ArchiveRecord.Watermark(
                                 each.group(),
                                 each.table(),
                                 0,
                                 each.range(),
                                 order.wantedMicros(),
-                                order.demand(),
+                                order.uploadRequest(),
                                 now));
             }
             then.run();
@@ -230,12 +230,12 @@ final class ScaleArchive implements AutoCloseable {
 
         @Override
         public void orderFullCopies(
-                List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener) {
+                List<ArchiveOrders.FullCopyOrder> orders, FullCopies.Listener listener) {
             events.add(() -> takeFullCopies(orders, listener));
         }
 
         private void takeFullCopies(
-                List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener) {
+                List<ArchiveOrders.FullCopyOrder> orders, FullCopies.Listener listener) {
             Map<GroupId, ArchiveOrders.FullCopyOrder> left = new HashMap<>();
             orders.stream()
                     .filter(order -> !taken.contains(order))
@@ -244,7 +244,7 @@ final class ScaleArchive implements AutoCloseable {
             for (LedGroup each : left.isEmpty() ? List.<LedGroup>of() : led.get()) {
                 ArchiveOrders.FullCopyOrder order = left.remove(each.group());
                 if (order != null) {
-                    spool.give(
+                    spool.submit(
                             new ArchiveRecord.FullCopyEnd(
                                     each.group(),
                                     each.table(),

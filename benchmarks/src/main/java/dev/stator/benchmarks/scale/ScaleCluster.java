@@ -22,7 +22,7 @@ import dev.stator.server.endpoint.ClientListener;
 import dev.stator.server.endpoint.Routers;
 import dev.stator.server.roles.archive.NodeArchive;
 import dev.stator.server.roles.node.NodeRuntime;
-import dev.stator.server.roles.runtime.ClusterNews;
+import dev.stator.server.roles.runtime.ClusterContext;
 import dev.stator.server.roles.runtime.JobPorts;
 import dev.stator.server.roles.runtime.KnownThrottling;
 import dev.stator.server.roles.runtime.LoopThread;
@@ -135,7 +135,7 @@ final class ScaleCluster implements AutoCloseable {
                         new Endpoint("127.0.0.1", port),
                         ClientAccess.OPEN,
                         MEMORY,
-                        new ClientListener.Served(
+                        new ClientListener.Backend(
                                 routers,
                                 Optional.empty(),
                                 List.of(),
@@ -163,7 +163,7 @@ final class ScaleCluster implements AutoCloseable {
                         Timing.DEFAULT,
                         RouterCaches.ELSEWHERE,
                         Optional.empty(),
-                        ClusterNews.NONE,
+                        ClusterContext.NONE,
                         MEMORY,
                         Settings.NONE,
                         Optional.of(archive.access()),
@@ -183,7 +183,7 @@ final class ScaleCluster implements AutoCloseable {
                                     : thread;
                         },
                         this::fail);
-        node.know(new NodeList(0, members));
+        node.setNodes(new NodeList(0, members));
         real.put(member.node(), node);
         network.connect(member.node(), node::deliver);
     }

@@ -205,7 +205,7 @@ final class StubNodes implements AutoCloseable {
             PlacementKey to = group.range.to();
             PlacementKey middle =
                     PlacementKey.atHash(from + (((to == null ? -1 : to.hash()) - from) >>> 1));
-            group.leader.sender.tellAdmins(
+            group.leader.sender.sendToAdmins(
                     new SplitMessage.FindingsReported(
                             List.of(
                                     new SplitFinding(
@@ -230,7 +230,7 @@ final class StubNodes implements AutoCloseable {
         running(group.members)
                 .forEach(node -> {
                     node.held.remove(group.id);
-                    node.sender.routes().holdsNoMore(group.id);
+                    node.sender.routes().removeReplica(group.id);
                 });
         group.members =
                 members.stream()
@@ -240,7 +240,7 @@ final class StubNodes implements AutoCloseable {
         running(members)
                 .forEach(node -> {
                     node.held.add(group.id);
-                    node.sender.routes().holds(group.id);
+                    node.sender.routes().addReplica(group.id);
                 });
         groups.put(group.id, group);
         elect(group);
@@ -258,7 +258,7 @@ final class StubNodes implements AutoCloseable {
         if (!next.equals(group.leader)) {
             if (group.leader != null) {
                 group.leader.led.remove(group.id);
-                group.leader.sender.routes().leadsNoMore(group.id);
+                group.leader.sender.routes().removeLed(group.id);
             }
             group.leader = next;
             group.ballotRound++;
@@ -266,7 +266,7 @@ final class StubNodes implements AutoCloseable {
         next.led.put(group.id, new ScaleArchive.LedGroup(group.id, group.table, group.range));
         next.sender
                 .routes()
-                .leads(new GroupRoute(group.id, next.id, group.members, group.ballotRound));
+                .addLed(new GroupRoute(group.id, next.id, group.members, group.ballotRound));
         withUpdates.add(next);
     }
 
@@ -295,19 +295,19 @@ final class StubNodes implements AutoCloseable {
                             cluster.stream().map(ClusterNode::node).toList(),
                             (to, report) ->
                                     network.send(new Envelope(Address.storage(id), to, report)));
-            sender.become(cluster);
+            sender.setNodes(cluster);
             uploader = archive.add(id, () -> List.copyOf(led.values()));
             memDs = new MemDs(Address.memDs(id), network::send, () -> {});
         }
 
         void report() {
-            sender.tellSlice(this);
+            sender.sendPage(this);
             after(REPORT_MILLIS, this::report);
         }
 
         void sendUpdates() {
-            while (sender.hasNews()) {
-                sender.tellNews(this);
+            while (sender.hasUpdates()) {
+                sender.sendUpdates(this);
             }
         }
 
@@ -342,7 +342,7 @@ final class StubNodes implements AutoCloseable {
                         routes.stream()
                                 .filter(route -> route.group().equals(GroupId.SYSTEM))
                                 .forEach(this::follow);
-                case PushNodes(var list) -> sender.become(list.nodes());
+                case PushNodes(var list) -> sender.setNodes(list.nodes());
                 case AskUsage(long callId) ->
                         reply.accept(new UsageReported(callId, NodeUsage.NONE));
                 case OrderSpool order -> {
@@ -381,7 +381,7 @@ final class StubNodes implements AutoCloseable {
 
         private void follow(GroupRoute system) {
             adminLeader = Optional.of(system.leader());
-            sender.follow(system);
+            sender.setSystemRoute(system);
         }
 
         private void change(Group group, List<Member> wanted) {
@@ -410,7 +410,7 @@ final class StubNodes implements AutoCloseable {
                                             parent.members.stream()
                                                     .map(Members::describe)
                                                     .toList())));
-            sender.routes().tellAgain(parent.id);
+            sender.routes().reportAgain(parent.id);
             elect(parent);
             configure(
                     child,

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.server.config.Credential;
 import dev.stator.server.recover.DirectoryVerification;
-import dev.stator.server.recover.Progress;
+import dev.stator.server.recover.ProgressReporter;
 import dev.stator.server.recover.Recovery;
-import dev.stator.server.recover.Report;
+import dev.stator.server.recover.RecoveryReport;
 import dev.stator.server.recover.TargetCluster;
 import dev.stator.server.recover.VerifyState;
 import dev.stator.server.startup.launch.StartException;
@@ -39,7 +39,7 @@ import software.amazon.awssdk.services.dynamodb.model.VectorIndex;
  * alone.
  */
 class RecoverTest {
-    private static final Progress SILENT = new Progress(_ -> {});
+    private static final ProgressReporter SILENT = new ProgressReporter(_ -> {});
 
     @TempDir private Path root;
     private final List<String> lines = new ArrayList<>();
@@ -52,9 +52,9 @@ class RecoverTest {
     private boolean recover(
             List<Path> directories, Optional<Path> output, Optional<TargetCluster> target)
             throws Exception {
-        Recovery.Plan plan =
-                new Recovery.Plan(directories, List.of(), List.of(), output, root, target);
-        return new Recovery(plan, new Report(lines::add), SILENT).run();
+        Recovery.RecoveryPlan plan =
+                new Recovery.RecoveryPlan(directories, List.of(), List.of(), output, root, target);
+        return new Recovery(plan, new RecoveryReport(lines::add), SILENT).run();
     }
 
     private static List<String> filesOf(Path directory) throws IOException {
@@ -252,9 +252,10 @@ class RecoverTest {
     }
 
     private boolean verify(Path directory, Consumer<String> out) throws Exception {
-        VerifyState.Choice state =
-                new VerifyState.Choice(Optional.empty(), root.resolve("state"), false);
-        return DirectoryVerification.run(List.of(directory), state, new Report(out), SILENT);
+        VerifyState.FileOptions state =
+                new VerifyState.FileOptions(Optional.empty(), root.resolve("state"), false);
+        return DirectoryVerification.run(
+                List.of(directory), state, new RecoveryReport(out), SILENT);
     }
 
     @Test

@@ -4,10 +4,10 @@ import static dev.stator.conformance.reference.Page.coded;
 import static dev.stator.conformance.reference.Page.link;
 import static dev.stator.conformance.reference.Page.markdown;
 
+import dev.stator.server.config.EnvironmentVariable;
 import dev.stator.server.config.JavaProperty;
 import dev.stator.server.config.NestedKey;
 import dev.stator.server.config.Setting;
-import dev.stator.server.config.Variable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -57,7 +57,7 @@ public final class ConfigurationPage {
         page.add("## Environment variables");
         page.table(
                 List.of("variable", "default", "meaning"),
-                Stream.of(Variable.values())
+                Stream.of(EnvironmentVariable.values())
                         .map(each ->
                                 List.of(
                                         coded(each.name()),

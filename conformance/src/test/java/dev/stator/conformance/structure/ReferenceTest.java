@@ -10,8 +10,8 @@ import dev.stator.interchange.command.CommandHelp;
 import dev.stator.interchange.command.CommandList;
 import dev.stator.protocol.alarms.AlarmKind;
 import dev.stator.server.cli.StatorCommand;
+import dev.stator.server.config.EnvironmentVariable;
 import dev.stator.server.config.JavaProperty;
-import dev.stator.server.config.Variable;
 import dev.stator.server.monitoring.metrics.Metric;
 import dev.stator.tools.cli.ToolsCommand;
 import java.io.IOException;
@@ -127,7 +127,9 @@ class ReferenceTest {
         }
         assertThat(found("\\b(STATOR_[A-Z_]+|TRAINING_[A-Z_]+)", scripts.toString()))
                 .containsExactlyInAnyOrderElementsOf(
-                        Stream.of(Variable.values()).map(Variable::name).toList());
+                        Stream.of(EnvironmentVariable.values())
+                                .map(EnvironmentVariable::name)
+                                .toList());
     }
 
     @Test
@@ -136,7 +138,10 @@ class ReferenceTest {
         assertThat(found("\"(stator\\.[\\w.]+)\"", sources))
                 .isSubsetOf(Stream.of(JavaProperty.values()).map(JavaProperty::key).toList());
         assertThat(found("\\b(STATOR_[A-Z_]+)", sources))
-                .isSubsetOf(Stream.of(Variable.values()).map(Variable::name).toList());
+                .isSubsetOf(
+                        Stream.of(EnvironmentVariable.values())
+                                .map(EnvironmentVariable::name)
+                                .toList());
         assertThat(
                         Stream.of(AlarmKind.values())
                                 .flatMap(kind -> kind.help().logMessages().stream()))

@@ -1,7 +1,7 @@
 package dev.stator.simulator.capacity;
 
 import dev.stator.model.plot.Plot;
-import dev.stator.simulator.capacity.CapacityTrial.Figure;
+import dev.stator.simulator.capacity.CapacityTrial.Measurement;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -99,14 +99,15 @@ public final class CapacityCommand implements Callable<Integer> {
 
     private boolean measure(List<Integer> counts, PrintWriter out) {
         Map<String, DoubleSummaryStatistics> ranges = new LinkedHashMap<>();
-        List<Figure> missed = new ArrayList<>();
+        List<Measurement> missed = new ArrayList<>();
         for (int count : counts) {
-            List<Figure> figures = CapacityTrial.run(seed * ROUTERS_MAX + count, count);
-            for (Figure figure : figures) {
-                ranges.computeIfAbsent(figure.name(), _ -> new DoubleSummaryStatistics())
-                        .accept(figure.value());
+            List<Measurement> measurements = CapacityTrial.run(seed * ROUTERS_MAX + count, count);
+            for (Measurement measurement : measurements) {
+                ranges.computeIfAbsent(measurement.name(), _ -> new DoubleSummaryStatistics())
+                        .accept(measurement.value());
             }
-            List<Figure> wrong = figures.stream().filter(figure -> !figure.holds()).toList();
+            List<Measurement> wrong =
+                    measurements.stream().filter(measurement -> !measurement.holds()).toList();
             out.println(
                     "routers: "
                             + count

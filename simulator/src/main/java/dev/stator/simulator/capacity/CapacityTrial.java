@@ -2,7 +2,7 @@ package dev.stator.simulator.capacity;
 
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.protocol.throttling.ThrottlingSetting;
-import dev.stator.simulator.cluster.SimulatedNetwork.Sieve;
+import dev.stator.simulator.cluster.SimulatedNetwork.MessageFilter;
 import dev.stator.simulator.cluster.SimulatedNode;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,7 +30,7 @@ final class CapacityTrial {
                     .withPartitionCaps(new ProvisionedThroughput(100_000, 100_000));
 
     /** A measured value, and the range in which it must be. */
-    record Figure(String name, double value, double least, double most) {
+    record Measurement(String name, double value, double least, double most) {
         boolean holds() {
             return least <= value && value <= most;
         }
@@ -43,7 +43,7 @@ final class CapacityTrial {
 
     private final LoadedTable table;
     private final int routers;
-    private final List<Figure> figures = new ArrayList<>();
+    private final List<Measurement> measurements = new ArrayList<>();
     private final double overload;
 
     /**
@@ -59,7 +59,7 @@ final class CapacityTrial {
     }
 
     /** Runs all steps. */
-    static List<Figure> run(long seed, int routers) {
+    static List<Measurement> run(long seed, int routers) {
         CapacityTrial trial = new CapacityTrial(seed, routers, UNITS_EACH);
         trial.steady();
         trial.shift();
@@ -68,12 +68,12 @@ final class CapacityTrial {
         trial.cutOneRouterOff();
         trial.loseGacBelowTheProvision();
         trial.killTheGacNode();
-        trial.figures.add(smallTable(seed, routers));
-        return trial.figures();
+        trial.measurements.add(smallTable(seed, routers));
+        return trial.measurements();
     }
 
-    List<Figure> figures() {
-        return List.copyOf(figures);
+    List<Measurement> measurements() {
+        return List.copyOf(measurements);
     }
 
     void steady() {
@@ -95,18 +95,19 @@ final class CapacityTrial {
     }
 
     void loseOneGac() {
-        Sieve lost = table.loseClaims(table.cluster().nodes(), table.gacNodes().subList(0, 1));
+        MessageFilter lost =
+                table.loseClaims(table.cluster().nodes(), table.gacNodes().subList(0, 1));
         expectProvision("from the loss of the table's GAC");
-        lost.mend();
+        lost.repair();
         expectProvision("from its return");
     }
 
     void loseAllGacs() {
-        Sieve lost = table.loseClaims(table.cluster().nodes(), table.gacNodes());
+        MessageFilter lost = table.loseClaims(table.cluster().nodes(), table.gacNodes());
         table.offer(overload, REFRESH_SECONDS);
         // Shares are estimates, and those of idle routers go unused.
         expectPercent("2 s after the loss of all GACs", 85, 100 + 100.0 * routers / 16);
-        lost.mend();
+        lost.repair();
         table.offer(overload, 2 * REFRESH_SECONDS);
         expectProvision("4 s after their return");
     }
@@ -117,10 +118,10 @@ final class CapacityTrial {
         Arrays.fill(even, 1);
         table.spread(even);
         List<SimulatedNode> router = table.cluster().nodes().subList(0, 1);
-        Sieve lost = table.loseClaims(router, table.gacNodes().subList(0, 1));
+        MessageFilter lost = table.loseClaims(router, table.gacNodes().subList(0, 1));
         expectPercent(
                 "while two GACs are in use", 100 - TOLERANCE_PERCENT, 200 + TOLERANCE_PERCENT);
-        lost.mend();
+        lost.repair();
         table.offer(overload, 2 * REFRESH_SECONDS);
     }
 
@@ -128,17 +129,18 @@ final class CapacityTrial {
     void loseGacBelowTheProvision() {
         table.offer(PROVISION / 2.0, 3 * REFRESH_SECONDS);
         int from = table.now();
-        Sieve lost = table.loseClaims(table.cluster().nodes(), table.gacNodes().subList(0, 1));
+        MessageFilter lost =
+                table.loseClaims(table.cluster().nodes(), table.gacNodes().subList(0, 1));
         table.offer(PROVISION / 2.0, 3 * REFRESH_SECONDS);
-        lost.mend();
+        lost.repair();
         table.offer(PROVISION / 2.0, REFRESH_SECONDS);
         double refused = sum(from, second -> second.throttled + second.failed);
-        figures.add(
-                new Figure(
+        measurements.add(
+                new Measurement(
                         "units refused at half the provision, as the GAC vanishes", refused, 0, 0));
         double[] slowest = table.outcomes().series(from, table.now(), it -> it.slowestNanos / 1e6);
         double millis = Arrays.stream(slowest).max().orElseThrow();
-        figures.add(new Figure("ms of the slowest write meanwhile", millis, 0, 300));
+        measurements.add(new Measurement("ms of the slowest write meanwhile", millis, 0, 300));
     }
 
     /** The node loses its router and its replicas too, so the window begins after the elections. */
@@ -152,13 +154,14 @@ final class CapacityTrial {
     }
 
     /** Returns what a table of five units serves in a minute, with its burst spent. */
-    static Figure smallTable(long seed, int routers) {
+    static Measurement smallTable(long seed, int routers) {
         LoadedTable small = new LoadedTable(seed, routers, ThrottlingSetting.DEFAULT);
         small.create(Optional.of(new ProvisionedThroughput(5, 5)));
         small.offer(50, REFRESH_SECONDS);
         small.offer(small.random().nextDouble(8, 50), 60);
         double[] served = small.outcomes().series(REFRESH_SECONDS, small.now(), it -> it.served);
-        return new Figure("units a minute of a table of 5", Arrays.stream(served).sum(), 270, 330);
+        return new Measurement(
+                "units a minute of a table of 5", Arrays.stream(served).sum(), 270, 330);
     }
 
     /** Returns weights from nearly even to nearly all on one router. */
@@ -177,10 +180,11 @@ final class CapacityTrial {
         int from = table.now();
         table.offer(overload, WINDOW_SECONDS);
         double percent = 100 * sum(from, second -> second.served) / (PROVISION * WINDOW_SECONDS);
-        figures.add(new Figure("% of the provision in 10 s, " + when, percent, least, most));
+        measurements.add(
+                new Measurement("% of the provision in 10 s, " + when, percent, least, most));
     }
 
-    private double sum(int from, ToDoubleFunction<Outcomes.Second> value) {
+    private double sum(int from, ToDoubleFunction<WriteOutcomes.Second> value) {
         return Arrays.stream(table.outcomes().series(from, table.now(), value)).sum();
     }
 }

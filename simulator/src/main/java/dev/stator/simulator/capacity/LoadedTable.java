@@ -71,7 +71,7 @@ final class LoadedTable {
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
     private final List<SimulatedNode> routers;
-    private final Outcomes outcomes = new Outcomes();
+    private final WriteOutcomes outcomes = new WriteOutcomes();
 
     private double[] routerWeights;
     private List<String> hotKeys = List.of();
@@ -93,7 +93,7 @@ final class LoadedTable {
                                 false,
                                 1,
                                 Timing.DEFAULT,
-                                UsualConditions.CALM,
+                                UsualConditions.DEFAULT,
                                 PlantedBug.NONE),
                         new NoFailures());
         random = simulation.split();
@@ -123,7 +123,7 @@ final class LoadedTable {
                                 new ThroughputSettings(
                                         provision, Optional.empty(), Optional.empty()))
                         .build();
-        routers.getFirst().request(new Write(0, false), create);
+        routers.getFirst().request(new PendingPut(0, false), create);
         simulation.runUntil(
                 () ->
                         cluster.findTable(NAME)
@@ -155,7 +155,7 @@ final class LoadedTable {
         return random;
     }
 
-    Outcomes outcomes() {
+    WriteOutcomes outcomes() {
         return outcomes;
     }
 
@@ -194,16 +194,16 @@ final class LoadedTable {
 
     /** Returns the GAC nodes in the order in which routers try them for the table. */
     List<SimulatedNode> gacNodes() {
-        return new GacRing(cluster.nodes().stream().map(SimulatedNode::place).toList())
+        return new GacRing(cluster.nodes().stream().map(SimulatedNode::descriptor).toList())
                 .nodesFor(table().id()).stream().map(cluster::node).toList();
     }
 
     /** The claims of these routers do not reach these GAC nodes, and nobody says so. */
-    SimulatedNetwork.Sieve loseClaims(List<SimulatedNode> from, List<SimulatedNode> to) {
-        SimulatedNetwork.Sieve sieve =
-                cluster.network().sieve(new MessageKind(TokenMessage.AskTokens.class), 0);
-        from.forEach(router -> to.forEach(gac -> sieve.link(router.id(), gac.id())));
-        return sieve;
+    SimulatedNetwork.MessageFilter loseClaims(List<SimulatedNode> from, List<SimulatedNode> to) {
+        SimulatedNetwork.MessageFilter filter =
+                cluster.network().filter(new MessageKind(TokenMessage.AskTokens.class), 0);
+        from.forEach(router -> to.forEach(gac -> filter.link(router.id(), gac.id())));
+        return filter;
     }
 
     /** Offers so many write units a second, for so long. */
@@ -234,7 +234,7 @@ final class LoadedTable {
                                 ReturnValue.NONE,
                                 ReturnConsumedCapacity.NONE,
                                 ReturnItemCollectionMetrics.NONE));
-        Write write = new Write(unitsEach, hotKeys.contains(key));
+        PendingPut write = new PendingPut(unitsEach, hotKeys.contains(key));
         outcomes.at(now()).offered += unitsEach;
         if (!nextRouter().request(write, put)) {
             write.lost();
@@ -261,12 +261,12 @@ final class LoadedTable {
         return routers.get(router);
     }
 
-    private final class Write implements ClientCall {
+    private final class PendingPut implements ClientCall {
         private final int units;
         private final boolean isHot;
         private final long sentAtNanos = simulation.nowNanos();
 
-        Write(int units, boolean isHot) {
+        PendingPut(int units, boolean isHot) {
             this.isHot = isHot;
             this.units = units;
         }

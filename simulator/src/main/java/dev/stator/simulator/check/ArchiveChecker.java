@@ -68,7 +68,7 @@ public final class ArchiveChecker {
 
     private Epoch epochOf(ArchiveStatus status) {
         return new Epoch(
-                archive.place().contents(),
+                archive.location().contents(),
                 archive.seal(),
                 archive.cluster().toString(),
                 status.epoch());
@@ -79,13 +79,13 @@ public final class ArchiveChecker {
     }
 
     /** Reads a table at a moment, for the checker of restores to judge. */
-    public void read(ArchiveStatus status, TableId table, long micros, RestoreChecker judge)
+    public void read(ArchiveStatus status, TableId table, long micros, RestoreChecker checker)
             throws IOException {
         Map<PlacementKey, Integer> hashes = new HashMap<>();
         rows(reader(status).at(table, KeyRange.ALL, micros))
                 .forEach((key, row) ->
                         hashes.put(key, StoredItem.parse(row.unsafeArray()).item().hashCode()));
-        judge.read(table, micros, hashes);
+        checker.read(table, micros, hashes);
     }
 
     private static SortedMap<PlacementKey, Bytes> rows(ArchivedItems items) throws IOException {
@@ -116,14 +116,14 @@ public final class ArchiveChecker {
             ArchiveReader reader = reader(status.get());
             Optional<String> first = Optional.empty();
             for (GroupId group : List.copyOf(groups)) {
-                Optional<String> obstacle = rebuild(reader, group);
-                if (obstacle.isEmpty()) {
+                Optional<String> problem = rebuild(reader, group);
+                if (problem.isEmpty()) {
                     groups.remove(group);
                 } else if (first.isEmpty()) {
                     first =
-                            obstacle.map(what ->
+                            problem.map(what ->
                                     "group %s %s; %s"
-                                            .formatted(group, what, Words.of(status.get())));
+                                            .formatted(group, what, Descriptions.of(status.get())));
                 }
             }
             return first;

@@ -46,16 +46,16 @@ public final class AtRestChecker {
                 nodes.add(node);
             }
         }
-        ReplicaDescriptor system = cluster.present(cluster.systemReplica());
+        ReplicaDescriptor system = cluster.withCurrentMembers(cluster.systemReplica());
         groups.put(system.group(), system);
     }
 
     /** What is not yet as it is to stay; empty where all is. */
-    public static Optional<String> unsettled(SimulatedCluster cluster) {
-        return new AtRestChecker(cluster).unsettled();
+    public static Optional<String> firstProblem(SimulatedCluster cluster) {
+        return new AtRestChecker(cluster).firstProblem();
     }
 
-    private Optional<String> unsettled() {
+    private Optional<String> firstProblem() {
         return metadata().or(this::hosted).or(this::leftovers).or(this::logs).or(this::routers);
     }
 
@@ -81,7 +81,7 @@ public final class AtRestChecker {
         Optional<MemDs> first = Optional.empty();
         for (SimulatedNode node : nodes) {
             Optional<MemDs> memDs = node.memDs();
-            if (!node.place().has(NodeRole.MEMDS)) {
+            if (!node.descriptor().has(NodeRole.MEMDS)) {
                 if (memDs.isPresent() && memDs.get().tableCount() > 0) {
                     return Optional.of(node.name() + " knows tables, and is no MemDS node");
                 }
@@ -102,20 +102,20 @@ public final class AtRestChecker {
         }
         for (TableDescriptor table : first.map(AtRestChecker::tablesOf).orElse(List.of())) {
             for (ReplicaDescriptor group : SimulatedCluster.groupsOf(table)) {
-                ReplicaDescriptor present = cluster.present(group);
+                ReplicaDescriptor present = cluster.withCurrentMembers(group);
                 groups.put(group.group(), cluster.keepsLogReplica(present) ? present : group);
-                Optional<NodeId> told =
+                Optional<NodeId> leader =
                         first.get()
                                 .find(
                                         new TableId(group.tableId()),
                                         new PartitionSelector.At(group.range().from()))
                                 .flatMap(PartitionRoute::leader);
-                if (told.isEmpty() || !leads(cluster.node(told.get()), group.group())) {
+                if (leader.isEmpty() || !leads(cluster.node(leader.get()), group.group())) {
                     return Optional.of(
                             "MemDS says that group %s is led by %s"
                                     .formatted(
                                             group.group(),
-                                            told.map(id -> cluster.node(id).name())
+                                            leader.map(id -> cluster.node(id).name())
                                                     .orElse("nobody")));
                 }
             }
@@ -151,13 +151,13 @@ public final class AtRestChecker {
                         "%s lacks these groups: %s. It has these in excess: %s"
                                 .formatted(
                                         node.name(),
-                                        Words.list(missing, GroupId::toString),
-                                        Words.list(
+                                        Descriptions.list(missing, GroupId::toString),
+                                        Descriptions.list(
                                                 strays,
                                                 stray ->
                                                         stray.group()
                                                                 + ", where it "
-                                                                + Words.of(stray))));
+                                                                + Descriptions.of(stray))));
             }
         }
         return Optional.empty();
@@ -176,7 +176,7 @@ public final class AtRestChecker {
             if (node.openViews() > 0) {
                 return Optional.of(node.name() + " has open views of its store");
             }
-            boolean repairs = cluster.setup().usual().snapshotLevel() >= FeatureLevel.REPAIRS;
+            boolean repairs = cluster.setup().usual().shardLevel() >= FeatureLevel.REPAIRS;
             if (repairs && !node.store().damage().isEmpty()) {
                 return Optional.of(node.name() + " has damage: " + node.store().damage());
             }
@@ -199,7 +199,7 @@ public final class AtRestChecker {
                             "the store of %s has a position of group %s, which is no more"
                                     .formatted(node.name(), group));
                 }
-                if (node.isVoid(group) && cluster.keepsLogReplica(groups.get(group))) {
+                if (node.lacksItems(group) && cluster.keepsLogReplica(groups.get(group))) {
                     continue;
                 }
                 if (position.getValue().isNoStore()) {
@@ -275,7 +275,7 @@ public final class AtRestChecker {
                                             node.name(),
                                             replica.group(),
                                             replica.baseLsn(),
-                                            Words.of(replica)));
+                                            Descriptions.of(replica)));
                 }
             }
         }

@@ -15,7 +15,7 @@ import dev.stator.protocol.store.StoreWrite;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.ClusterObserver;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
@@ -59,7 +59,7 @@ public final class Checkers implements ClusterObserver {
     private final Simulation simulation;
     private final Guarantees guarantees;
     private long lastCrashNanos = Long.MIN_VALUE;
-    private Consumer<StoreBatch> follower = _ -> {};
+    private Consumer<StoreBatch> batchListener = _ -> {};
     private Optional<GrayFailureChecker> grayFailure = Optional.empty();
     private long undecidedItems;
 
@@ -210,12 +210,12 @@ public final class Checkers implements ClusterObserver {
 
     /** Tells the checker of transactions which versions of an item were made. */
     public void versionsOf(ItemKey key, byte[] storeKey) {
-        serializability.versions(key, versions.madeOf(storeKey));
+        serializability.versions(key, versions.writeIdsOf(storeKey));
     }
 
     /** Gives each batch that a replica applies to a checker from outside, too. */
-    public void follow(Consumer<StoreBatch> applied) {
-        follower = follower.andThen(applied);
+    public void addBatchListener(Consumer<StoreBatch> applied) {
+        batchListener = batchListener.andThen(applied);
     }
 
     /** Something that clients must never be told. */
@@ -224,7 +224,7 @@ public final class Checkers implements ClusterObserver {
     }
 
     public void unexpectedAnswer(String request, ApiError error) {
-        unexpectedAnswer(request, Words.of(error));
+        unexpectedAnswer(request, Descriptions.of(error));
     }
 
     /** Checks the items up to the first violation, once all calls have ended. */
@@ -233,7 +233,7 @@ public final class Checkers implements ClusterObserver {
             if (!violations.isEmpty()) {
                 return;
             }
-            switch (linearizability(guarantees.given(item.getValue()))) {
+            switch (linearizability(guarantees.checkable(item.getValue()))) {
                 case LinearizabilityChecker.Result.Linearizable() -> {}
                 case LinearizabilityChecker.Result.Undecided() -> {
                     undecidedItems++;
@@ -244,16 +244,18 @@ public final class Checkers implements ClusterObserver {
                                 Property.LINEARIZABILITY,
                                 item.getKey()
                                         + ": "
-                                        + inWords(explanation, guarantees.given(item.getValue())));
+                                        + readable(
+                                                explanation,
+                                                guarantees.checkable(item.getValue())));
             }
         }
     }
 
     /** The model's explanation quotes calls as records. */
-    static String inWords(String explanation, List<ItemOperation> operations) {
+    static String readable(String explanation, List<ItemOperation> operations) {
         String text = explanation;
         for (ItemOperation operation : operations) {
-            text = text.replace(operation.toString(), Words.of(operation));
+            text = text.replace(operation.toString(), Descriptions.of(operation));
         }
         return text;
     }
@@ -285,18 +287,18 @@ public final class Checkers implements ClusterObserver {
     // ---- ClusterObserver
 
     @Override
-    public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
-        List<ShardWatch> watches =
+    public List<ShardMonitor> monitorsOf(SimulatedNode node, int shard) {
+        List<ShardMonitor> monitors =
                 new ArrayList<>(
                         List.of(
-                                syncedLogs.watchOf(node, shard),
-                                flushes.watchOf(node),
-                                feeds.watch(),
-                                searches.watch(),
+                                syncedLogs.monitorOf(node, shard),
+                                flushes.monitorOf(node),
+                                feeds.monitor(),
+                                searches.monitor(),
                                 levels,
-                                new GrantChecker(node, violations)));
-        watches.addAll(restores.watches());
-        return watches;
+                                new LeaseChecker(node, violations)));
+        monitors.addAll(restores.monitors());
+        return monitors;
     }
 
     @Override
@@ -322,13 +324,13 @@ public final class Checkers implements ClusterObserver {
     public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {
         serving.check(node, replicas);
         roles.check(node, replicas);
-        throttling.shown(replicas);
-        grayFailure.ifPresent(it -> it.shown(replicas));
+        throttling.observed(replicas);
+        grayFailure.ifPresent(it -> it.observed(replicas));
     }
 
     @Override
     public void applied(SimulatedNode node, StoreBatch batch) {
-        follower.accept(batch);
+        batchListener.accept(batch);
         log.applied(node.id(), batch);
         expiryOrder.applied(batch);
         for (StoreWrite row : batch.child().map(StoreBatch::writes).orElse(List.of())) {
@@ -347,8 +349,8 @@ public final class Checkers implements ClusterObserver {
     }
 
     @Override
-    public void filled(SimulatedNode node, GroupId group) {
-        log.snapshots().filled(node, group);
+    public void snapshotInstalled(SimulatedNode node, GroupId group) {
+        log.snapshots().snapshotInstalled(node, group);
     }
 
     @Override

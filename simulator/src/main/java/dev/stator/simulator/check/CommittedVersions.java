@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /** What every item was, one committed write after the other. The maps are never iterated. */
-final class CommittedVersions implements CommittedWrites {
+final class CommittedVersions implements CommitListener {
 
     /**
      * @param writeId of the call that made the version; zero where the item is not there
@@ -51,15 +51,15 @@ final class CommittedVersions implements CommittedWrites {
      * The writes that made an item what it was, in their order; deletes are left out, and where an
      * item was written again as it was, which a transaction does that checks it.
      */
-    List<Long> madeOf(byte[] storeKey) {
-        List<Long> made = new ArrayList<>();
+    List<Long> writeIdsOf(byte[] storeKey) {
+        List<Long> writeIds = new ArrayList<>();
         for (Version version : of(storeKey)) {
-            boolean again = !made.isEmpty() && made.getLast() == version.writeId();
+            boolean again = !writeIds.isEmpty() && writeIds.getLast() == version.writeId();
             if (version.writeId() != 0 && !again) {
-                made.add(version.writeId());
+                writeIds.add(version.writeId());
             }
         }
-        return made;
+        return writeIds;
     }
 
     /** The place of the last version with this identifier, or -1. */

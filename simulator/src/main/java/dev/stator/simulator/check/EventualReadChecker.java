@@ -52,7 +52,7 @@ public final class EventualReadChecker {
                     "an eventual read of "
                             + key
                             + " saw "
-                            + Words.of(seen)
+                            + Descriptions.of(seen)
                             + ", which was never committed");
             return;
         }
@@ -72,7 +72,7 @@ public final class EventualReadChecker {
             violations.add(
                     Property.EVENTUAL_READS,
                     "an eventual read of %s saw %s, which it was no more for %.3f s"
-                            .formatted(key, Words.of(seen), staleNanos / NANOS_PER_SECOND));
+                            .formatted(key, Descriptions.of(seen), staleNanos / NANOS_PER_SECOND));
         }
     }
 

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Each write gives its item a new token, and a client's delete names the token that it removes.
  * The sets are never iterated.
  */
-public final class ExpiryChecker implements CommittedWrites {
+public final class ExpiryChecker implements CommitListener {
 
     /** Items that expire later than this from now outlive the history. */
     public static final long FAR_SECONDS = TimeUnit.HOURS.toSeconds(1);
@@ -48,16 +48,16 @@ public final class ExpiryChecker implements CommittedWrites {
 
     private final Simulation simulation;
     private final Violations violations;
-    private final SequencedMap<ByteBuffer, Version> present = new LinkedHashMap<>();
+    private final SequencedMap<ByteBuffer, ExpiringItem> present = new LinkedHashMap<>();
 
     /** Transactions hold these for as long as it takes to find that their coordinator is gone. */
     private final Set<ItemKey> transacted = new HashSet<>();
 
     // By the token of what is deleted:
-    private final Set<Long> askedFor = new HashSet<>();
+    private final Set<Long> deleteRequested = new HashSet<>();
     private final Set<Long> acknowledged = new HashSet<>();
     private final Set<Long> expired = new HashSet<>();
-    private final Set<Long> toldAsExpired = new HashSet<>();
+    private final Set<Long> streamedAsExpired = new HashSet<>();
 
     private List<WallClock> clocks = List.of();
     private List<NodeClock> monotonicClocks = List.of();
@@ -72,7 +72,8 @@ public final class ExpiryChecker implements CommittedWrites {
      * @param seconds when it expires; zero where it does not say
      * @param sinceMillis when a replica first applied it
      */
-    private record Version(ItemKey key, Item item, long token, long seconds, long sinceMillis) {}
+    private record ExpiringItem(
+            ItemKey key, Item item, long token, long seconds, long sinceMillis) {}
 
     ExpiryChecker(Simulation simulation, Violations violations) {
         this.simulation = simulation;
@@ -85,7 +86,7 @@ public final class ExpiryChecker implements CommittedWrites {
      * @param all the wall clocks of all machines
      * @param monotonic their other clocks, by which they carry each other's time forward
      */
-    public void watch(String name, long id, List<WallClock> all, List<NodeClock> monotonic) {
+    public void monitor(String name, long id, List<WallClock> all, List<NodeClock> monotonic) {
         tableName = name;
         tableId = id;
         clocks = List.copyOf(all);
@@ -125,7 +126,7 @@ public final class ExpiryChecker implements CommittedWrites {
 
     /** A client is about to ask for the delete of the item that has this token. */
     public void deleting(long token) {
-        askedFor.add(token);
+        deleteRequested.add(token);
     }
 
     /** It was told that its delete was done. */
@@ -138,21 +139,21 @@ public final class ExpiryChecker implements CommittedWrites {
 
     @Override
     public void committed(StoreWrite write) {
-        ByteBuffer place = ByteBuffer.wrap(write.key());
-        if (place.getLong(0) != tableId) {
+        ByteBuffer storeKey = ByteBuffer.wrap(write.key());
+        if (storeKey.getLong(0) != tableId) {
             return;
         }
         if (write instanceof StoreWrite.Put(var _, StoreValue value)) {
             Item item = StoredItem.parse(value).item();
             ItemImage image = WorkloadItems.image(item);
-            Version version =
-                    new Version(
+            ExpiringItem version =
+                    new ExpiringItem(
                             WorkloadItems.key(tableName, item),
                             item,
                             image.token().orElseThrow(),
                             image.count().orElse(0),
                             nowMillis());
-            Version before = present.put(place, version);
+            ExpiringItem before = present.put(storeKey, version);
             if (before != null
                     && mayBeEnabled
                     && mayHaveExpired(before)
@@ -160,18 +161,18 @@ public final class ExpiryChecker implements CommittedWrites {
                 simulation.happened(RareEvent.EXPIRED_ITEM_RENEWED);
             }
         } else {
-            Optional.ofNullable(present.remove(place)).ifPresent(this::removed);
+            Optional.ofNullable(present.remove(storeKey)).ifPresent(this::removed);
         }
     }
 
-    private void removed(Version version) {
+    private void removed(ExpiringItem version) {
         if (mayBeEnabled && mayHaveExpired(version)) {
             expired.add(version.token());
-            if (!askedFor.contains(version.token())) {
+            if (!deleteRequested.contains(version.token())) {
                 simulation.happened(RareEvent.ITEM_EXPIRED);
             }
             checkInTime(version);
-        } else if (!askedFor.contains(version.token())) {
+        } else if (!deleteRequested.contains(version.token())) {
             violations.add(
                     Property.TIME_TO_LIVE,
                     "%s with the time %d is deleted at %d, where %s"
@@ -183,7 +184,7 @@ public final class ExpiryChecker implements CommittedWrites {
         }
     }
 
-    private boolean mayHaveExpired(Version version) {
+    private boolean mayHaveExpired(ExpiringItem version) {
         long latestMillis = clocks.stream().mapToLong(WallClock::latestMillis).max().orElse(0);
         latestMillis += gainedMillis();
         return version.seconds() > nowMillis() / 1_000 - AGE_SECONDS_MAX
@@ -199,7 +200,7 @@ public final class ExpiryChecker implements CommittedWrites {
     }
 
     /** Whether an item with this time expires within the history. */
-    boolean isNear(long seconds) {
+    boolean expiresInHistory(long seconds) {
         long nowSeconds = nowMillis() / 1_000;
         return seconds > nowSeconds - AGE_SECONDS_MAX && seconds < nowSeconds + FAR_SECONDS;
     }
@@ -207,7 +208,7 @@ public final class ExpiryChecker implements CommittedWrites {
     // ---- Progress
 
     /** Faults have stopped. */
-    public void calm() {
+    public void faultsStopped() {
         recoveredMillis =
                 nowMillis() + TimeUnit.NANOSECONDS.toMillis(ProgressChecker.RECOVERY_NANOS);
     }
@@ -219,8 +220,10 @@ public final class ExpiryChecker implements CommittedWrites {
 
     /** Whether all items are gone that expire within the history; checks that none is overdue. */
     public boolean areAllGone() {
-        List<Version> left =
-                present.values().stream().filter(version -> isNear(version.seconds())).toList();
+        List<ExpiringItem> left =
+                present.values().stream()
+                        .filter(version -> expiresInHistory(version.seconds()))
+                        .toList();
         left.forEach(this::checkInTime);
         return left.isEmpty();
     }
@@ -232,7 +235,7 @@ public final class ExpiryChecker implements CommittedWrites {
                 : LATE_MILLIS_MAX;
     }
 
-    private void checkInTime(Version version) {
+    private void checkInTime(ExpiringItem version) {
         long freeMillis = transacted.contains(version.key()) ? releasedMillis : recoveredMillis;
         long dueMillis =
                 Math.max(
@@ -254,7 +257,7 @@ public final class ExpiryChecker implements CommittedWrites {
      *
      * @param removed the item, where the record tells of its delete
      */
-    public void told(String table, Optional<Item> removed, boolean byService) {
+    public void checkRecord(String table, Optional<Item> removed, boolean byService) {
         if (!table.equals(tableName) || removed.isEmpty()) {
             if (byService) {
                 violations.add(
@@ -264,22 +267,22 @@ public final class ExpiryChecker implements CommittedWrites {
             return;
         }
         long token = WorkloadItems.image(removed.get()).token().orElseThrow();
-        if (!(byService ? expired : askedFor).contains(token)) {
+        if (!(byService ? expired : deleteRequested).contains(token)) {
             violations.add(
                     Property.TIME_TO_LIVE,
                     "the delete of %s is told as that of %s"
                             .formatted(
-                                    Words.of(removed.get()),
+                                    Descriptions.of(removed.get()),
                                     byService ? "the service" : "a client"));
         } else if (byService) {
-            toldAsExpired.add(token);
+            streamedAsExpired.add(token);
             simulation.happened(RareEvent.EXPIRY_TOLD);
             checkOneAuthor(token);
         }
     }
 
     private void checkOneAuthor(long token) {
-        if (acknowledged.contains(token) && toldAsExpired.contains(token)) {
+        if (acknowledged.contains(token) && streamedAsExpired.contains(token)) {
             violations.add(
                     Property.TIME_TO_LIVE,
                     "a client's delete of v" + token + " is told as an expiry");
@@ -298,7 +301,7 @@ public final class ExpiryChecker implements CommittedWrites {
     }
 
     /** All is quiet, and something does not come to be as it must. */
-    public void unsettled(String what) {
+    public void violated(String what) {
         violations.add(Property.TIME_TO_LIVE, what);
     }
 }

@@ -109,7 +109,7 @@ public final class ExpiryOrderChecker {
     }
 
     private boolean mayStay(byte[] row, ReplicaDescriptor group) {
-        return !expiries.isNear(StoreKey.secondsOfExpiry(row))
+        return !expiries.expiresInHistory(StoreKey.secondsOfExpiry(row))
                 && (found.contains(ByteBuffer.wrap(row))
                         || !group.range().contains(StoreKey.keyOfExpiry(row)));
     }

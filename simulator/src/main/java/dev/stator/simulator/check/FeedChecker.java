@@ -17,7 +17,7 @@ import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,7 +43,7 @@ final class FeedChecker {
     private final Map<GroupId, Partition> partitions = new HashMap<>();
 
     /** The entry under a key of an index is to be put or deleted, by a record of the table. */
-    private record Owed(long lsn, TableId index, PlacementKey key, boolean isPut) {
+    private record PendingChange(long lsn, TableId index, PlacementKey key, boolean isPut) {
         @Override
         public String toString() {
             return "the record of LSN %d, though index %s has yet to %s the entry of key %s"
@@ -57,8 +57,8 @@ final class FeedChecker {
         private long committedLsn;
 
         // Of a table:
-        private Optional<TableMetadata> catalog = Optional.empty();
-        private final List<Owed> owed = new ArrayList<>();
+        private Optional<TableMetadata> metadata = Optional.empty();
+        private final List<PendingChange> pending = new ArrayList<>();
 
         /** Of an index, by the partition of its table. */
         private final Map<GroupId, Long> positions = new HashMap<>();
@@ -67,14 +67,14 @@ final class FeedChecker {
             this.origin = origin;
         }
 
-        boolean isTargetOf(Owed change) {
+        boolean isTargetOf(PendingChange change) {
             return change.index().value() == origin.tableId()
                     && origin.range().contains(change.key())
                     && splitOff.stream().noneMatch(range -> range.contains(change.key()));
         }
 
         List<SecondaryIndex.Global> indexes() {
-            return catalog.map(TableMetadata::kept).orElse(List.of());
+            return metadata.map(TableMetadata::kept).orElse(List.of());
         }
     }
 
@@ -82,12 +82,12 @@ final class FeedChecker {
         this.violations = violations;
     }
 
-    ShardWatch watch() {
-        return new Watch();
+    ShardMonitor monitor() {
+        return new Monitor();
     }
 
     /** Finds the entry of each batch that is the first of its LSN. */
-    private final class Watch implements ShardWatch {
+    private final class Monitor implements ShardMonitor {
         private final Map<GroupId, NavigableMap<Long, LogEntry>> logs = new HashMap<>();
 
         @Override
@@ -132,28 +132,28 @@ final class FeedChecker {
 
     private void committed(Partition partition, LogEntry entry) {
         switch (CommandCodec.decode(entry.payload())) {
-            case Command.TableDefined(TableMetadata catalog, var _) ->
-                    define(partition, Optional.of(catalog));
+            case Command.TableDefined(TableMetadata metadata, var _) ->
+                    define(partition, Optional.of(metadata));
             case Command.SplitOff split -> split(partition, entry.lsn(), split);
-            case Command.IndexChanges changes -> taken(partition, changes);
+            case Command.IndexChanges changes -> indexApplied(partition, changes);
             case Command.RecordsTruncated(long upToLsn, var _) ->
-                    partition.owed.stream()
+                    partition.pending.stream()
                             .filter(change -> change.lsn() <= upToLsn)
                             .findFirst()
                             .ifPresent(change -> violated(partition, "trims " + change));
             default -> {
                 if (!partition.indexes().isEmpty()) {
-                    ChangeRecord.in(entry, 0).ifPresent(record -> owe(partition, record));
+                    ChangeRecord.in(entry, 0).ifPresent(record -> addPending(partition, record));
                 }
             }
         }
     }
 
-    private static void define(Partition partition, Optional<TableMetadata> catalog) {
-        partition.catalog = catalog;
+    private static void define(Partition partition, Optional<TableMetadata> metadata) {
+        partition.metadata = metadata;
         List<TableId> kept =
                 partition.indexes().stream().map(index -> index.placement().id()).toList();
-        partition.owed.removeIf(change -> !kept.contains(change.index()));
+        partition.pending.removeIf(change -> !kept.contains(change.index()));
     }
 
     private void split(Partition parent, long lsn, Command.SplitOff split) {
@@ -165,15 +165,15 @@ final class FeedChecker {
                                 split.range(),
                                 split.members()));
         child.committedLsn = lsn;
-        child.catalog = split.metadata();
+        child.metadata = split.metadata();
         child.positions.putAll(parent.positions);
         partitions.put(split.child(), child);
         parent.splitOff.add(split.range());
         define(parent, split.metadata());
     }
 
-    private static void owe(Partition source, ChangeRecord record) {
-        KeySchema tableKey = source.catalog.orElseThrow().schema().key();
+    private static void addPending(Partition source, ChangeRecord record) {
+        KeySchema tableKey = source.metadata.orElseThrow().schema().key();
         List<Command.Change> changes = record.changes().changes();
         for (SecondaryIndex.Global index : source.indexes()) {
             IndexEntries entries = new IndexEntries(tableKey, index);
@@ -186,37 +186,39 @@ final class FeedChecker {
                                 ? entries.of(put.item().item()).map(IndexEntry::key)
                                 : Optional.empty();
                 if (before.isPresent() && !before.equals(after)) {
-                    source.owed.add(new Owed(record.lsn(), id, before.get(), false));
+                    source.pending.add(new PendingChange(record.lsn(), id, before.get(), false));
                 }
-                after.ifPresent(key -> source.owed.add(new Owed(record.lsn(), id, key, true)));
+                after.ifPresent(
+                        key -> source.pending.add(new PendingChange(record.lsn(), id, key, true)));
             }
         }
     }
 
-    private void taken(Partition target, Command.IndexChanges piece) {
-        Partition source = partitions.get(piece.source());
-        long lsn = piece.position().lsn();
-        Long before = target.positions.put(piece.source(), lsn);
+    private void indexApplied(Partition target, Command.IndexChanges chunk) {
+        Partition source = partitions.get(chunk.source());
+        long lsn = chunk.position().lsn();
+        Long before = target.positions.put(chunk.source(), lsn);
         if (source == null || lsn > source.committedLsn || (before != null && lsn < before)) {
-            violated(target, "goes from LSN %s of %s to %d".formatted(before, piece.source(), lsn));
+            violated(target, "goes from LSN %s of %s to %d".formatted(before, chunk.source(), lsn));
             return;
         }
-        Predicate<Owed> isPassed = change -> change.lsn() <= lsn && target.isTargetOf(change);
-        boolean beginsRepair = piece.position().isInRepair() && piece.changes().isEmpty();
+        Predicate<PendingChange> isPassed =
+                change -> change.lsn() <= lsn && target.isTargetOf(change);
+        boolean beginsRepair = chunk.position().isInRepair() && chunk.changes().isEmpty();
         if (!beginsRepair) {
-            Map<PlacementKey, Boolean> made = new HashMap<>();
-            piece.changes()
-                    .forEach(
-                            change -> made.put(change.key(), change instanceof Command.Change.Put));
-            Map<PlacementKey, Boolean> due = new HashMap<>();
-            source.owed.stream()
+            Map<PlacementKey, Boolean> applied = new HashMap<>();
+            chunk.changes()
+                    .forEach(change ->
+                            applied.put(change.key(), change instanceof Command.Change.Put));
+            Map<PlacementKey, Boolean> expected = new HashMap<>();
+            source.pending.stream()
                     .filter(isPassed)
-                    .forEach(change -> due.put(change.key(), change.isPut()));
-            if (!made.entrySet().containsAll(due.entrySet())) {
-                violated(target, "skips changes of %s up to LSN %d".formatted(piece.source(), lsn));
+                    .forEach(change -> expected.put(change.key(), change.isPut()));
+            if (!applied.entrySet().containsAll(expected.entrySet())) {
+                violated(target, "skips changes of %s up to LSN %d".formatted(chunk.source(), lsn));
             }
         }
-        source.owed.removeIf(isPassed);
+        source.pending.removeIf(isPassed);
     }
 
     private void violated(Partition partition, String what) {

@@ -11,7 +11,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.Collection;
@@ -41,29 +41,29 @@ final class FlushChecker {
     private final Map<GroupId, Long> splitLsns = new HashMap<>();
 
     /** The entries that streams tell of. */
-    private final Map<GroupId, NavigableSet<Long>> told = new HashMap<>();
+    private final Map<GroupId, NavigableSet<Long>> streamedLsns = new HashMap<>();
 
     FlushChecker(Violations violations) {
         this.violations = violations;
     }
 
-    ShardWatch watchOf(SimulatedNode node) {
-        return new Watch(node);
+    ShardMonitor monitorOf(SimulatedNode node) {
+        return new Monitor(node);
     }
 
-    private long lastTold(GroupId group, long toLsn) {
-        NavigableSet<Long> lsns = told.get(group);
+    private long lastStreamed(GroupId group, long toLsn) {
+        NavigableSet<Long> lsns = streamedLsns.get(group);
         Long last = lsns == null ? null : lsns.floor(toLsn);
         return last == null ? 0 : last;
     }
 
     /** What a leader has let members cut. */
-    private record Cut(Ballot ballot, long lsn) {}
+    private record Truncation(Ballot ballot, long lsn) {}
 
     /** The last chunk of a snapshot, by the answer that takes it. */
     private record LastChunk(NodeId sender, SnapshotMessage.ChunkAcknowledged answer) {}
 
-    private final class Watch implements ShardWatch {
+    private final class Monitor implements ShardMonitor {
         private final SimulatedNode node;
 
         /** The highest of this run: a message may leave after the items were given up. */
@@ -71,10 +71,10 @@ final class FlushChecker {
 
         private final Map<Long, Long> keptLsns = new HashMap<>();
         private final Map<Long, Long> unflushedKeptLsns = new HashMap<>();
-        private final Map<GroupId, Cut> cuts = new HashMap<>();
+        private final Map<GroupId, Truncation> truncations = new HashMap<>();
         private final Map<LastChunk, Long> snapshotLsns = new HashMap<>();
 
-        Watch(SimulatedNode node) {
+        Monitor(SimulatedNode node) {
             this.node = node;
         }
 
@@ -106,14 +106,14 @@ final class FlushChecker {
 
         @Override
         public void kept(GroupId group, LogEntry entry) {
-            long previous = lastTold(group, entry.lsn() - 1);
+            long previous = lastStreamed(group, entry.lsn() - 1);
             if (previous > givenLsn(group)) {
                 violated(
                         group,
                         "gives its change log LSN %d without %d".formatted(entry.lsn(), previous));
             }
             if (StreamEntry.isStreamed(entry)) {
-                told.computeIfAbsent(group, _ -> new TreeSet<>()).add(entry.lsn());
+                streamedLsns.computeIfAbsent(group, _ -> new TreeSet<>()).add(entry.lsn());
             }
             keptFrom(group, entry.lsn());
         }
@@ -153,11 +153,12 @@ final class FlushChecker {
                         when behind.tryFromLsn() != GroupMessage.Behind.NO_LOG ->
                         checkFlushed(group, behind.flushedLsn(), "reports a flush");
                 case Message.Replication(var group, GroupMessage.Accept accept) ->
-                        checkCut(group, accept);
-                case SnapshotMessage.ChunkAcknowledged taken -> {
-                    Long lsn = snapshotLsns.remove(new LastChunk(envelope.to().node(), taken));
+                        checkTruncation(group, accept);
+                case SnapshotMessage.ChunkAcknowledged acknowledged -> {
+                    Long lsn =
+                            snapshotLsns.remove(new LastChunk(envelope.to().node(), acknowledged));
                     if (lsn != null) {
-                        checkFlushed(taken.group(), lsn, "takes a snapshot");
+                        checkFlushed(acknowledged.group(), lsn, "takes a snapshot");
                     }
                 }
                 default -> {}
@@ -165,8 +166,8 @@ final class FlushChecker {
         }
 
         @Override
-        public void shown(ReplicaStatus replica) {
-            if (replica.whole()) {
+        public void observed(ReplicaStatus replica) {
+            if (replica.hasItems()) {
                 checkFlushed(replica.group(), replica.baseLsn(), "has cut its log");
             }
         }
@@ -179,7 +180,7 @@ final class FlushChecker {
                         group,
                         "%s up to LSN %d; its store has flushed %d"
                                 .formatted(what, lsn, flushedLsn));
-            } else if (lsn > keptLsn && lastTold(group, lsn) > keptLsn) {
+            } else if (lsn > keptLsn && lastStreamed(group, lsn) > keptLsn) {
                 violated(
                         group,
                         "%s up to LSN %d; its change log has flushed %d"
@@ -188,9 +189,9 @@ final class FlushChecker {
         }
 
         /** A leader begins with its own base, which a snapshot may have put anywhere. */
-        private void checkCut(GroupId group, GroupMessage.Accept accept) {
+        private void checkTruncation(GroupId group, GroupMessage.Accept accept) {
             long lsn = accept.truncateLsn();
-            Cut before = cuts.put(group, new Cut(accept.ballot(), lsn));
+            Truncation before = truncations.put(group, new Truncation(accept.ballot(), lsn));
             if (before == null
                     || !before.ballot().equals(accept.ballot())
                     || lsn <= Math.max(before.lsn(), splitLsns.getOrDefault(group, 0L))) {

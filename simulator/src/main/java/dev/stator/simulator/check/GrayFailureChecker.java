@@ -56,9 +56,9 @@ public final class GrayFailureChecker {
     private static final long DEADLINE_ERROR_NANOS = 60_000_000;
 
     /** A request that times out after fewer calls has not met one failure after another. */
-    private static final int FLICKERING_CALLS_MIN = 4;
+    private static final int FLAPPING_CALLS_MIN = 4;
 
-    private static final long LOOK_NANOS = 100_000_000;
+    private static final long POLL_NANOS = 100_000_000;
     private static final double NANOS_PER_SECOND = 1e9;
 
     /** A rival's inquiry was answered before the election ended, and its next step follows. */
@@ -68,7 +68,7 @@ public final class GrayFailureChecker {
     private static final int CHANGES_MAX = 4;
 
     /** A cut or a pause between cuts of this length holds a heartbeat and its answer. */
-    private static final long NOTICED_TURN_MILLIS_MIN = 300;
+    private static final long NOTICED_PHASE_MILLIS_MIN = 300;
 
     /** Two cuts with their pauses fit into the 10 s in which a link counts as flickering. */
     private static final long NOTICED_PERIOD_MILLIS_MAX = 4_000;
@@ -81,19 +81,19 @@ public final class GrayFailureChecker {
     private final Violations violations;
     private final long beganNanos;
     private final boolean hasRelays;
-    private final Map<GroupId, Group> groups = new TreeMap<>();
-    private final OpenWrites writes = new OpenWrites();
+    private final Map<GroupId, GroupLeaders> groups = new TreeMap<>();
+    private final UnresolvedWrites writes = new UnresolvedWrites();
 
     /** When each machine was first seen outside the cluster. Never iterated. */
     private final Map<NodeId, Long> departureNanos = new HashMap<>();
 
-    private final List<FlickeringCall> flickeringCalls = new ArrayList<>();
+    private final List<FlappingCall> flappingCalls = new ArrayList<>();
 
     /** A call for a client to a leader whose links all flicker. Its deadline tells the request. */
-    private record FlickeringCall(NodeId router, long deadlineNanos) {}
+    private record FlappingCall(NodeId router, long deadlineNanos) {}
 
     /** What is known of the leaders of one group. */
-    private static final class Group {
+    private static final class GroupLeaders {
         private Ballot served = Ballot.NONE;
         private long servedNanos;
         private long electedNanos;
@@ -104,17 +104,17 @@ public final class GrayFailureChecker {
         /** When its leader last began to outbid a rival. */
         private long outbidNanos;
 
-        private Ballot handedOver = Ballot.NONE;
+        private Ballot transferred = Ballot.NONE;
 
         /** The leadership that was handed to the sick zone since the last look. */
-        private Ballot handedToSick = Ballot.NONE;
+        private Ballot transferredToFaulty = Ballot.NONE;
 
         /** The nodes that have handed it over. */
         private final Set<NodeId> formerLeaders = new TreeSet<>();
 
         private int changes;
 
-        Group(long nowNanos) {
+        GroupLeaders(long nowNanos) {
             this.servedNanos = nowNanos;
         }
     }
@@ -126,7 +126,7 @@ public final class GrayFailureChecker {
         this.violations = violations;
         this.beganNanos = nowNanos();
         this.hasRelays = cluster.versions().isInForce(FeatureLevel.RELAYS);
-        look();
+        poll();
     }
 
     private long nowNanos() {
@@ -137,55 +137,55 @@ public final class GrayFailureChecker {
         return nowNanos() - beganNanos < failure.lengthNanos();
     }
 
-    private Group group(GroupId id) {
-        return groups.computeIfAbsent(id, _ -> new Group(nowNanos()));
+    private GroupLeaders group(GroupId id) {
+        return groups.computeIfAbsent(id, _ -> new GroupLeaders(nowNanos()));
     }
 
-    private void look() {
+    private void poll() {
         if (!lasts()) {
             return;
         }
-        cluster.apart().forEach(node -> departureNanos.putIfAbsent(node.id(), nowNanos()));
+        cluster.nonMembers().forEach(node -> departureNanos.putIfAbsent(node.id(), nowNanos()));
         Map<GroupId, Integer> healthyMembers = new HashMap<>();
         for (SimulatedNode node : cluster.nodes()) {
             List<ReplicaStatus> replicas = node.replicas();
-            shown(replicas);
+            observed(replicas);
             for (ReplicaStatus replica : replicas) {
-                if (!failure.isSick(node) && isMember(node, replica)) {
+                if (!failure.isFaulty(node) && isMember(node, replica)) {
                     healthyMembers.merge(replica.group(), 1, Integer::sum);
                     checkSuccessor(node, replica.group());
                 }
             }
         }
         groups.forEach((id, group) -> {
-            group.handedToSick = Ballot.NONE;
+            group.transferredToFaulty = Ballot.NONE;
             if (healthyMembers.getOrDefault(id, 0) < QUORUM) {
                 group.servedNanos = nowNanos();
             } else if (nowNanos() - group.servedNanos > FAILOVER_NANOS) {
                 violated(
                         "every partition is to be served within 4 s, but group %s has had no leader that serves for longer"
                                 .formatted(id));
-            } else if (staysInFlickeringZone(group)) {
+            } else if (staysInFlappingZone(group)) {
                 violated(
                         "a zone whose links flicker is to give up its leaderships, but %s still leads group %s"
                                 .formatted(cluster.node(group.served.owner()).name(), id));
             }
         });
-        cluster.simulation().after(LOOK_NANOS, this::look);
+        cluster.simulation().after(POLL_NANOS, this::poll);
     }
 
     /** A node tries to transfer a group only once in 30 s. */
-    private boolean staysInFlickeringZone(Group group) {
-        return isLedInFlickeringZone(group)
-                && failure.flicker().filter(this::isNoticed).isPresent()
+    private boolean staysInFlappingZone(GroupLeaders group) {
+        return isLedInFlappingZone(group)
+                && failure.flap().filter(this::isNoticed).isPresent()
                 && nowNanos() - group.electedNanos > FAILOVER_NANOS
                 && !group.formerLeaders.contains(group.served.owner());
     }
 
     /** Returns whether the zone has seen two cuts end, and has had the time to act on them. */
-    private boolean isNoticed(GrayFailure.Flicker flicker) {
-        long periodMillis = flicker.cutMillis() + flicker.wholeMillis();
-        return Math.min(flicker.cutMillis(), flicker.wholeMillis()) >= NOTICED_TURN_MILLIS_MIN
+    private boolean isNoticed(GrayFailure.Flap flap) {
+        long periodMillis = flap.cutMillis() + flap.upMillis();
+        return Math.min(flap.cutMillis(), flap.upMillis()) >= NOTICED_PHASE_MILLIS_MIN
                 && periodMillis <= NOTICED_PERIOD_MILLIS_MAX
                 && nowNanos() - beganNanos > 2 * periodMillis * 1_000_000 + FAILOVER_NANOS;
     }
@@ -198,8 +198,8 @@ public final class GrayFailureChecker {
 
     /** A leader that has left its group must go, whoever is there to follow it. */
     private void checkSuccessor(SimulatedNode member, GroupId id) {
-        Ballot handed = group(id).handedToSick;
-        if (!handed.equals(Ballot.NONE) && handed.owner().equals(member.id())) {
+        Ballot transfer = group(id).transferredToFaulty;
+        if (!transfer.equals(Ballot.NONE) && transfer.owner().equals(member.id())) {
             violated(
                     "leaderships are to stay in the healthy zones, but %s hands group %s to the sick zone"
                             .formatted(member.name(), id));
@@ -207,13 +207,13 @@ public final class GrayFailureChecker {
     }
 
     /** These replicas may have begun to serve. */
-    void shown(List<ReplicaStatus> replicas) {
+    void observed(List<ReplicaStatus> replicas) {
         if (!lasts()) {
             return;
         }
         for (ReplicaStatus replica : replicas) {
             if (replica.serves()) {
-                Group group = group(replica.group());
+                GroupLeaders group = group(replica.group());
                 group.servedNanos = nowNanos();
                 if (replica.leaderBallot().isAbove(group.served)) {
                     checkChange(replica.group(), group, replica.leaderBallot());
@@ -224,17 +224,17 @@ public final class GrayFailureChecker {
         }
     }
 
-    private boolean isToStay(Group group) {
+    private boolean isToStay(GroupLeaders group) {
         return !group.served.equals(Ballot.NONE)
-                && !group.handedOver.equals(group.served)
-                && (failure.isOfOneLink() || !failure.isSick(cluster.node(group.served.owner())));
+                && !group.transferred.equals(group.served)
+                && (failure.isOfOneLink() || !failure.isFaulty(cluster.node(group.served.owner())));
     }
 
-    private static boolean outbids(Group group, Ballot ballot) {
+    private static boolean outbids(GroupLeaders group, Ballot ballot) {
         return ballot.owner().equals(group.served.owner()) && group.rival.isAbove(group.served);
     }
 
-    private void prepared(Group group, Ballot ballot) {
+    private void prepared(GroupLeaders group, Ballot ballot) {
         boolean isNeeded = !isToStay(group) || nowNanos() - group.electedNanos < RIVAL_NANOS;
         if (outbids(group, ballot)) {
             group.outbidNanos = nowNanos();
@@ -243,7 +243,7 @@ public final class GrayFailureChecker {
         }
     }
 
-    private void checkChange(GroupId id, Group group, Ballot next) {
+    private void checkChange(GroupId id, GroupLeaders group, Ballot next) {
         if (group.served.equals(Ballot.NONE)) {
             return;
         }
@@ -271,9 +271,9 @@ public final class GrayFailureChecker {
         SimulatedNode from = cluster.node(envelope.from().node());
         if (envelope.message()
                         instanceof
-                        Message.Replication(GroupId id, GroupMessage.LeadershipTransfer handed)
-                && handed.ballot().owner().equals(from.id())) {
-            handedOver(group(id), handed);
+                        Message.Replication(GroupId id, GroupMessage.LeadershipTransfer transfer)
+                && transfer.ballot().owner().equals(from.id())) {
+            transferred(group(id), transfer);
         } else if (envelope.message()
                 instanceof Message.Replication(GroupId id, GroupMessage.Prepare prepare)) {
             prepared(group(id), prepare.ballot());
@@ -283,39 +283,39 @@ public final class GrayFailureChecker {
     /** A message leaves for this node, which is its receiver or a relay. */
     void routed(Envelope envelope, NodeId next) {
         SimulatedNode via = cluster.node(next);
-        boolean isRisked =
+        boolean usesFaultyLink =
                 failure.separates(cluster.node(envelope.from().node()), via)
                         || failure.separates(via, cluster.node(envelope.to().node()));
-        writes.routed(envelope, next, isRisked, nowNanos());
-        if (isRisked
+        writes.routed(envelope, next, usesFaultyLink, nowNanos());
+        if (usesFaultyLink
                 && envelope.message() instanceof Message.PartitionCall call
                 && call.tenant().isClient()
-                && isLedInFlickeringZone(groups.get(call.group()))) {
+                && isLedInFlappingZone(groups.get(call.group()))) {
             long leftNanos = TimeUnit.MILLISECONDS.toNanos(call.tenant().timeLeftMillis());
-            flickeringCalls.add(new FlickeringCall(envelope.from().node(), nowNanos() + leftNanos));
+            flappingCalls.add(new FlappingCall(envelope.from().node(), nowNanos() + leftNanos));
         }
     }
 
-    private boolean isLedInFlickeringZone(@Nullable Group group) {
+    private boolean isLedInFlappingZone(@Nullable GroupLeaders group) {
         return !failure.isOfOneLink()
-                && failure.flicker().isPresent()
+                && failure.flap().isPresent()
                 && group != null
                 && !group.served.equals(Ballot.NONE)
-                && failure.isSick(cluster.node(group.served.owner()));
+                && failure.isFaulty(cluster.node(group.served.owner()));
     }
 
     void routerReceived(Envelope envelope) {
         writes.routerReceived(envelope);
     }
 
-    private void handedOver(Group group, GroupMessage.LeadershipTransfer handed) {
-        if (handed.ballot().isAbove(group.handedOver)) {
-            group.handedOver = handed.ballot();
-            group.formerLeaders.add(handed.ballot().owner());
-            if (isKnownToBeSick()
-                    && !handed.successors().isEmpty()
-                    && failure.isSick(cluster.node(handed.successors().getFirst()))) {
-                group.handedToSick = handed.ballot();
+    private void transferred(GroupLeaders group, GroupMessage.LeadershipTransfer transfer) {
+        if (transfer.ballot().isAbove(group.transferred)) {
+            group.transferred = transfer.ballot();
+            group.formerLeaders.add(transfer.ballot().owner());
+            if (isKnownToBeFaulty()
+                    && !transfer.successors().isEmpty()
+                    && failure.isFaulty(cluster.node(transfer.successors().getFirst()))) {
+                group.transferredToFaulty = transfer.ballot();
             }
         }
     }
@@ -324,11 +324,11 @@ public final class GrayFailureChecker {
      * A leader cannot know of a link between two others. Short cuts may miss all heartbeats, and
      * after a long pause between two cuts the zone seems well.
      */
-    private boolean isKnownToBeSick() {
+    private boolean isKnownToBeFaulty() {
         long leaseMillis = cluster.setup().timing().leaseNanos() / 1_000_000;
         return !failure.isOfOneLink()
                 && nowNanos() - beganNanos >= FAILOVER_NANOS
-                && failure.flicker()
+                && failure.flap()
                         .map(it -> it.cutMillis() >= leaseMillis || isNoticed(it))
                         .orElse(true);
     }
@@ -342,7 +342,7 @@ public final class GrayFailureChecker {
         long dueNanos = mayEndLate ? calledNanos : nowNanos();
         if (!lasts()
                 || dueNanos - beganNanos < FAILOVER_NANOS
-                || failure.isSick(router)
+                || failure.isFaulty(router)
                 || isAllowed(router, operation, calledNanos, error)) {
             return;
         }
@@ -364,7 +364,7 @@ public final class GrayFailureChecker {
         if (error instanceof ApiError.InternalServerError) {
             return writes.take(router.id(), write -> excuses(write, calledNanos));
         }
-        if (nowNanos() - calledNanos >= FAILOVER_NANOS && hasMetFlickerAgainAndAgain(router)) {
+        if (nowNanos() - calledNanos >= FAILOVER_NANOS && hasMetRepeatedFlaps(router)) {
             return true;
         }
         // A cluster's first transaction creates the ledger, and has done nothing if that is lost.
@@ -378,18 +378,18 @@ public final class GrayFailureChecker {
     }
 
     /** Judges the router's request whose deadline is now. */
-    private boolean hasMetFlickerAgainAndAgain(SimulatedNode router) {
-        return flickeringCalls.stream()
+    private boolean hasMetRepeatedFlaps(SimulatedNode router) {
+        return flappingCalls.stream()
                         .filter(call -> call.router().equals(router.id()))
                         .filter(call ->
                                 Math.abs(call.deadlineNanos() - nowNanos()) < DEADLINE_ERROR_NANOS)
                         .count()
-                >= FLICKERING_CALLS_MIN;
+                >= FLAPPING_CALLS_MIN;
     }
 
-    private boolean excuses(OpenWrites.Write write, long calledNanos) {
+    private boolean excuses(UnresolvedWrites.RoutedWrite write, long calledNanos) {
         boolean mayBeLost =
-                (write.isRisked() && (failure.flicker().isPresent() || !hasRelays))
+                (write.usesFaultyLink() && (failure.flap().isPresent() || !hasRelays))
                         || write.relays().stream()
                                 .anyMatch(relay -> leftAround(relay, write.sentNanos()));
         return write.sentNanos() >= calledNanos

@@ -44,17 +44,14 @@ public final class Guarantees {
     }
 
     /** The operations of an item that must be linearizable. */
-    List<ItemOperation> given(List<ItemOperation> operations) {
+    List<ItemOperation> checkable(List<ItemOperation> operations) {
         return clocksWithinBound
                 ? operations
-                : operations.stream()
-                        .filter(this::restsOnNoLease)
-                        .map(this::asFarAsItHolds)
-                        .toList();
+                : operations.stream().filter(this::needsNoLease).map(this::weakened).toList();
     }
 
     /** A delete may have found nothing where that rested on a lease; then nothing was done. */
-    private ItemOperation asFarAsItHolds(ItemOperation operation) {
+    private ItemOperation weakened(ItemOperation operation) {
         boolean mayHaveFoundNothing =
                 operation.call() instanceof ItemCall.Delete
                         && operation.outcome() instanceof ItemOutcome.Written(var before, var _)
@@ -69,7 +66,7 @@ public final class Guarantees {
                 : operation;
     }
 
-    private boolean restsOnNoLease(ItemOperation operation) {
+    private boolean needsNoLease(ItemOperation operation) {
         return switch (operation.outcome()) {
             case ItemOutcome.Written _, ItemOutcome.Unknown() -> true;
             case ItemOutcome.Seen _, ItemOutcome.ConditionFailed() ->

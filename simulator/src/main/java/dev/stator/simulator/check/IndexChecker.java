@@ -21,7 +21,7 @@ import java.util.Set;
  * once had; and when nothing is written any more, an index comes to hold exactly the entries of the
  * table's items.
  */
-public final class IndexChecker implements CommittedWrites {
+public final class IndexChecker implements CommitListener {
     private static final int LONG_TEXT_CHARS = 1_000;
 
     private final Violations violations;
@@ -31,24 +31,27 @@ public final class IndexChecker implements CommittedWrites {
     private final Map<AttributeValue, AttributeValue> longTexts = new HashMap<>();
 
     /** By name; an index that is made anew under its name is the same to this checker. */
-    private final Map<String, Entries> indexes = new HashMap<>();
+    private final Map<String, PossibleEntries> indexes = new HashMap<>();
 
     private long entriesSeen;
     private long walksCompared;
 
     /** The entries that an index may have shown up to now. */
-    private static final class Entries {
-        private final IndexEntries of;
+    private static final class PossibleEntries {
+        private final IndexEntries projection;
         private final Set<Item> ever = new HashSet<>();
         private int imagesTaken;
 
-        Entries(IndexEntries of) {
-            this.of = of;
+        PossibleEntries(IndexEntries projection) {
+            this.projection = projection;
         }
 
         void take(List<Item> images) {
             for (; imagesTaken < images.size(); imagesTaken++) {
-                of.of(images.get(imagesTaken)).map(IndexEntry::projected).ifPresent(ever::add);
+                projection
+                        .of(images.get(imagesTaken))
+                        .map(IndexEntry::projected)
+                        .ifPresent(ever::add);
             }
         }
     }
@@ -80,13 +83,14 @@ public final class IndexChecker implements CommittedWrites {
 
     /** What clients read of an index. */
     public void seen(String index, IndexEntries entries, List<Item> read) {
-        Entries known = indexes.computeIfAbsent(index, _ -> new Entries(entries));
+        PossibleEntries known = indexes.computeIfAbsent(index, _ -> new PossibleEntries(entries));
         known.take(images);
         for (Item entry : read) {
             entriesSeen++;
             if (!known.ever.contains(entry)) {
                 violations.add(
-                        Property.INDEXES, index + " returns what never was: " + Words.of(entry));
+                        Property.INDEXES,
+                        index + " returns what never was: " + Descriptions.of(entry));
             }
         }
     }

@@ -16,7 +16,7 @@ import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,23 +33,27 @@ import org.jspecify.annotations.Nullable;
  * Every committed version of every item, taken from what replicas give their stores. It shares no
  * code with the spool, and tells what a table held at a timestamp.
  */
-final class ItemVersions implements ShardWatch {
+final class ItemVersions implements ShardMonitor {
     /**
      * A store is not told the timestamp of a delete. It is the partition's highest one where the
      * delete alone has raised that, and otherwise at most that.
      *
      * @param value null for a delete
-     * @param dating the time from which it counts, if that is not its timestamp
+     * @param timeRecord the time from which it counts, if that is not its timestamp
      */
-    private record Version(
-            @Nullable StoreValue value, long maxDeleteMicros, boolean isExact, TimeRecord dating) {}
+    private record TimedVersion(
+            @Nullable StoreValue value,
+            long maxDeleteMicros,
+            boolean isExact,
+            TimeRecord timeRecord) {}
 
-    private record EntryName(long group, long lsn, Ballot ballot) {}
+    private record EntryKey(long group, long lsn, Ballot ballot) {}
 
-    private final Map<TableId, NavigableMap<PlacementKey, List<Version>>> tables = new HashMap<>();
+    private final Map<TableId, NavigableMap<PlacementKey, List<TimedVersion>>> tables =
+            new HashMap<>();
     private final Map<Long, Long> maxDeleteMicros = new HashMap<>();
 
-    private final Map<EntryName, TimeRecord> datings = new HashMap<>();
+    private final Map<EntryKey, TimeRecord> timeRecords = new HashMap<>();
 
     @Override
     public void written(GroupId group, ReplicaRecord record) {
@@ -57,18 +61,18 @@ final class ItemVersions implements ShardWatch {
                 instanceof ReplicaRecord.Progress(GroupRecord.Appended(List<LogEntry> entries))) {
             for (LogEntry entry : entries) {
                 if (entry.kind() == LogEntry.Kind.COMMAND) {
-                    noteDating(group, entry);
+                    noteTimeRecord(group, entry);
                 }
             }
         }
     }
 
-    private void noteDating(GroupId group, LogEntry entry) {
+    private void noteTimeRecord(GroupId group, LogEntry entry) {
         BinaryReader reader = new BinaryReader(entry.payload());
         var _ = CommandCodec.read(reader);
-        TimeRecord dating = CommandCodec.readTimeRecord(reader);
-        if (dating.isPresent()) {
-            datings.put(new EntryName(group.value(), entry.lsn(), entry.ballot()), dating);
+        TimeRecord timeRecord = CommandCodec.readTimeRecord(reader);
+        if (timeRecord.isPresent()) {
+            timeRecords.put(new EntryKey(group.value(), entry.lsn(), entry.ballot()), timeRecord);
         }
     }
 
@@ -76,9 +80,9 @@ final class ItemVersions implements ShardWatch {
     void committed(StoreBatch batch) {
         PartitionState state = PartitionState.decode(batch.state());
         long highest = state.maxDeleteMicros();
-        TimeRecord dating =
-                datings.getOrDefault(
-                        new EntryName(batch.groupId(), batch.appliedLsn(), state.appliedBallot()),
+        TimeRecord timeRecord =
+                timeRecords.getOrDefault(
+                        new EntryKey(batch.groupId(), batch.appliedLsn(), state.appliedBallot()),
                         TimeRecord.NONE);
         Long before = maxDeleteMicros.put(batch.groupId(), highest);
         boolean isRaised = before != null && highest > before;
@@ -92,7 +96,9 @@ final class ItemVersions implements ShardWatch {
                 StoreValue value = write instanceof StoreWrite.Put put ? put.value() : null;
                 tables.computeIfAbsent(tableOf(write), _ -> new TreeMap<>())
                         .computeIfAbsent(StoreKey.placementKey(write.key()), _ -> new ArrayList<>())
-                        .add(new Version(value, highest, isRaised && deletes == 1, dating));
+                        .add(
+                                new TimedVersion(
+                                        value, highest, isRaised && deletes == 1, timeRecord));
             }
         }
     }
@@ -107,16 +113,16 @@ final class ItemVersions implements ShardWatch {
      * @param hashes the hash of each item of the copy
      */
     Optional<String> difference(TableId table, long micros, Map<PlacementKey, Integer> hashes) {
-        NavigableMap<PlacementKey, List<Version>> items =
+        NavigableMap<PlacementKey, List<TimedVersion>> items =
                 tables.getOrDefault(table, new TreeMap<>());
         TreeSet<PlacementKey> keys = new TreeSet<>(items.keySet());
         keys.addAll(hashes.keySet());
         for (PlacementKey key : keys) {
             StoredItem last = null;
             boolean mayBeDeleted = false;
-            for (Version version : items.getOrDefault(key, List.of())) {
-                if (version.dating().isPresent()) {
-                    if (version.dating().micros() <= micros) {
+            for (TimedVersion version : items.getOrDefault(key, List.of())) {
+                if (version.timeRecord().isPresent()) {
+                    if (version.timeRecord().micros() <= micros) {
                         last = version.value() == null ? null : StoredItem.parse(version.value());
                         mayBeDeleted = false;
                     }
@@ -133,20 +139,23 @@ final class ItemVersions implements ShardWatch {
                 }
             }
             Integer found = hashes.get(key);
-            Integer due = last == null ? null : last.item().hashCode();
-            if (!Objects.equals(found, due) && !(found == null && mayBeDeleted)) {
+            Integer expected = last == null ? null : last.item().hashCode();
+            if (!Objects.equals(found, expected) && !(found == null && mayBeDeleted)) {
                 return Optional.of(describe(key, found != null, last));
             }
         }
         return Optional.empty();
     }
 
-    private static String describe(PlacementKey key, boolean isThere, @Nullable StoredItem due) {
-        if (due == null) {
+    private static String describe(
+            PlacementKey key, boolean isThere, @Nullable StoredItem expected) {
+        if (expected == null) {
             return "it has an item of key %s, which was not there".formatted(key);
         }
         return "it %s the item of key %s with timestamp %d"
                 .formatted(
-                        isThere ? "has another version of" : "lacks", key, due.timestampMicros());
+                        isThere ? "has another version of" : "lacks",
+                        key,
+                        expected.timestampMicros());
     }
 }

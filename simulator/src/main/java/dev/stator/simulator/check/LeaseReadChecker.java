@@ -21,13 +21,13 @@ public final class LeaseReadChecker {
     private final CommittedVersions versions;
 
     /** By item: the newest version that a client knows of, each time a newer one became known. */
-    private final Map<ByteBuffer, Known> known = new HashMap<>();
+    private final Map<ByteBuffer, KnownVersion> known = new HashMap<>();
 
     private long reads;
 
     /** What was known before and since when something newer is; the chain ends in null. */
-    private record Known(
-            int index, long sinceNanos, @org.jspecify.annotations.Nullable Known before) {}
+    private record KnownVersion(
+            int index, long sinceNanos, @org.jspecify.annotations.Nullable KnownVersion before) {}
 
     LeaseReadChecker(Guarantees guarantees, Violations violations, CommittedVersions versions) {
         this.guarantees = guarantees;
@@ -50,14 +50,14 @@ public final class LeaseReadChecker {
 
     private void learn(byte[] storeKey, int index, long nowNanos) {
         ByteBuffer item = ByteBuffer.wrap(storeKey);
-        Known before = known.get(item);
+        KnownVersion before = known.get(item);
         if (before == null || index > before.index()) {
-            known.put(item, new Known(index, nowNanos, before));
+            known.put(item, new KnownVersion(index, nowNanos, before));
         }
     }
 
     /** A consistent read that was called at this time has ended now. */
-    public void read(ItemKey key, byte[] storeKey, ObservedItem seen, Times times) {
+    public void read(ItemKey key, byte[] storeKey, ObservedItem seen, CallTimes times) {
         if (!guarantees.readsAreCurrent(times.calledNanos())) {
             return;
         }
@@ -67,10 +67,10 @@ public final class LeaseReadChecker {
         if (index < 0) {
             violations.add(
                     Property.LEASE_READS,
-                    "a read of " + key + " saw " + Words.of(seen) + ", which is in no log");
+                    "a read of " + key + " saw " + Descriptions.of(seen) + ", which is in no log");
             return;
         }
-        Known newest = known.get(ByteBuffer.wrap(storeKey));
+        KnownVersion newest = known.get(ByteBuffer.wrap(storeKey));
         while (newest != null && newest.sinceNanos() >= times.calledNanos()) {
             newest = newest.before();
         }
@@ -78,13 +78,13 @@ public final class LeaseReadChecker {
             violations.add(
                     Property.LEASE_READS,
                     "a read of %s saw %s, version %d, when version %d was known already"
-                            .formatted(key, Words.of(seen), index, newest.index()));
+                            .formatted(key, Descriptions.of(seen), index, newest.index()));
         }
         learn(storeKey, index, times.endedNanos());
     }
 
     /** When a read was called, and when it ended. */
-    public record Times(long calledNanos, long endedNanos) {}
+    public record CallTimes(long calledNanos, long endedNanos) {}
 
     public long reads() {
         return reads;

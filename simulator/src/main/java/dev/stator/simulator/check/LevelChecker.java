@@ -23,10 +23,10 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.NodeVersions;
+import dev.stator.simulator.cluster.ShardMonitor;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.simulator.cluster.Versions;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>In every history it also checks that no message claims an earlier release than reads it.
  */
-public final class LevelChecker implements ShardWatch {
+public final class LevelChecker implements ShardMonitor {
 
     private final Violations violations;
     private int inForce = FeatureLevel.HIGHEST;
@@ -51,7 +51,7 @@ public final class LevelChecker implements ShardWatch {
     }
 
     /** The cluster begins with the release of this level. */
-    public void watchUpgrade(SimulatedCluster cluster, int level) {
+    public void monitorUpgrade(SimulatedCluster cluster, int level) {
         upgraded = cluster;
         inForce = level;
     }
@@ -63,18 +63,18 @@ public final class LevelChecker implements ShardWatch {
             return;
         }
         int stated = Compatibility.levelOf(message);
-        for (int release : Versions.RELEASED) {
+        for (int release : NodeVersions.RELEASED) {
             if (stated <= release && release < needed) {
                 violations.add(
                         Property.FEATURE_LEVEL,
                         "level %d cannot read this message of level %d: %s"
-                                .formatted(release, stated, Words.of(message)));
+                                .formatted(release, stated, Descriptions.of(message)));
             }
         }
         if (upgraded != null) {
             checkReceiver(upgraded, envelope, needed);
             if (!isSentAtAnyLevel(message)) {
-                check(needed, () -> Words.of(message));
+                check(needed, () -> Descriptions.of(message));
             }
         }
     }
@@ -88,7 +88,8 @@ public final class LevelChecker implements ShardWatch {
             violations.add(
                     Property.FEATURE_LEVEL,
                     "%s runs the version of level %d, and is sent %s"
-                            .formatted(receiver.name(), known, Words.of(envelope.message())));
+                            .formatted(
+                                    receiver.name(), known, Descriptions.of(envelope.message())));
         }
     }
 
@@ -156,11 +157,11 @@ public final class LevelChecker implements ShardWatch {
         if (needed.isEmpty()) {
             violations.add(
                     Property.FEATURE_LEVEL,
-                    "StoredLevels states no level for " + Words.of(ofSystem));
+                    "StoredLevels states no level for " + Descriptions.of(ofSystem));
         } else if (ofSystem.get("Level") instanceof AttributeValue.N level) {
             risen(Integer.parseInt(level.value().toString()));
         } else {
-            check(needed.getAsInt(), () -> "the system item " + Words.of(ofSystem));
+            check(needed.getAsInt(), () -> "the system item " + Descriptions.of(ofSystem));
         }
     }
 
@@ -169,7 +170,7 @@ public final class LevelChecker implements ShardWatch {
             return;
         }
         inForce = level;
-        Versions versions = upgraded.versions();
+        NodeVersions versions = upgraded.versions();
         for (SimulatedNode node : versions.members()) {
             if (versions.offeredBy(node) < level) {
                 violations.add(
@@ -182,18 +183,18 @@ public final class LevelChecker implements ShardWatch {
 
     private static String describe(ReplicaRecord record) {
         if (!(record instanceof ReplicaRecord.Progress(GroupRecord progress))) {
-            return "the record " + Words.kindOf(record);
+            return "the record " + Descriptions.kindOf(record);
         }
         return progress instanceof GroupRecord.Appended(var entries)
-                ? "the entries " + Words.list(entries, LevelChecker::describe)
-                : "the record " + Words.kindOf(progress);
+                ? "the entries " + Descriptions.list(entries, LevelChecker::describe)
+                : "the record " + Descriptions.kindOf(progress);
     }
 
     private static String describe(LogEntry entry) {
         String kind =
                 entry.kind() == LogEntry.Kind.COMMAND
-                        ? Words.kindOf(CommandCodec.read(new BinaryReader(entry.payload())))
-                        : Words.of(entry.kind());
+                        ? Descriptions.kindOf(CommandCodec.read(new BinaryReader(entry.payload())))
+                        : Descriptions.of(entry.kind());
         return kind + " at LSN " + entry.lsn();
     }
 

@@ -59,13 +59,13 @@ public final class LocalIndexChecker {
                         items.add(stored.item());
                         sums.merge(key.collection(), (long) stored.sizeBytes(), Long::sum);
                     });
-            for (int place = 0; place < schema.localIndexes().size(); place++) {
-                SecondaryIndex.Local index = schema.localIndexes().get(place);
+            for (int ordinal = 0; ordinal < schema.localIndexes().size(); ordinal++) {
+                SecondaryIndex.Local index = schema.localIndexes().get(ordinal);
                 SequencedMap<PlacementKey, Item> found = new TreeMap<>();
                 scan(
                         node,
                         group,
-                        StoreKey.localIndex(group.tableId(), place),
+                        StoreKey.localIndex(group.tableId(), ordinal),
                         (key, value) -> {
                             StoredItem stored = StoredItem.parse(value);
                             found.put(key, stored.item());
@@ -77,7 +77,7 @@ public final class LocalIndexChecker {
                         index.name(),
                         expected(schema, index, items),
                         found,
-                        Words::of);
+                        Descriptions::of);
             }
             SequencedMap<PlacementKey, Long> sizes = new TreeMap<>();
             scan(
@@ -111,7 +111,7 @@ public final class LocalIndexChecker {
             String what,
             SequencedMap<PlacementKey, T> expected,
             SequencedMap<PlacementKey, T> found,
-            Function<T, String> words) {
+            Function<T, String> describe) {
         if (found.equals(expected)) {
             return;
         }
@@ -128,9 +128,9 @@ public final class LocalIndexChecker {
                                 node.name(),
                                 group.group(),
                                 key,
-                                Optional.ofNullable(found.get(key)).map(words).orElse("nothing"),
+                                Optional.ofNullable(found.get(key)).map(describe).orElse("nothing"),
                                 Optional.ofNullable(expected.get(key))
-                                        .map(words)
+                                        .map(describe)
                                         .orElse("nothing")));
     }
 

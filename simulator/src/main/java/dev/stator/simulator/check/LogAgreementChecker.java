@@ -26,23 +26,23 @@ import java.util.function.Consumer;
  */
 public final class LogAgreementChecker {
 
-    private record Replica(NodeId node, long group) {}
+    private record ReplicaKey(NodeId node, long group) {}
 
     private final Violations violations;
     private final SnapshotChecker snapshots;
-    private final List<CommittedWrites> listeners;
+    private final List<CommitListener> listeners;
     private final Consumer<StoreBatch> entries;
     private final Map<Long, Map<Long, Long>> digests = new HashMap<>();
-    private final Map<Replica, Long> lastLsn = new HashMap<>();
+    private final Map<ReplicaKey, Long> lastLsn = new HashMap<>();
 
     /** Tables that are no clients'. */
     private final Set<Long> ignored = new HashSet<>();
 
     /** Replicas whose store is void until a snapshot is whole. */
-    private final Map<Replica, Boolean> refilling = new HashMap<>();
+    private final Map<ReplicaKey, Boolean> rebuilding = new HashMap<>();
 
     LogAgreementChecker(
-            Violations violations, List<CommittedWrites> listeners, Consumer<StoreBatch> entries) {
+            Violations violations, List<CommitListener> listeners, Consumer<StoreBatch> entries) {
         this.entries = entries;
         this.violations = violations;
         this.listeners = listeners;
@@ -59,16 +59,16 @@ public final class LogAgreementChecker {
     }
 
     public void applied(NodeId node, StoreBatch batch) {
-        Replica replica = new Replica(node, batch.groupId());
+        ReplicaKey replica = new ReplicaKey(node, batch.groupId());
         if (batch.removesPosition()) {
             lastLsn.remove(replica);
             return;
         }
-        boolean ofSnapshot = batch.appliedLsn() == 0 || refilling.getOrDefault(replica, false);
+        boolean ofSnapshot = batch.appliedLsn() == 0 || rebuilding.getOrDefault(replica, false);
 
         if (ofSnapshot) {
 
-            refilling.put(replica, batch.appliedLsn() == 0);
+            rebuilding.put(replica, batch.appliedLsn() == 0);
             lastLsn.put(replica, batch.appliedLsn());
             return;
         }
@@ -81,14 +81,14 @@ public final class LogAgreementChecker {
         compare(replica, batch);
         batch.child()
                 .ifPresent(first -> {
-                    Replica child = new Replica(node, first.groupId());
-                    refilling.remove(child);
+                    ReplicaKey child = new ReplicaKey(node, first.groupId());
+                    rebuilding.remove(child);
                     lastLsn.put(child, first.appliedLsn());
                     snapshots.splitOff(batch.groupId(), first);
                 });
     }
 
-    private void compare(Replica replica, StoreBatch batch) {
+    private void compare(ReplicaKey replica, StoreBatch batch) {
         long digest = digest(batch);
         Long known =
                 digests.computeIfAbsent(batch.groupId(), _ -> new HashMap<>())
@@ -98,7 +98,7 @@ public final class LogAgreementChecker {
             entries.accept(batch);
             if (batch.groupId() != GroupId.SYSTEM.value()) {
                 List<StoreWrite> items = itemsOfTables(batch);
-                for (CommittedWrites listener : listeners) {
+                for (CommitListener listener : listeners) {
                     items.forEach(listener::committed);
                 }
             }
@@ -148,7 +148,7 @@ public final class LogAgreementChecker {
         return !ignored.contains(table);
     }
 
-    private static String describe(Replica replica) {
+    private static String describe(ReplicaKey replica) {
         return "the replica of group " + replica.group() + " on " + replica.node();
     }
 
@@ -166,7 +166,7 @@ public final class LogAgreementChecker {
     /** The node has crashed; its replicas go on from what their stores still hold. */
     public void crashed(NodeId node) {
         lastLsn.keySet().removeIf(replica -> replica.node().equals(node));
-        refilling.keySet().removeIf(replica -> replica.node().equals(node));
+        rebuilding.keySet().removeIf(replica -> replica.node().equals(node));
     }
 
     /** How many entries were committed. */

@@ -37,10 +37,13 @@ public final class PolicyChecker {
     private static final long COMMIT_NANOS = 1_000_000_000L;
 
     /** A request, or a part of one that is denied alone. It needs all these rights. */
-    public record Call(
-            PlainPolicy.User user, List<Access> needs, SignedRequest signed, long sentNanos) {}
+    public record UserCall(
+            ReferencePolicy.User user,
+            List<Permission> needs,
+            SignedRequest signed,
+            long sentNanos) {}
 
-    private record Forbidden(long writeId, Call call) {}
+    private record ForbiddenWrite(long writeId, UserCall call) {}
 
     private final Simulation simulation;
     private final Guarantees guarantees;
@@ -51,7 +54,7 @@ public final class PolicyChecker {
     /** By ARN. The map is never iterated. */
     private final Map<String, PolicyHistory> histories = new HashMap<>();
 
-    private final List<Forbidden> forbidden = new ArrayList<>();
+    private final List<ForbiddenWrite> forbidden = new ArrayList<>();
     private long changes;
     private long decisions;
     private long denials;
@@ -87,7 +90,7 @@ public final class PolicyChecker {
     // ---- Changes
 
     /** Begins the history of a table or stream that has no policy. */
-    public void watch(String arn, DescribeAccess resource) {
+    public void monitor(String arn, DescribeAccess resource) {
         histories.put(arn, new PolicyHistory(resource));
     }
 
@@ -96,7 +99,7 @@ public final class PolicyChecker {
     }
 
     /** The owner is about to send a change. All its earlier ones are confirmed. */
-    public void changing(String arn, PlainPolicy policy) {
+    public void changing(String arn, ReferencePolicy policy) {
         historyOf(arn).add(policy);
     }
 
@@ -107,7 +110,7 @@ public final class PolicyChecker {
     }
 
     /** Takes the answer to a GetResourcePolicy. */
-    public void shown(String arn, Optional<String> document, long sentNanos) {
+    public void checkRead(String arn, Optional<String> document, long sentNanos) {
         PolicyHistory history = historyOf(arn);
         int oldest = guarantees.readsAreCurrent(sentNanos) ? history.confirmedAt(sentNanos) : 0;
         if (history.from(oldest).stream().noneMatch(policy -> policy.json().equals(document))) {
@@ -127,7 +130,7 @@ public final class PolicyChecker {
     // ---- Decisions
 
     /** Takes the router's decision on a call that has just ended. */
-    public void decided(Call call, boolean isAllowed) {
+    public void decided(UserCall call, boolean isAllowed) {
         if (!isAllowed) {
             denials++;
             simulation.happened(RareEvent.REQUEST_DENIED);
@@ -143,8 +146,8 @@ public final class PolicyChecker {
                         ? call.sentNanos() - CHANGE_HOLDS_NANOS
                         : Long.MIN_VALUE;
         decisions++;
-        Oldest due = history -> history.confirmedAt(dueNanos);
-        Oldest tolerated =
+        OldestVersion due = history -> history.confirmedAt(dueNanos);
+        OldestVersion tolerated =
                 history ->
                         wasCutOff(call, history)
                                 ? history.knownAt(call.signed().router(), call.sentNanos())
@@ -158,7 +161,7 @@ public final class PolicyChecker {
         }
         // The first denial ends a request, so the router may not have looked at further tables.
         if (isAllowed || call.needs().size() == 1) {
-            for (Access access : call.needs()) {
+            for (Permission access : call.needs()) {
                 PolicyHistory history = historyOf(access.policyHolder());
                 history.noteKnown(
                         call.signed().router(), tolerated.of(history), simulation.nowNanos());
@@ -167,11 +170,11 @@ public final class PolicyChecker {
     }
 
     /** Gives the oldest version that may decide. */
-    private interface Oldest {
+    private interface OldestVersion {
         int of(PolicyHistory history);
     }
 
-    private boolean wasCutOff(Call call, PolicyHistory history) {
+    private boolean wasCutOff(UserCall call, PolicyHistory history) {
         return fetches.wasCutOff(
                 call.signed().router().node(),
                 history.resource(),
@@ -179,8 +182,8 @@ public final class PolicyChecker {
                 call.sentNanos());
     }
 
-    private boolean isPossible(Call call, boolean isAllowed, Oldest oldest) {
-        Predicate<Access> canBeDecidedSo =
+    private boolean isPossible(UserCall call, boolean isAllowed, OldestVersion oldest) {
+        Predicate<Permission> canBeDecidedSo =
                 access -> {
                     PolicyHistory history = historyOf(access.policyHolder());
                     return history.from(oldest.of(history)).stream()
@@ -191,10 +194,10 @@ public final class PolicyChecker {
                 : call.needs().stream().anyMatch(canBeDecidedSo);
     }
 
-    private void count(Call call, boolean isAllowed, Oldest due) {
+    private void count(UserCall call, boolean isAllowed, OldestVersion due) {
         boolean isAllowedByUser =
                 call.needs().stream()
-                        .allMatch(access -> call.user().isAllowed(access, PlainPolicy.NONE));
+                        .allMatch(access -> call.user().isAllowed(access, ReferencePolicy.NONE));
         if (isAllowed != isAllowedByUser) {
             simulation.happened(RareEvent.RESOURCE_POLICY_DECIDED);
         }
@@ -207,7 +210,7 @@ public final class PolicyChecker {
         }
     }
 
-    private String describe(Call call, boolean isAllowed, Oldest oldest) {
+    private String describe(UserCall call, boolean isAllowed, OldestVersion oldest) {
         List<String> lines = new ArrayList<>();
         lines.add(
                 String.format(
@@ -219,7 +222,7 @@ public final class PolicyChecker {
                         call.sentNanos() / 1e9));
         lines.add(
                 "the user has " + call.user().policy().map(Object::toString).orElse("all rights"));
-        for (Access access : call.needs()) {
+        for (Permission access : call.needs()) {
             PolicyHistory history = historyOf(access.policyHolder());
             lines.add("the request needs " + access);
             if (wasCutOff(call, history)) {
@@ -234,8 +237,8 @@ public final class PolicyChecker {
     // ---- Writes that must not happen
 
     /** The call was denied or was a dry run, and this write was part of it. */
-    public void forbid(long writeId, Call call) {
-        Forbidden write = new Forbidden(writeId, call);
+    public void forbid(long writeId, UserCall call) {
+        ForbiddenWrite write = new ForbiddenWrite(writeId, call);
         forbidden.add(write);
         simulation.after(COMMIT_NANOS, () -> check(write));
     }
@@ -245,9 +248,9 @@ public final class PolicyChecker {
         forbidden.forEach(this::check);
     }
 
-    private void check(Forbidden write) {
+    private void check(ForbiddenWrite write) {
         if (isCommitted.test(write.writeId())) {
-            Call call = write.call();
+            UserCall call = write.call();
             violated(
                     "a request that is %s writes nothing, but write %d of %s is committed: %s"
                             .formatted(

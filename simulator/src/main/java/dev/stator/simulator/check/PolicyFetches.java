@@ -22,21 +22,21 @@ final class PolicyFetches {
     /** A router has given up a call by then, and asks again if it still needs the answer. */
     private static final long DEADLINE_NANOS = 5_000_000_000L;
 
-    private record Subject(NodeId router, DescribeAccess resource) {}
+    private record FetchKey(NodeId router, DescribeAccess resource) {}
 
-    private record CallName(NodeId router, long callId) {}
+    private record CallKey(NodeId router, long callId) {}
 
-    private record Fetch(Subject subject, long callId, long sentNanos) {}
+    private record Fetch(FetchKey key, long callId, long sentNanos) {}
 
     private record Success(long sentNanos, long answeredNanos) {}
 
     private final Simulation simulation;
-    private final Map<CallName, Fetch> byCall = new HashMap<>();
-    private final Map<Subject, Fetch> unanswered = new HashMap<>();
-    private final Map<Subject, Long> failedNanos = new HashMap<>();
+    private final Map<CallKey, Fetch> byCall = new HashMap<>();
+    private final Map<FetchKey, Fetch> unanswered = new HashMap<>();
+    private final Map<FetchKey, Long> failedNanos = new HashMap<>();
 
     /** The first fetch that has succeeded after the last one that has failed. */
-    private final Map<Subject, Success> recoveries = new HashMap<>();
+    private final Map<FetchKey, Success> recoveries = new HashMap<>();
 
     PolicyFetches(Simulation simulation) {
         this.simulation = simulation;
@@ -44,35 +44,35 @@ final class PolicyFetches {
 
     void sent(Envelope envelope) {
         if (envelope.message() instanceof AdminCall(long callId, DescribeAccess resource)) {
-            Subject subject = new Subject(envelope.from().node(), resource);
-            Fetch fetch = new Fetch(subject, callId, simulation.nowNanos());
-            Fetch givenUp = unanswered.put(subject, fetch);
-            if (givenUp != null) {
-                byCall.remove(new CallName(subject.router(), givenUp.callId()));
-                failed(subject);
+            FetchKey key = new FetchKey(envelope.from().node(), resource);
+            Fetch fetch = new Fetch(key, callId, simulation.nowNanos());
+            Fetch abandoned = unanswered.put(key, fetch);
+            if (abandoned != null) {
+                byCall.remove(new CallKey(key.router(), abandoned.callId()));
+                failed(key);
             }
-            byCall.put(new CallName(subject.router(), callId), fetch);
+            byCall.put(new CallKey(key.router(), callId), fetch);
         }
     }
 
     void received(Envelope envelope) {
         if (envelope.message() instanceof AdminAnswer(long callId, AdminResponse response)) {
-            Fetch fetch = byCall.remove(new CallName(envelope.to().node(), callId));
+            Fetch fetch = byCall.remove(new CallKey(envelope.to().node(), callId));
             if (fetch != null) {
-                unanswered.remove(fetch.subject());
+                unanswered.remove(fetch.key());
                 if (isLate(fetch) || !(response instanceof AdminResponse.Access)) {
-                    failed(fetch.subject());
+                    failed(fetch.key());
                 } else {
                     recoveries.putIfAbsent(
-                            fetch.subject(), new Success(fetch.sentNanos(), simulation.nowNanos()));
+                            fetch.key(), new Success(fetch.sentNanos(), simulation.nowNanos()));
                 }
             }
         }
     }
 
-    private void failed(Subject subject) {
-        failedNanos.put(subject, simulation.nowNanos());
-        recoveries.remove(subject);
+    private void failed(FetchKey key) {
+        failedNanos.put(key, simulation.nowNanos());
+        recoveries.remove(key);
     }
 
     private boolean isLate(Fetch fetch) {
@@ -84,15 +84,15 @@ final class PolicyFetches {
      * and has not got the policy between the two.
      */
     boolean wasCutOff(NodeId router, DescribeAccess resource, long sinceNanos, long untilNanos) {
-        Subject subject = new Subject(router, resource);
-        Success recovery = recoveries.get(subject);
+        FetchKey key = new FetchKey(router, resource);
+        Success recovery = recoveries.get(key);
         if (recovery != null
                 && recovery.sentNanos() >= sinceNanos
                 && recovery.answeredNanos() < untilNanos) {
             return false;
         }
-        Fetch open = unanswered.get(subject);
+        Fetch open = unanswered.get(key);
         return (open != null && isLate(open) && open.sentNanos() + DEADLINE_NANOS >= sinceNanos)
-                || failedNanos.getOrDefault(subject, Long.MIN_VALUE) >= sinceNanos;
+                || failedNanos.getOrDefault(key, Long.MIN_VALUE) >= sinceNanos;
     }
 }

@@ -1,7 +1,7 @@
 package dev.stator.simulator.check;
 
 import dev.stator.protocol.admin.AdminRequest.DescribeAccess;
-import dev.stator.simulator.cluster.SignedRequest.RouterRun;
+import dev.stator.simulator.cluster.SignedRequest.RouterIncarnation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,13 +15,13 @@ import java.util.TreeMap;
  */
 final class PolicyHistory {
     private final DescribeAccess resource;
-    private final List<PlainPolicy> versions = new ArrayList<>(List.of(PlainPolicy.NONE));
+    private final List<ReferencePolicy> versions = new ArrayList<>(List.of(ReferencePolicy.NONE));
 
     /** The version that the owner knew to be stored, by the time from which it knew that. */
     private final NavigableMap<Long, Integer> confirmed = fromTheFirst();
 
     /** The oldest version that each router can have had, by time. The map is never iterated. */
-    private final Map<RouterRun, NavigableMap<Long, Integer>> known = new HashMap<>();
+    private final Map<RouterIncarnation, NavigableMap<Long, Integer>> known = new HashMap<>();
 
     PolicyHistory(DescribeAccess resource) {
         this.resource = resource;
@@ -35,7 +35,7 @@ final class PolicyHistory {
         return resource;
     }
 
-    void add(PlainPolicy policy) {
+    void add(ReferencePolicy policy) {
         versions.add(policy);
     }
 
@@ -43,12 +43,12 @@ final class PolicyHistory {
         confirmed.put(nowNanos, versions.size() - 1);
     }
 
-    PlainPolicy version(int number) {
+    ReferencePolicy version(int number) {
         return versions.get(number);
     }
 
     /** Returns this version and all later ones. */
-    List<PlainPolicy> from(int number) {
+    List<ReferencePolicy> from(int number) {
         return versions.subList(number, versions.size());
     }
 
@@ -57,13 +57,13 @@ final class PolicyHistory {
     }
 
     /** Notes that the router has had this version or a later one. */
-    void noteKnown(RouterRun router, int number, long nowNanos) {
+    void noteKnown(RouterIncarnation router, int number, long nowNanos) {
         if (number > knownAt(router, nowNanos)) {
             known.computeIfAbsent(router, _ -> fromTheFirst()).put(nowNanos, number);
         }
     }
 
-    int knownAt(RouterRun router, long nanos) {
+    int knownAt(RouterIncarnation router, long nanos) {
         NavigableMap<Long, Integer> ofRouter = known.get(router);
         return ofRouter == null ? 0 : ofRouter.floorEntry(nanos).getValue();
     }

@@ -26,35 +26,35 @@ import org.jspecify.annotations.Nullable;
  * hold, its result must be the entry's. No call may have two entries, and timestamps of an item
  * never go back. An item that a transaction checked has an entry that changes its timestamp alone.
  */
-public final class PrefixEvaluationChecker implements CommittedWrites {
+public final class PrefixEvaluationChecker implements CommitListener {
 
     private final Violations violations;
     private final Runnable onBlindDelete;
-    private final Map<Long, Called> calls = new HashMap<>();
+    private final Map<Long, SentCall> calls = new HashMap<>();
     private final Map<ItemKey, List<Guard>> deletes = new HashMap<>();
     private final Map<ItemKey, List<Guard>> checks = new HashMap<>();
-    private final Map<ByteBuffer, Current> items = new HashMap<>();
+    private final Map<ByteBuffer, ItemState> items = new HashMap<>();
 
     /** The items that an unconditional delete was asked for, which need not be there. */
-    private final Set<ByteBuffer> deletedAnyhow = new HashSet<>();
+    private final Set<ByteBuffer> deletedUnconditionally = new HashSet<>();
 
     private long entries;
 
-    private static final class Called {
+    private static final class SentCall {
         private final ItemKey key;
         private final ItemCall call;
         private boolean evaluated;
 
-        Called(ItemKey key, ItemCall call) {
+        SentCall(ItemKey key, ItemCall call) {
             this.key = key;
             this.call = call;
         }
     }
 
     /** An item as the log up to now makes it. */
-    private record Current(
+    private record ItemState(
             @Nullable ItemKey key, ItemImage image, long writeId, long timestampMicros) {
-        static final Current NOTHING = new Current(null, ItemImage.ABSENT, 0, Long.MIN_VALUE);
+        static final ItemState NOTHING = new ItemState(null, ItemImage.ABSENT, 0, Long.MIN_VALUE);
     }
 
     PrefixEvaluationChecker(Violations violations, Runnable onBlindDelete) {
@@ -67,13 +67,13 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
         if (call instanceof ItemCall.Delete(Guard guard)) {
             deletes.computeIfAbsent(key, _ -> new ArrayList<>()).add(guard);
         } else {
-            calls.put(writeId, new Called(key, call));
+            calls.put(writeId, new SentCall(key, call));
         }
     }
 
     /** A client is about to send a delete without a condition, which a leader may log unread. */
-    public void deletingAnyhow(byte[] storeKey) {
-        deletedAnyhow.add(ByteBuffer.wrap(storeKey));
+    public void deletingUnconditionally(byte[] storeKey) {
+        deletedUnconditionally.add(ByteBuffer.wrap(storeKey));
     }
 
     /** A client is about to send a transaction that leaves the item as it is, if it is such. */
@@ -84,10 +84,10 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
     @Override
     public void committed(StoreWrite write) {
         entries++;
-        ByteBuffer place = ByteBuffer.wrap(write.key());
-        Current before = items.getOrDefault(place, Current.NOTHING);
+        ByteBuffer storeKey = ByteBuffer.wrap(write.key());
+        ItemState before = items.getOrDefault(storeKey, ItemState.NOTHING);
         items.put(
-                place,
+                storeKey,
                 switch (write) {
                     case StoreWrite.Put(var _, StoreValue value) ->
                             put(before, StoredItem.parse(value));
@@ -95,11 +95,11 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
                 });
     }
 
-    private Current put(Current before, StoredItem stored) {
+    private ItemState put(ItemState before, StoredItem stored) {
         Item item = stored.item();
         ItemImage image = WorkloadItems.image(item);
         long writeId = WorkloadItems.writeId(item);
-        Called called = calls.get(writeId);
+        SentCall called = calls.get(writeId);
         if (called == null || !WorkloadItems.isOf(called.key, item)) {
             violations.add(
                     Property.PREFIX_EVALUATION,
@@ -114,12 +114,12 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
                             .formatted(
                                     writeId, stored.timestampMicros(), before.timestampMicros()));
         }
-        return new Current(
+        return new ItemState(
                 called == null ? null : called.key, image, writeId, stored.timestampMicros());
     }
 
     /** What a transaction only checks gets its timestamp, and stays as it is otherwise. */
-    private boolean isChecked(Current before, ItemImage image, long writeId) {
+    private boolean isChecked(ItemState before, ItemImage image, long writeId) {
         return before.key() != null
                 && before.writeId() == writeId
                 && before.image().equals(image)
@@ -127,7 +127,7 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
                         .anyMatch(guard -> guard.holds(image));
     }
 
-    private void evaluate(Current before, ItemImage image, long writeId, Called called) {
+    private void evaluate(ItemState before, ItemImage image, long writeId, SentCall called) {
         if (called.evaluated) {
             violations.add(
                     Property.PREFIX_EVALUATION,
@@ -142,7 +142,7 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
                             .formatted(
                                     writeId,
                                     called.key,
-                                    Words.of(called.call),
+                                    Descriptions.of(called.call),
                                     image,
                                     before.image(),
                                     holds ? "" : " and the condition did not hold"));
@@ -150,10 +150,10 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
     }
 
     /** Nothing is left of a delete but that some call must have asked for it. */
-    private Current deleted(Current before, StoreWrite.Delete delete) {
+    private ItemState deleted(ItemState before, StoreWrite.Delete delete) {
         ItemKey key = before.key();
         if (!before.image().present() || key == null) {
-            if (deletedAnyhow.contains(ByteBuffer.wrap(delete.key()))) {
+            if (deletedUnconditionally.contains(ByteBuffer.wrap(delete.key()))) {
                 onBlindDelete.run();
             } else {
                 violations.add(
@@ -169,12 +169,12 @@ public final class PrefixEvaluationChecker implements CommittedWrites {
                                 .formatted(key, before.image(), before.writeId()));
             }
         }
-        return new Current(key, ItemImage.ABSENT, 0, before.timestampMicros());
+        return new ItemState(key, ItemImage.ABSENT, 0, before.timestampMicros());
     }
 
     /** Whether the result of a call that is no delete was ever committed. */
     boolean hasEntry(long writeId) {
-        Called called = calls.get(writeId);
+        SentCall called = calls.get(writeId);
         return called != null && called.evaluated;
     }
 

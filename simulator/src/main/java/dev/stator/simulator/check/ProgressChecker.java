@@ -23,7 +23,7 @@ public final class ProgressChecker {
 
     private final Simulation simulation;
     private final Violations violations;
-    private long calmSinceNanos = Long.MAX_VALUE;
+    private long faultsStoppedNanos = Long.MAX_VALUE;
 
     public ProgressChecker(Simulation simulation, Violations violations) {
         this.simulation = simulation;
@@ -31,18 +31,19 @@ public final class ProgressChecker {
     }
 
     /** Faults have stopped, and everything runs. */
-    public void calm() {
-        calmSinceNanos = simulation.nowNanos();
+    public void faultsStopped() {
+        faultsStoppedNanos = simulation.nowNanos();
     }
 
     /** A request that was sent at this time has failed. */
     public void requestFailed(String request, long calledNanos, String error) {
-        if (calmSinceNanos != Long.MAX_VALUE && calledNanos - calmSinceNanos >= RECOVERY_NANOS) {
+        if (faultsStoppedNanos != Long.MAX_VALUE
+                && calledNanos - faultsStoppedNanos >= RECOVERY_NANOS) {
             violations.add(
                     Property.PROGRESS,
                     "%.1f s after the last fault %s fails: %s"
                             .formatted(
-                                    (calledNanos - calmSinceNanos) / NANOS_PER_SECOND,
+                                    (calledNanos - faultsStoppedNanos) / NANOS_PER_SECOND,
                                     request,
                                     error));
         }
@@ -87,7 +88,7 @@ public final class ProgressChecker {
                             text.append("\n      ")
                                     .append(node.name())
                                     .append(' ')
-                                    .append(Words.of(replica)));
+                                    .append(Descriptions.of(replica)));
         }
         return text.toString();
     }

@@ -84,7 +84,8 @@ final class ReleasedMessages {
                     SplitMessage.HostChild _ ->
                     8;
             case Message.OrderSpool order -> order.orders().detail().isEmpty() ? 9 : 10;
-            case Message.SpoolReported told -> told.report().heldGroups().isEmpty() ? 9 : 10;
+            case Message.SpoolReported reported ->
+                    reported.report().heldGroups().isEmpty() ? 9 : 10;
             case Message.Scrub _,
                     Message.DiskFull _,
                     ThrottlingMessage.PushThrottling _,

@@ -32,7 +32,7 @@ public final class ReplicasEqualChecker {
     }
 
     /** What a replica holds, as a digest. */
-    private record Content(long appliedLsn, int stateHash, long items, long digest) {
+    private record ReplicaDigest(long appliedLsn, int stateHash, long items, long digest) {
         @Override
         public String toString() {
             return "%d rows of digest %x and a state of digest %x at LSN %d"
@@ -100,10 +100,10 @@ public final class ReplicasEqualChecker {
 
     public void check(SimulatedCluster cluster, List<ReplicaDescriptor> groups) {
         for (ReplicaDescriptor group : groups) {
-            Content expected = null;
+            ReplicaDigest expected = null;
             SimulatedNode first = null;
             for (SimulatedNode node : holders(cluster, group)) {
-                Content found = content(node, group);
+                ReplicaDigest found = content(node, group);
                 if (found == null) {
                     continue;
                 }
@@ -136,7 +136,7 @@ public final class ReplicasEqualChecker {
     }
 
     /** Null where damage is in the way that nobody has met yet. */
-    private @Nullable Content content(SimulatedNode node, ReplicaDescriptor group) {
+    private @Nullable ReplicaDigest content(SimulatedNode node, ReplicaDescriptor group) {
         StorePosition position = node.position(group.group()).orElse(null);
         long bound =
                 PartitionState.decode(position == null ? new byte[0] : position.state())
@@ -165,7 +165,7 @@ public final class ReplicasEqualChecker {
                     Property.REPLICAS_EQUAL,
                     "the store of " + node.name() + " cannot be read: " + e);
         }
-        return new Content(
+        return new ReplicaDigest(
                 position == null ? 0 : position.appliedLsn(),
                 position == null ? 0 : Arrays.hashCode(position.state()),
                 countAndDigest[0],

@@ -12,7 +12,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.TimeRecord;
 import dev.stator.protocol.store.StoreBatch;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
 import java.util.ArrayList;
@@ -40,16 +40,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RestoreChecker {
 
-    private record Copy(
+    private record TableCopy(
             String what, TableId table, long micros, Map<PlacementKey, Integer> hashes) {}
 
     /**
      * @param writes for each item, the number of the call that made it
      */
-    private record Restored(String what, String table, Map<ItemKey, Long> writes) {}
+    private record RestoredTable(String what, String table, Map<ItemKey, Long> writes) {}
 
     /** A restored table, and the true time that it stands for. */
-    private record Dated(Restored table, long nanos) {}
+    private record RestoredBackup(RestoredTable table, long nanos) {}
 
     /**
      * The moment of a restore.
@@ -57,17 +57,17 @@ public final class RestoreChecker {
      * @param calledNanos when the restore was called. A clock that is ahead offers later moments
      * @param isOfBackup whether the cluster has chosen the moment, by its timestamps
      */
-    public record Moment(long millis, long calledNanos, boolean isOfBackup) {}
+    public record RestoreTime(long millis, long calledNanos, boolean isOfBackup) {}
 
-    private record OfMoment(Restored table, long nanos, Moment moment) {}
+    private record TimedRestore(RestoredTable table, long nanos, RestoreTime time) {}
 
     private final Simulation simulation;
     private final Violations violations;
     private final History history;
     private final ItemVersions versions = new ItemVersions();
-    private final List<Copy> copies = new ArrayList<>();
-    private final List<OfMoment> restored = new ArrayList<>();
-    private final List<Dated> backups = new ArrayList<>();
+    private final List<TableCopy> copies = new ArrayList<>();
+    private final List<TimedRestore> restored = new ArrayList<>();
+    private final List<RestoredBackup> backups = new ArrayList<>();
     private final List<String> torn = new ArrayList<>();
     private boolean isOn;
 
@@ -83,7 +83,7 @@ public final class RestoreChecker {
     }
 
     /** Returns what watches the entries that a shard logs. */
-    List<ShardWatch> watches() {
+    List<ShardMonitor> monitors() {
         return isOn ? List.of(versions) : List.of();
     }
 
@@ -100,7 +100,7 @@ public final class RestoreChecker {
      */
     void read(TableId table, long micros, Map<PlacementKey, Integer> hashes) {
         copies.add(
-                new Copy(
+                new TableCopy(
                         "the archive of %s at %d".formatted(table, micros), table, micros, hashes));
     }
 
@@ -110,8 +110,11 @@ public final class RestoreChecker {
      * @param accounts sets of items whose counts always add up to nothing
      */
     public void restored(
-            TableDescriptor source, Moment moment, List<Item> items, List<List<ItemKey>> accounts) {
-        long atMillis = moment.millis();
+            TableDescriptor source,
+            RestoreTime time,
+            List<Item> items,
+            List<List<ItemKey>> accounts) {
+        long atMillis = time.millis();
         String what = "the restore of %s to %d".formatted(source.name(), atMillis);
         Map<PlacementKey, Integer> hashes = new HashMap<>();
         Map<ItemKey, Long> counts = new HashMap<>();
@@ -123,16 +126,16 @@ public final class RestoreChecker {
         }
         long agoMillis = WallClock.trueMillis(simulation) - atMillis;
         long atNanos = simulation.nowNanos() - TimeUnit.MILLISECONDS.toNanos(agoMillis);
-        boolean mayHaveLaterWrites = isOfSlowClocks(atNanos) && !moment.isOfBackup();
+        boolean mayHaveLaterWrites = isOfSlowClocks(atNanos) && !time.isOfBackup();
         for (List<ItemKey> keys : accounts) {
             if (!mayHaveLaterWrites
                     && keys.stream().mapToLong(key -> counts.getOrDefault(key, 0L)).sum() != 0) {
                 torn.add("%s has a part of a transfer between %s".formatted(what, keys));
             }
         }
-        restored.add(new OfMoment(restoredOf(what, source, items), atNanos, moment));
+        restored.add(new TimedRestore(restoredOf(what, source, items), atNanos, time));
         copies.add(
-                new Copy(
+                new TableCopy(
                         what,
                         source.id(),
                         TimeUnit.MILLISECONDS.toMicros(atMillis + 1) - 1,
@@ -142,7 +145,7 @@ public final class RestoreChecker {
     /** Takes the items of a backup whose call began at this time. */
     public void backedUp(TableDescriptor source, long calledNanos, List<Item> items) {
         backups.add(
-                new Dated(
+                new RestoredBackup(
                         restoredOf(
                                 "the backup of %s at %d ns".formatted(source.name(), calledNanos),
                                 source,
@@ -150,11 +153,11 @@ public final class RestoreChecker {
                         calledNanos));
     }
 
-    private static Restored restoredOf(String what, TableDescriptor source, List<Item> items) {
+    private static RestoredTable restoredOf(String what, TableDescriptor source, List<Item> items) {
         Map<ItemKey, Long> writes = new HashMap<>();
         items.forEach(item ->
                 writes.put(WorkloadItems.key(source.name(), item), WorkloadItems.writeId(item)));
-        return new Restored(what, source.name(), writes);
+        return new RestoredTable(what, source.name(), writes);
     }
 
     /** Judges the backups by the clients' history, once all calls have ended. */
@@ -169,11 +172,11 @@ public final class RestoreChecker {
      */
     public void checkByTrueTime(long skewNanos) {
         torn.forEach(what -> violations.add(Property.RESTORES, what));
-        for (OfMoment each : restored) {
-            if (!each.moment().isOfBackup()) {
+        for (TimedRestore each : restored) {
+            if (!each.time().isOfBackup()) {
                 check(
                         each.table(),
-                        Math.min(each.nanos(), each.moment().calledNanos()) - skewNanos,
+                        Math.min(each.nanos(), each.time().calledNanos()) - skewNanos,
                         latestCallNanos(each.nanos() + skewNanos));
             }
         }
@@ -197,7 +200,7 @@ public final class RestoreChecker {
     public void checkByTimestamps(long skewNanos) {
         restored.forEach(
                 each -> check(each.table(), each.nanos() - skewNanos, each.nanos() + skewNanos));
-        for (Copy copy : copies) {
+        for (TableCopy copy : copies) {
             versions.difference(copy.table(), copy.micros(), copy.hashes())
                     .ifPresent(
                             what -> violations.add(Property.RESTORES, copy.what() + ": " + what));
@@ -207,7 +210,7 @@ public final class RestoreChecker {
     /**
      * The table must have what was acknowledged before one time, and nothing called after another.
      */
-    private void check(Restored table, long fromNanos, long toNanos) {
+    private void check(RestoredTable table, long fromNanos, long toNanos) {
         history.items()
                 .forEach((key, operations) -> {
                     if (key.table().equals(table.table())) {
@@ -217,7 +220,11 @@ public final class RestoreChecker {
     }
 
     private void check(
-            Restored table, ItemKey key, List<ItemOperation> calls, long fromNanos, long toNanos) {
+            RestoredTable table,
+            ItemKey key,
+            List<ItemOperation> calls,
+            long fromNanos,
+            long toNanos) {
         Long writeId = table.writes().get(key);
         Optional<ItemOperation> due =
                 calls.stream()
@@ -225,14 +232,15 @@ public final class RestoreChecker {
                         .filter(call -> !(call.call() instanceof ItemCall.Delete))
                         .filter(call -> call.endedNanos() < fromNanos)
                         .max(Comparator.comparingLong(ItemOperation::calledNanos));
-        List<ItemOperation> makers = calls.stream().filter(call -> mayMake(call, writeId)).toList();
-        if (makers.isEmpty() && (writeId != null || due.isEmpty())) {
+        List<ItemOperation> writers =
+                calls.stream().filter(call -> mayHaveWritten(call, writeId)).toList();
+        if (writers.isEmpty() && (writeId != null || due.isEmpty())) {
             return; // Some clients leave their writes out of the history.
         }
         long dueNanos = due.map(ItemOperation::calledNanos).orElse(Long.MIN_VALUE);
         boolean isExplained =
                 (writeId == null && due.isEmpty())
-                        || makers.stream()
+                        || writers.stream()
                                 .anyMatch(call ->
                                         call.calledNanos() <= toNanos
                                                 && call.endedNanos() >= dueNanos);
@@ -245,12 +253,12 @@ public final class RestoreChecker {
                                     key,
                                     writeId == null
                                             ? "absent"
-                                            : "made by " + Words.of(makers.getFirst()),
-                                    due.map(Words::of).orElse("none")));
+                                            : "made by " + Descriptions.of(writers.getFirst()),
+                                    due.map(Descriptions::of).orElse("none")));
         }
     }
 
-    private static boolean mayMake(ItemOperation call, @Nullable Long writeId) {
+    private static boolean mayHaveWritten(ItemOperation call, @Nullable Long writeId) {
         return writeId == null ? call.call() instanceof ItemCall.Delete : call.number() == writeId;
     }
 

@@ -21,9 +21,9 @@ final class RoleChecker {
     private final Violations violations;
 
     /** Replicas that became whole by a log without a gap. */
-    private final Set<Place> wholeByLog = new HashSet<>();
+    private final Set<ReplicaKey> intactByLog = new HashSet<>();
 
-    private record Place(NodeId node, GroupId group) {}
+    private record ReplicaKey(NodeId node, GroupId group) {}
 
     RoleChecker(Simulation simulation, Violations violations) {
         this.simulation = simulation;
@@ -31,19 +31,19 @@ final class RoleChecker {
     }
 
     void check(SimulatedNode node, List<ReplicaStatus> replicas) {
-        if (node.place().has(NodeRole.STORAGE)) {
+        if (node.descriptor().has(NodeRole.STORAGE)) {
             return;
         }
         for (ReplicaStatus replica : replicas) {
-            if (wasGivenItems(node, replica) || !node.place().has(NodeRole.LOG)) {
+            if (wasGivenItems(node, replica) || !node.descriptor().has(NodeRole.LOG)) {
                 violations.add(
                         Property.ROLES,
                         "%s, which is %s, has a replica of group %s that %s"
                                 .formatted(
                                         node.name(),
-                                        node.place().roles(),
+                                        node.descriptor().roles(),
                                         replica.group(),
-                                        Words.of(replica)));
+                                        Descriptions.of(replica)));
             } else {
                 simulation.happened(RareEvent.LOG_NODE_STOOD_IN);
             }
@@ -51,12 +51,12 @@ final class RoleChecker {
     }
 
     private boolean wasGivenItems(SimulatedNode node, ReplicaStatus replica) {
-        Place place = new Place(node.id(), replica.group());
-        if (!replica.whole()) {
-            wholeByLog.remove(place);
+        ReplicaKey key = new ReplicaKey(node.id(), replica.group());
+        if (!replica.hasItems()) {
+            intactByLog.remove(key);
         } else if (replica.baseLsn() == 0) {
-            wholeByLog.add(place);
+            intactByLog.add(key);
         }
-        return replica.whole() && !wholeByLog.contains(place);
+        return replica.hasItems() && !intactByLog.contains(key);
     }
 }

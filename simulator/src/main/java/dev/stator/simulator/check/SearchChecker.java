@@ -10,7 +10,7 @@ import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StoreWrite;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,27 +34,27 @@ public final class SearchChecker {
     private final Violations violations;
 
     /** By the identity of the index. */
-    private final Map<Long, List<Version>> versions = new HashMap<>();
+    private final Map<Long, List<EntryVersion>> versions = new HashMap<>();
 
-    private final Map<ByteBuffer, Version> latest = new HashMap<>();
+    private final Map<ByteBuffer, EntryVersion> latest = new HashMap<>();
 
     /** By group and LSN, when items or entries changed, or the group was split. */
     private final Map<Long, NavigableMap<Long, Long>> changeTimes = new HashMap<>();
 
     /** For each search under way, the time up to which the asked replicas had all changes. */
-    private final Map<Long, Long> horizons = new HashMap<>();
+    private final Map<Long, Long> completeTimes = new HashMap<>();
 
     private boolean isOn;
     private long now;
     private long begun;
     private long checked;
 
-    private static final class Version {
+    private static final class EntryVersion {
         private final Item entry;
         private final long since;
         private long until = Long.MAX_VALUE;
 
-        Version(Item entry, long since) {
+        EntryVersion(Item entry, long since) {
             this.entry = entry;
             this.since = since;
         }
@@ -84,7 +84,7 @@ public final class SearchChecker {
 
     private void committed(StoreBatch batch, StoreWrite write) {
         ByteBuffer key = ByteBuffer.wrap(write.key());
-        Version replaced = latest.remove(key);
+        EntryVersion replaced = latest.remove(key);
         if (replaced != null) {
             replaced.until = now;
         }
@@ -92,8 +92,8 @@ public final class SearchChecker {
                 write instanceof StoreWrite.Put put
                         ? StoredItem.parse(put.value()).item()
                         : Item.EMPTY;
-        if (entry.get(Search.VECTOR) instanceof AttributeValue.B) {
-            Version version = new Version(entry, now);
+        if (entry.get(ReferenceSearch.VECTOR) instanceof AttributeValue.B) {
+            EntryVersion version = new EntryVersion(entry, now);
             latest.put(key, version);
             versions.computeIfAbsent(key.getLong(0), _ -> new ArrayList<>()).add(version);
         }
@@ -104,12 +104,12 @@ public final class SearchChecker {
         return changeTimes.computeIfAbsent(group, _ -> new TreeMap<>());
     }
 
-    ShardWatch watch() {
-        Map<Long, Long> takenLsns = new HashMap<>();
-        return new ShardWatch() {
+    ShardMonitor monitor() {
+        Map<Long, Long> appliedLsns = new HashMap<>();
+        return new ShardMonitor() {
             @Override
             public void applying(StoreBatch batch) {
-                takenLsns.put(batch.groupId(), batch.appliedLsn());
+                appliedLsns.put(batch.groupId(), batch.appliedLsn());
             }
 
             @Override
@@ -119,9 +119,10 @@ public final class SearchChecker {
                         && range.search().isPresent()) {
                     long group = call.group().value();
                     var lacked =
-                            changeTimesOf(group).higherEntry(takenLsns.getOrDefault(group, 0L));
+                            changeTimesOf(group).higherEntry(appliedLsns.getOrDefault(group, 0L));
                     if (lacked != null) {
-                        horizons.replaceAll((_, time) -> Math.min(time, lacked.getValue() - 1));
+                        completeTimes.replaceAll(
+                                (_, time) -> Math.min(time, lacked.getValue() - 1));
                     }
                 }
             }
@@ -129,33 +130,33 @@ public final class SearchChecker {
     }
 
     /** Notes that a search is sent now, and returns what takes its answer, or the lack of one. */
-    public Consumer<Optional<SearchVectorsResponse>> calling(Search search) {
+    public Consumer<Optional<SearchVectorsResponse>> calling(ReferenceSearch search) {
         long number = begun++;
-        horizons.put(number, now);
+        completeTimes.put(number, now);
         return answer -> {
-            long horizon = Objects.requireNonNull(horizons.remove(number));
-            answer.ifPresent(present -> check(search, present, horizon));
+            long completeTime = Objects.requireNonNull(completeTimes.remove(number));
+            answer.ifPresent(present -> check(search, present, completeTime));
         };
     }
 
-    private void check(Search search, SearchVectorsResponse answer, long horizon) {
+    private void check(ReferenceSearch search, SearchVectorsResponse answer, long completeTime) {
         checked++;
         List<Item> certain = new ArrayList<>();
         List<Item> possible = new ArrayList<>();
-        for (Version version :
+        for (EntryVersion version :
                 versions.getOrDefault(search.index().placement().id().value(), List.of())) {
-            if (version.until > horizon) {
+            if (version.until > completeTime) {
                 possible.add(version.entry);
             }
-            if (version.since <= horizon && version.until > now) {
+            if (version.since <= completeTime && version.until > now) {
                 certain.add(version.entry);
             }
         }
-        search.flawOf(answer, certain, possible).ifPresent(this::violated);
+        search.errorOf(answer, certain, possible).ifPresent(this::violated);
     }
 
-    public void violated(String flaw) {
-        violations.add(Property.SEARCHES, flaw);
+    public void violated(String error) {
+        violations.add(Property.SEARCHES, error);
     }
 
     public String summary() {

@@ -72,12 +72,12 @@ public final class SerializabilityChecker {
 
     /** Checks all of it, once all calls have ended and all versions are known. */
     public void check() {
-        if (madeOnce() && wholeOrNotAtAll()) {
+        if (isCommittedOnce() && isAtomic()) {
             checkOrder();
         }
     }
 
-    private boolean madeOnce() {
+    private boolean isCommittedOnce() {
         for (var item : versions.entrySet()) {
             SequencedSet<Long> distinct = new LinkedHashSet<>();
             for (long version : item.getValue()) {
@@ -92,91 +92,92 @@ public final class SerializabilityChecker {
         return true;
     }
 
-    private boolean wholeOrNotAtAll() {
+    private boolean isAtomic() {
         for (Transaction transaction : transactions) {
-            int made = made(transaction);
+            int committed = committed(transaction);
             int asked = transaction.writes().size();
             boolean fits =
                     switch (transaction.completion()) {
-                        case DONE -> made == asked;
-                        case NOT_DONE -> made == 0;
-                        case UNKNOWN -> made == asked || made == 0;
+                        case DONE -> committed == asked;
+                        case NOT_DONE -> committed == 0;
+                        case UNKNOWN -> committed == asked || committed == 0;
                     };
             if (!fits) {
                 violations.add(
                         Property.SERIALIZABILITY,
-                        "of %d versions of %s %d were made".formatted(asked, transaction, made));
+                        "of %d versions of %s %d were made"
+                                .formatted(asked, transaction, committed));
                 return false;
             }
         }
         return true;
     }
 
-    private int made(Transaction transaction) {
-        int made = 0;
+    private int committed(Transaction transaction) {
+        int committed = 0;
         for (var write : transaction.writes().entrySet()) {
             if (versions.getOrDefault(write.getKey(), List.of()).contains(write.getValue())) {
-                made++;
+                committed++;
             }
         }
-        return made;
+        return committed;
     }
 
     // ---- Order
 
-    private record Version(ItemKey key, long name) {}
+    private record VersionKey(ItemKey key, long name) {}
 
     /** What comes after what. */
-    private final class Graph {
+    private final class DependencyGraph {
         private final List<Transaction> nodes = new ArrayList<>();
         private final List<SequencedSet<Integer>> later = new ArrayList<>();
-        private final Map<Version, Integer> makers = new HashMap<>();
-        private final Map<Version, Version> next = new HashMap<>();
+        private final Map<VersionKey, Integer> writers = new HashMap<>();
+        private final Map<VersionKey, VersionKey> next = new HashMap<>();
 
-        Graph() {
+        DependencyGraph() {
             for (Transaction transaction : transactions) {
                 boolean tookEffect =
                         transaction.writes().isEmpty()
                                 ? transaction.completion() == Transaction.Completion.DONE
-                                : made(transaction) > 0;
+                                : committed(transaction) > 0;
                 if (tookEffect) {
                     int node = nodes.size();
                     nodes.add(transaction);
                     later.add(new LinkedHashSet<>());
                     transaction
                             .writes()
-                            .forEach((key, name) -> makers.put(new Version(key, name), node));
+                            .forEach((key, name) -> writers.put(new VersionKey(key, name), node));
                 }
             }
             versions.forEach(this::addItem);
             for (int node = 0; node < nodes.size(); node++) {
                 for (var read : nodes.get(node).reads().entrySet()) {
-                    addRead(node, new Version(read.getKey(), read.getValue()));
+                    addRead(node, new VersionKey(read.getKey(), read.getValue()));
                 }
             }
         }
 
         private void addItem(ItemKey key, List<Long> inOrder) {
-            Version before = new Version(key, Transaction.ABSENT);
+            VersionKey before = new VersionKey(key, Transaction.ABSENT);
             for (long name : inOrder) {
-                Version version = new Version(key, name);
+                VersionKey version = new VersionKey(key, name);
                 next.put(before, version);
-                addEdge(makers.get(before), makers.get(version));
+                addEdge(writers.get(before), writers.get(version));
                 before = version;
             }
         }
 
-        private void addRead(int reader, Version version) {
-            Integer maker = makers.get(version);
-            if (maker == null && version.name() != Transaction.ABSENT) {
+        private void addRead(int reader, VersionKey version) {
+            Integer writer = writers.get(version);
+            if (writer == null && version.name() != Transaction.ABSENT) {
                 violations.add(
                         Property.SERIALIZABILITY,
                         "%s, which nobody made".formatted(nodes.get(reader)));
             }
-            addEdge(maker, reader);
-            Version following = next.get(version);
+            addEdge(writer, reader);
+            VersionKey following = next.get(version);
             if (following != null) {
-                addEdge(reader, makers.get(following));
+                addEdge(reader, writers.get(following));
             }
         }
 
@@ -249,7 +250,7 @@ public final class SerializabilityChecker {
     }
 
     private void checkOrder() {
-        String cycle = new Graph().cycle();
+        String cycle = new DependencyGraph().cycle();
         if (cycle != null) {
             violations.add(Property.SERIALIZABILITY, cycle);
         }

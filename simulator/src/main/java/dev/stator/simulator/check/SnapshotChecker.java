@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotChecker {
 
     /** A row and the hash of its value; null where it is deleted. */
-    private record Row(byte[] key, @Nullable Integer hash) {}
+    private record HashedRow(byte[] key, @Nullable Integer hash) {}
 
-    private record Effect(List<RangeDelete> rangeDeletes, List<Row> rows) {}
+    private record EntryEffect(List<RangeDelete> rangeDeletes, List<HashedRow> rows) {}
 
     private final Violations violations;
-    private final Map<Long, NavigableMap<Long, Effect>> effects = new HashMap<>();
+    private final Map<Long, NavigableMap<Long, EntryEffect>> effects = new HashMap<>();
 
     /** Of the groups that were split off. */
     private final Map<Long, Long> parents = new HashMap<>();
@@ -45,13 +45,13 @@ final class SnapshotChecker {
 
     /** An entry is applied for the first time. */
     void committed(StoreBatch batch) {
-        List<Row> rows = new ArrayList<>();
+        List<HashedRow> rows = new ArrayList<>();
         for (StoreWrite write : batch.writes()) {
             Integer hash =
                     write instanceof StoreWrite.Put put
                             ? Arrays.hashCode(put.value().toArray())
                             : null;
-            rows.add(new Row(write.key(), hash));
+            rows.add(new HashedRow(write.key(), hash));
         }
         // A node without a split's child deletes the child's items and tombstones; the log does
         // not.
@@ -61,7 +61,7 @@ final class SnapshotChecker {
         effects.computeIfAbsent(batch.groupId(), _ -> new TreeMap<>())
                 .put(
                         batch.appliedLsn(),
-                        new Effect(
+                        new EntryEffect(
                                 batch.rangeDeletes().stream()
                                         .filter(gone ->
                                                 !dropsChild || StoreKey.isRow(gone.range().from()))
@@ -77,7 +77,7 @@ final class SnapshotChecker {
     }
 
     /** The store has the last batch of a snapshot, and nothing later of that group. */
-    void filled(SimulatedNode node, GroupId group) {
+    void snapshotInstalled(SimulatedNode node, GroupId group) {
         StorePosition position = node.position(group).orElse(null);
         Optional<ReplicaDescriptor> origin = node.replica(group).map(ReplicaStatus::origin);
         if (position == null || position.appliedLsn() == 0 || origin.isEmpty()) {
@@ -86,8 +86,8 @@ final class SnapshotChecker {
         List<StoreRange> ranges =
                 StoreKey.allOf(
                         PartitionState.decode(position.state()).splits().narrow(origin.get()));
-        NavigableMap<byte[], Integer> made = rowsAt(group.value(), position.appliedLsn());
-        made.keySet().removeIf(key -> ranges.stream().noneMatch(range -> range.contains(key)));
+        NavigableMap<byte[], Integer> expected = rowsAt(group.value(), position.appliedLsn());
+        expected.keySet().removeIf(key -> ranges.stream().noneMatch(range -> range.contains(key)));
         NavigableMap<byte[], Integer> found = new TreeMap<>(Arrays::compareUnsigned);
         try {
             for (StoreRange part : ranges) {
@@ -97,7 +97,7 @@ final class SnapshotChecker {
         } catch (IOException e) {
             return; // Damage, which the replica will meet.
         }
-        if (!found.equals(made)) {
+        if (!found.equals(expected)) {
             violations.add(
                     Property.SNAPSHOTS,
                     "the snapshot of group %s on %s is not what the log has made up to LSN %d"
@@ -122,13 +122,13 @@ final class SnapshotChecker {
     }
 
     private NavigableMap<byte[], Integer> rowsAt(long group, long lsn) {
-        NavigableMap<Long, Effect> log = effects.getOrDefault(group, new TreeMap<>());
+        NavigableMap<Long, EntryEffect> log = effects.getOrDefault(group, new TreeMap<>());
         Long parent = parents.get(group);
         NavigableMap<byte[], Integer> rows =
                 parent == null
                         ? new TreeMap<>(Arrays::compareUnsigned)
                         : rowsAt(parent, log.firstKey());
-        for (Effect effect : log.headMap(lsn, true).values()) {
+        for (EntryEffect effect : log.headMap(lsn, true).values()) {
             for (RangeDelete delete : effect.rangeDeletes()) {
                 StoreRange range = delete.range();
                 rows.subMap(range.from(), range.to()).clear();

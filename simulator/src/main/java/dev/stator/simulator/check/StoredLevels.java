@@ -68,13 +68,13 @@ final class StoredLevels {
                     finished.change()
                             .map(change -> ofCommand(CommandCodec.decode(change)))
                             .orElse(1);
-            case Command.TableDefined(var catalog, boolean drops)
+            case Command.TableDefined(var metadata, boolean drops)
                     when drops
-                            || catalog.definition().global() != null
-                            || !catalog.schema().vectorIndexes().isEmpty() ->
+                            || metadata.definition().global() != null
+                            || !metadata.schema().vectorIndexes().isEmpty() ->
                     10;
-            case Command.TableDefined(var catalog, var _) ->
-                    catalog.stream().isPresent() || catalog.definition().timeToLive() != null
+            case Command.TableDefined(var metadata, var _) ->
+                    metadata.stream().isPresent() || metadata.definition().timeToLive() != null
                             ? 2
                             : 1;
             case Command.IndexChanges changes -> changes.position().isInRepair() ? 8 : 1;

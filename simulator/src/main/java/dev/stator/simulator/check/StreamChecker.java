@@ -17,16 +17,16 @@ import java.util.Optional;
  * in its order, with the item as it was and as it became, and nothing where nothing changed. The
  * maps are never iterated in an order that matters.
  */
-public final class StreamChecker implements CommittedWrites {
-    private static final List<Image> NEVER_WRITTEN = List.of(Image.NOTHING);
+public final class StreamChecker implements CommitListener {
+    private static final List<ImageDigest> NEVER_WRITTEN = List.of(ImageDigest.NOTHING);
 
     private final Violations violations;
 
     /** What each item was, one after the other, where that changed. */
-    private final Map<ByteBuffer, List<Image>> images = new HashMap<>();
+    private final Map<ByteBuffer, List<ImageDigest>> images = new HashMap<>();
 
     /** How many of these changes the stream has told. */
-    private final Map<ByteBuffer, Integer> told = new HashMap<>();
+    private final Map<ByteBuffer, Integer> recordsRead = new HashMap<>();
 
     /** How many changes each item had when streams were enabled late; these need not be told. */
     private final Map<ByteBuffer, Integer> earlierChanges = new HashMap<>();
@@ -34,11 +34,12 @@ public final class StreamChecker implements CommittedWrites {
     private long records;
 
     /** Tells an item from what it was otherwise, in less memory. */
-    private record Image(long writeId, int hash) {
-        static final Image NOTHING = new Image(0, 0);
+    private record ImageDigest(long writeId, int hash) {
+        static final ImageDigest NOTHING = new ImageDigest(0, 0);
 
-        static Image of(Optional<Item> item) {
-            return item.map(there -> new Image(WorkloadItems.writeId(there), there.hashCode()))
+        static ImageDigest of(Optional<Item> item) {
+            return item.map(there ->
+                            new ImageDigest(WorkloadItems.writeId(there), there.hashCode()))
                     .orElse(NOTHING);
         }
 
@@ -56,13 +57,13 @@ public final class StreamChecker implements CommittedWrites {
 
     @Override
     public void committed(StoreWrite write) {
-        Image after =
+        ImageDigest after =
                 switch (write) {
                     case StoreWrite.Put(var _, StoreValue value) ->
-                            Image.of(Optional.of(StoredItem.parse(value).item()));
-                    case StoreWrite.Delete _ -> Image.NOTHING;
+                            ImageDigest.of(Optional.of(StoredItem.parse(value).item()));
+                    case StoreWrite.Delete _ -> ImageDigest.NOTHING;
                 };
-        List<Image> known =
+        List<ImageDigest> known =
                 images.computeIfAbsent(
                         ByteBuffer.wrap(write.key()), _ -> new ArrayList<>(NEVER_WRITTEN));
         if (!known.getLast().equals(after)) {
@@ -77,12 +78,12 @@ public final class StreamChecker implements CommittedWrites {
 
     /** Another reader begins, and must be told everything as well. */
     public void readAgain() {
-        told.clear();
+        recordsRead.clear();
     }
 
     /** Returns how many changes precede the first record of an item. */
-    private int untold(ByteBuffer key, Image was, Image is) {
-        List<Image> known = images.getOrDefault(key, NEVER_WRITTEN);
+    private int changesBeforeStream(ByteBuffer key, ImageDigest was, ImageDigest is) {
+        List<ImageDigest> known = images.getOrDefault(key, NEVER_WRITTEN);
         int changes = Math.min(earlierChanges.getOrDefault(key, 0), known.size() - 2);
         while (changes > 0
                 && !(known.get(changes).equals(was) && known.get(changes + 1).equals(is))) {
@@ -92,14 +93,14 @@ public final class StreamChecker implements CommittedWrites {
     }
 
     /** The next record of an item, from the beginning of its stream. */
-    public void told(byte[] storeKey, Optional<Item> before, Optional<Item> after) {
+    public void checkRecord(byte[] storeKey, Optional<Item> before, Optional<Item> after) {
         records++;
         ByteBuffer key = ByteBuffer.wrap(storeKey);
-        List<Image> known = images.getOrDefault(key, NEVER_WRITTEN);
-        Image was = Image.of(before);
-        Image is = Image.of(after);
-        told.computeIfAbsent(key, _ -> untold(key, was, is));
-        int number = told.merge(key, 1, Integer::sum);
+        List<ImageDigest> known = images.getOrDefault(key, NEVER_WRITTEN);
+        ImageDigest was = ImageDigest.of(before);
+        ImageDigest is = ImageDigest.of(after);
+        recordsRead.computeIfAbsent(key, _ -> changesBeforeStream(key, was, is));
+        int number = recordsRead.merge(key, 1, Integer::sum);
         if (number >= known.size()) {
             violations.add(
                     Property.STREAMS, "a change is told that never was: from " + was + " to " + is);
@@ -114,14 +115,14 @@ public final class StreamChecker implements CommittedWrites {
     /** The stream was read to its end; an item must have been told all its changes. */
     public void atEnd(byte[] storeKey) {
         ByteBuffer key = ByteBuffer.wrap(storeKey);
-        List<Image> known = images.getOrDefault(key, NEVER_WRITTEN);
+        List<ImageDigest> known = images.getOrDefault(key, NEVER_WRITTEN);
         int changes = known.size() - 1;
-        int tellings = told.getOrDefault(key, earlierChanges.getOrDefault(key, 0));
-        if (tellings < changes) {
+        int read = recordsRead.getOrDefault(key, earlierChanges.getOrDefault(key, 0));
+        if (read < changes) {
             violations.add(
                     Property.STREAMS,
                     "%d of %d changes of an item are told, which became %s"
-                            .formatted(tellings, changes, known.getLast()));
+                            .formatted(read, changes, known.getLast()));
         }
     }
 

@@ -11,7 +11,7 @@ import dev.stator.replication.GroupMessage;
 import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayDeque;
@@ -40,44 +40,46 @@ final class SyncedLogChecker {
     private final Violations violations;
 
     /** The last LSN that a replica has ever synced of the entries of a ballot. */
-    private final Map<Stretch, Long> syncedLsns = new HashMap<>();
+    private final Map<ReplicaBallot, Long> syncedLsns = new HashMap<>();
 
     /** The latest run of each shard that has started. */
-    private final Map<Shard, Watch> runs = new HashMap<>();
+    private final Map<ShardKey, Monitor> incarnations = new HashMap<>();
 
-    private record Stretch(NodeId node, GroupId group, Ballot ballot) {}
+    private record ReplicaBallot(NodeId node, GroupId group, Ballot ballot) {}
 
-    private record Shard(NodeId node, int index) {}
+    private record ShardKey(NodeId node, int index) {}
 
-    private record Written(GroupId group, ReplicaRecord record) {}
+    private record WrittenRecord(GroupId group, ReplicaRecord record) {}
 
     /**
      * What a replica's records add up to.
      *
      * @param endsWithPromise whether the last of them is the promise
      */
-    private record Log(Ballot promised, long lastLsn, Ballot lastBallot, boolean endsWithPromise) {
-        Log after(GroupRecord record) {
+    private record LogSummary(
+            Ballot promised, long lastLsn, Ballot lastBallot, boolean endsWithPromise) {
+        LogSummary after(GroupRecord record) {
             return switch (record) {
                 case GroupRecord.Promised(Ballot ballot) ->
-                        new Log(ballot, lastLsn, lastBallot, true);
+                        new LogSummary(ballot, lastLsn, lastBallot, true);
                 case GroupRecord.Appended(var entries) -> with(entries);
                 case GroupRecord.Checkpoint checkpoint -> of(checkpoint);
             };
         }
 
-        static Log of(GroupRecord.Checkpoint state) {
-            return new Log(state.promised(), state.baseLsn(), state.baseBallot(), false)
+        static LogSummary of(GroupRecord.Checkpoint state) {
+            return new LogSummary(state.promised(), state.baseLsn(), state.baseBallot(), false)
                     .with(state.entries());
         }
 
-        private Log with(List<LogEntry> entries) {
+        private LogSummary with(List<LogEntry> entries) {
             return entries.isEmpty()
                     ? this
-                    : new Log(promised, entries.getLast().lsn(), entries.getLast().ballot(), false);
+                    : new LogSummary(
+                            promised, entries.getLast().lsn(), entries.getLast().ballot(), false);
         }
 
-        boolean bears(GroupMessage message) {
+        boolean covers(GroupMessage message) {
             boolean isPromised = !message.ballot().isAbove(promised);
             return switch (message) {
                 case GroupMessage.Promise promise -> isPromised && mayBeDescribedBy(promise);
@@ -110,16 +112,16 @@ final class SyncedLogChecker {
         this.violations = violations;
     }
 
-    ShardWatch watchOf(SimulatedNode node, int shard) {
-        return new Watch(node, shard);
+    ShardMonitor monitorOf(SimulatedNode node, int shard) {
+        return new Monitor(node, shard);
     }
 
-    private final class Watch implements ShardWatch {
+    private final class Monitor implements ShardMonitor {
         private final SimulatedNode node;
         private final int shard;
         private final long wipes;
-        private final Map<GroupId, Log> synced = new HashMap<>();
-        private final ArrayDeque<Written> unsynced = new ArrayDeque<>();
+        private final Map<GroupId, LogSummary> synced = new HashMap<>();
+        private final ArrayDeque<WrittenRecord> unsynced = new ArrayDeque<>();
         private final Map<GroupId, Votes> votes = new HashMap<>();
 
         /** Each leader as it was shown last. */
@@ -130,7 +132,7 @@ final class SyncedLogChecker {
 
         private long syncedRecords;
 
-        Watch(SimulatedNode node, int shard) {
+        Monitor(SimulatedNode node, int shard) {
             this.node = node;
             this.shard = shard;
             this.wipes = node.wipes();
@@ -138,12 +140,12 @@ final class SyncedLogChecker {
 
         @Override
         public void recovered(GroupId group, ReplicaRecord record) {
-            take(group, record);
+            applySynced(group, record);
         }
 
         @Override
         public void starting(Map<Long, Long> keptLsns) {
-            Watch before = runs.put(new Shard(node.id(), shard), this);
+            Monitor before = incarnations.put(new ShardKey(node.id(), shard), this);
             if (before == null || before.wipes != wipes || node.damaged()) {
                 return;
             }
@@ -151,7 +153,7 @@ final class SyncedLogChecker {
             groups.addAll(before.synced.keySet());
             before.unsynced.forEach(written -> groups.remove(written.group()));
             for (GroupId group : groups) {
-                Log was = before.synced.get(group);
+                LogSummary was = before.synced.get(group);
                 if (was == null || !was.equals(synced.get(group))) {
                     violated(
                             group,
@@ -162,21 +164,21 @@ final class SyncedLogChecker {
 
         @Override
         public void written(GroupId group, ReplicaRecord record) {
-            unsynced.add(new Written(group, record));
+            unsynced.add(new WrittenRecord(group, record));
         }
 
         @Override
         public void durable(long records) {
             for (; syncedRecords < records; syncedRecords++) {
-                Written next = unsynced.remove();
-                take(next.group(), next.record());
+                WrittenRecord next = unsynced.remove();
+                applySynced(next.group(), next.record());
             }
         }
 
-        private void take(GroupId group, ReplicaRecord record) {
+        private void applySynced(GroupId group, ReplicaRecord record) {
             switch (record) {
                 case ReplicaRecord.Hosted(var _, var state, var _) -> {
-                    synced.put(group, Log.of(state));
+                    synced.put(group, LogSummary.of(state));
                     holds(group, state.baseBallot(), state.baseLsn());
                     state.entries().forEach(entry -> holds(group, entry.ballot(), entry.lsn()));
                 }
@@ -192,7 +194,7 @@ final class SyncedLogChecker {
         }
 
         private void holds(GroupId group, Ballot ballot, long lsn) {
-            syncedLsns.merge(new Stretch(node.id(), group, ballot), lsn, Math::max);
+            syncedLsns.merge(new ReplicaBallot(node.id(), group, ballot), lsn, Math::max);
         }
 
         @Override
@@ -246,9 +248,9 @@ final class SyncedLogChecker {
                     }
                 }
                 case GroupMessage.Promise _, GroupMessage.Accepted _, GroupMessage.Accept _ -> {
-                    Log log = synced.get(group);
-                    if (log == null || !log.bears(message)) {
-                        violated(group, "sends " + Words.of(message));
+                    LogSummary log = synced.get(group);
+                    if (log == null || !log.covers(message)) {
+                        violated(group, "sends " + Descriptions.of(message));
                     }
                 }
                 default -> {}
@@ -264,7 +266,7 @@ final class SyncedLogChecker {
         }
 
         @Override
-        public void shown(ReplicaStatus replica) {
+        public void observed(ReplicaStatus replica) {
             if (!replica.leads()) {
                 leaders.remove(replica.group());
                 return;
@@ -300,7 +302,7 @@ final class SyncedLogChecker {
                     configuration,
                     member ->
                             syncedLsns.getOrDefault(
-                                            new Stretch(
+                                            new ReplicaBallot(
                                                     member, leader.group(), leader.leaderBallot()),
                                             0L)
                                     >= leader.committedLsn());

@@ -26,13 +26,13 @@ import java.util.Set;
  */
 public final class ThrottlingChecker {
 
-    private record CallName(Address caller, long callId) {}
+    private record CallKey(Address caller, long callId) {}
 
     private final Simulation simulation;
     private final Violations violations;
 
     /** The calls that no partition has answered. These collections are never iterated. */
-    private final Map<CallName, PartitionCall> calls = new HashMap<>();
+    private final Map<CallKey, PartitionCall> calls = new HashMap<>();
 
     private final Map<GroupId, Long> tableOfGroup = new HashMap<>();
     private final Set<Long> ledgers = new HashSet<>();
@@ -68,7 +68,7 @@ public final class ThrottlingChecker {
         }
     }
 
-    void shown(List<ReplicaStatus> replicas) {
+    void observed(List<ReplicaStatus> replicas) {
         if (isOn) {
             replicas.forEach(
                     replica -> tableOfGroup.put(replica.group(), replica.origin().tableId()));
@@ -80,10 +80,9 @@ public final class ThrottlingChecker {
             return;
         }
         switch (envelope.message()) {
-            case PartitionCall call ->
-                    calls.put(new CallName(envelope.from(), call.callId()), call);
+            case PartitionCall call -> calls.put(new CallKey(envelope.from(), call.callId()), call);
             case PartitionAnswer(long callId, PartitionResponse response) -> {
-                PartitionCall call = calls.remove(new CallName(envelope.to(), callId));
+                PartitionCall call = calls.remove(new CallKey(envelope.to(), callId));
                 if (call != null) {
                     answered(call, response);
                 }
@@ -113,7 +112,7 @@ public final class ThrottlingChecker {
                         "group %s throttles the request %s of %s"
                                 .formatted(
                                         call.group(),
-                                        Words.kindOf(call.request()),
+                                        Descriptions.kindOf(call.request()),
                                         call.tenant().isClient() ? "a client" : "the service"));
             }
         }

@@ -48,16 +48,16 @@ public final class TriggerChecker {
     private final Guarantees guarantees;
     private final Violations violations;
     private final Set<Long> tables = new HashSet<>();
-    private final Map<ByteBuffer, List<Change>> items = new HashMap<>();
+    private final Map<ByteBuffer, List<ItemChange>> items = new HashMap<>();
     private final Map<ByteBuffer, Item> latest = new HashMap<>();
-    private final List<Change> changes = new ArrayList<>();
+    private final List<ItemChange> changes = new ArrayList<>();
     private final Map<String, Subscription> subscriptions = new TreeMap<>();
 
     /** The change that each record that was seen tells of. */
-    private final Map<RecordName, Change> told = new HashMap<>();
+    private final Map<RecordKey, ItemChange> changeOfRecord = new HashMap<>();
 
-    private final Set<Change> toldOf = new HashSet<>();
-    private final List<Call> running = new ArrayList<>();
+    private final Set<ItemChange> changesWithRecord = new HashSet<>();
+    private final List<FunctionCall> running = new ArrayList<>();
 
     /** When each run of a consumer was last declared dead. */
     private final Map<String, Long> expiredNanos = new HashMap<>();
@@ -72,32 +72,33 @@ public final class TriggerChecker {
      * @param before the write that made the item as it was; zero if there was none, as in {@code
      *     after}
      */
-    public record Change(int number, ByteBuffer key, long before, long after) {
+    public record ItemChange(int number, ByteBuffer key, long before, long after) {
         public boolean passesFilter() {
             return number % FILTERED_ONE_IN != 0;
         }
     }
 
     /** During an upgrade a record has two sequence numbers, with the same LSN. */
-    private record RecordName(ByteBuffer key, long lsn) {}
+    private record RecordKey(ByteBuffer key, long lsn) {}
 
     /** An invocation by one run of a consumer. */
-    public record Call(String run, Mapping mapping, List<Change> changes, long startNanos) {}
+    public record FunctionCall(
+            String incarnation, Mapping mapping, List<ItemChange> changes, long startNanos) {}
 
     private static final class Subscription {
         private final long table;
-        private final Map<Change, Call> delivered = new HashMap<>();
-        private final Set<Change> givenUp = new HashSet<>();
+        private final Map<ItemChange, FunctionCall> delivered = new HashMap<>();
+        private final Set<ItemChange> givenUp = new HashSet<>();
 
         /** The number of the first change that the mapping must deliver. */
-        private int owedFrom = Integer.MAX_VALUE;
+        private int requiredFrom = Integer.MAX_VALUE;
 
         Subscription(long table) {
             this.table = table;
         }
 
-        boolean owes(Change change) {
-            return change.number() >= owedFrom
+        boolean isPending(ItemChange change) {
+            return change.number() >= requiredFrom
                     && change.passesFilter()
                     && change.key().getLong(0) == table
                     && !delivered.containsKey(change)
@@ -117,20 +118,20 @@ public final class TriggerChecker {
     }
 
     /** A mapping is to read the table. */
-    public void watch(String uuid, TableId table) {
+    public void monitor(String uuid, TableId table) {
         keepChanges(table);
         subscriptions.put(uuid, new Subscription(table.value()));
     }
 
     /** The mapping must deliver every change of its table. */
-    public void owesAll(String uuid) {
-        subscription(uuid).owedFrom = 0;
+    public void requireAll(String uuid) {
+        subscription(uuid).requiredFrom = 0;
     }
 
     /** The mapping must deliver every change that is committed from now on. */
-    public void owesFromNow(String uuid) {
+    public void requireFromNow(String uuid) {
         Subscription subscription = subscription(uuid);
-        subscription.owedFrom = Math.min(subscription.owedFrom, changes.size());
+        subscription.requiredFrom = Math.min(subscription.requiredFrom, changes.size());
     }
 
     private Subscription subscription(String uuid) {
@@ -155,10 +156,10 @@ public final class TriggerChecker {
                         ? StoredItem.parse(value).item()
                         : Item.EMPTY;
         long after = item.equals(Item.EMPTY) ? 0 : WorkloadItems.writeId(item);
-        List<Change> known = items.computeIfAbsent(key, _ -> new ArrayList<>());
+        List<ItemChange> known = items.computeIfAbsent(key, _ -> new ArrayList<>());
         long before = known.isEmpty() ? 0 : known.getLast().after();
         if (!item.equals(Objects.requireNonNullElse(latest.put(key, item), Item.EMPTY))) {
-            known.add(new Change(changes.size(), key, before, after));
+            known.add(new ItemChange(changes.size(), key, before, after));
             changes.add(known.getLast());
         }
     }
@@ -167,19 +168,19 @@ public final class TriggerChecker {
      * Returns the change that a record tells of; empty, and a violation, if there was none. Where
      * regions repeat a write, an item has equal changes, which get their records in order.
      */
-    public Optional<Change> find(
+    public Optional<ItemChange> find(
             byte[] storeKey, String sequenceNumber, StreamRecord.Images images) {
         long before = images.oldImage().map(WorkloadItems::writeId).orElse(0L);
         long after = images.newImage().map(WorkloadItems::writeId).orElse(0L);
-        RecordName record =
-                new RecordName(ByteBuffer.wrap(storeKey), StreamPositions.ofNumber(sequenceNumber));
-        Change known = told.get(record);
-        for (Change change :
+        RecordKey record =
+                new RecordKey(ByteBuffer.wrap(storeKey), StreamPositions.ofNumber(sequenceNumber));
+        ItemChange known = changeOfRecord.get(record);
+        for (ItemChange change :
                 known == null ? items.getOrDefault(record.key(), List.of()) : List.of(known)) {
             if (change.before() == before
                     && change.after() == after
-                    && (known != null || toldOf.add(change))) {
-                told.put(record, change);
+                    && (known != null || changesWithRecord.add(change))) {
+                changeOfRecord.put(record, change);
                 return Optional.of(change);
             }
         }
@@ -190,25 +191,25 @@ public final class TriggerChecker {
         return Optional.empty();
     }
 
-    public Change change(int number) {
+    public ItemChange change(int number) {
         return changes.get(number);
     }
 
-    public void began(Call call, int concurrency) {
+    public void began(FunctionCall call, int concurrency) {
         Subscription subscription = subscription(call.mapping().uuid());
         checkOrder(call.mapping(), call.changes());
-        for (Change change : call.changes()) {
-            Call earlier = subscription.delivered.get(change);
+        for (ItemChange change : call.changes()) {
+            FunctionCall earlier = subscription.delivered.get(change);
             repeated += earlier == null ? 0 : 1;
-            if (earlier != null && isBinding(earlier)) {
+            if (earlier != null && isExclusive(earlier)) {
                 violations.add(
                         Property.TRIGGERS,
                         "%s repeats change %d of mapping %s, which %s has delivered"
                                 .formatted(
-                                        call.run(),
+                                        call.incarnation(),
                                         change.number(),
                                         call.mapping().uuid(),
-                                        earlier.run()));
+                                        earlier.incarnation()));
             }
         }
         running.add(call);
@@ -216,7 +217,7 @@ public final class TriggerChecker {
         long calls =
                 running.stream()
                         .filter(other -> other.mapping().settings().functionName().equals(function))
-                        .filter(this::isBinding)
+                        .filter(this::isExclusive)
                         .count();
         if (calls > concurrency) {
             violations.add(
@@ -230,23 +231,26 @@ public final class TriggerChecker {
     /**
      * Whether leases held when the call began, and its process has not been declared dead since.
      */
-    private boolean isBinding(Call call) {
+    private boolean isExclusive(FunctionCall call) {
         return guarantees.leasesHold(call.startNanos() - ProgressChecker.RECOVERY_NANOS)
-                && expiredNanos.getOrDefault(call.run(), Long.MIN_VALUE) < call.startNanos();
+                && expiredNanos.getOrDefault(call.incarnation(), Long.MIN_VALUE)
+                        < call.startNanos();
     }
 
-    private void checkOrder(Mapping mapping, List<Change> batch) {
+    private void checkOrder(Mapping mapping, List<ItemChange> batch) {
         Subscription subscription = subscription(mapping.uuid());
-        Set<Change> earlier = new HashSet<>();
-        for (Change change : batch) {
-            List<Change> ofItem = items.getOrDefault(change.key(), List.of());
+        Set<ItemChange> earlier = new HashSet<>();
+        for (ItemChange change : batch) {
+            List<ItemChange> ofItem = items.getOrDefault(change.key(), List.of());
             int at =
                     Collections.binarySearch(
-                            ofItem, change, Comparator.comparingInt(Change::number));
+                            ofItem, change, Comparator.comparingInt(ItemChange::number));
             do {
                 at--;
             } while (at >= 0 && !ofItem.get(at).passesFilter());
-            if (at >= 0 && subscription.owes(ofItem.get(at)) && !earlier.contains(ofItem.get(at))) {
+            if (at >= 0
+                    && subscription.isPending(ofItem.get(at))
+                    && !earlier.contains(ofItem.get(at))) {
                 violations.add(
                         Property.TRIGGERS,
                         "mapping %s hands over change %d of an item before its change %d"
@@ -258,18 +262,18 @@ public final class TriggerChecker {
     }
 
     /** The function has answered that it has processed so many of the first records. */
-    public void ended(Call call, int processed) {
+    public void ended(FunctionCall call, int processed) {
         running.remove(call);
         delivered += processed;
         Subscription subscription = subscription(call.mapping().uuid());
-        for (Change change : call.changes().subList(0, processed)) {
+        for (ItemChange change : call.changes().subList(0, processed)) {
             subscription.delivered.merge(
-                    change, call, (known, _) -> isBinding(known) ? known : call);
+                    change, call, (known, _) -> isExclusive(known) ? known : call);
         }
     }
 
     /** The mapping's bucket has stored a batch. */
-    public void stored(Mapping mapping, List<Change> batch) {
+    public void stored(Mapping mapping, List<ItemChange> batch) {
         checkOrder(mapping, batch);
         subscription(mapping.uuid()).givenUp.addAll(batch);
     }
@@ -277,20 +281,20 @@ public final class TriggerChecker {
     /**
      * A consumer declares another one dead.
      *
-     * @param isInDoubt whether that one has ended, or faults may have kept it from its heartbeat
+     * @param mayBeDead whether that one has ended, or faults may have kept it from its heartbeat
      */
-    public void expires(String run, boolean isInDoubt) {
-        expiredNanos.put(run, simulation.nowNanos());
-        if (!isInDoubt) {
-            violations.add(Property.TRIGGERS, run + " is declared dead in a calm cluster");
+    public void expires(String incarnation, boolean mayBeDead) {
+        expiredNanos.put(incarnation, simulation.nowNanos());
+        if (!mayBeDead) {
+            violations.add(Property.TRIGGERS, incarnation + " is declared dead in a calm cluster");
         }
     }
 
     /** Returns a change that is neither delivered nor given up, if there is one. */
-    public Optional<String> owed() {
+    public Optional<String> firstPending() {
         for (Map.Entry<String, Subscription> each : subscriptions.entrySet()) {
-            for (Change change : changes.reversed()) {
-                if (each.getValue().owes(change)) {
+            for (ItemChange change : changes.reversed()) {
+                if (each.getValue().isPending(change)) {
                     return Optional.of(
                             "mapping %s has not delivered change %d"
                                     .formatted(each.getKey(), change.number()));
@@ -311,8 +315,8 @@ public final class TriggerChecker {
     }
 
     /** Returns how many changes a mapping has neither delivered nor given up. */
-    public long owedBy(String uuid) {
-        return changes.stream().filter(subscription(uuid)::owes).count();
+    public long pendingCount(String uuid) {
+        return changes.stream().filter(subscription(uuid)::isPending).count();
     }
 
     public void violated(String what) {

@@ -42,7 +42,7 @@ public final class ValueOriginChecker {
         if (!sent) {
             violations.add(
                     Property.VALUE_ORIGIN,
-                    key + " was seen as " + Words.of(item) + ", which nobody wrote");
+                    key + " was seen as " + Descriptions.of(item) + ", which nobody wrote");
         }
     }
 

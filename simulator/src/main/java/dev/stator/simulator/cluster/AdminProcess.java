@@ -30,16 +30,16 @@ final class AdminProcess {
     /** So soon that some machines lose their replicas while they are away. */
     private static final long REPLACE_AFTER_NANOS = 8_000_000_000L;
 
-    private static final long STAND_IN_AFTER_NANOS = 1_000_000_000L;
+    private static final long LOG_REPLICA_AFTER_NANOS = 1_000_000_000L;
 
-    private static final NodeUsage AT_EASE = new NodeUsage(500L << 30, 1000L << 30, 20);
+    private static final NodeUsage LOW_USAGE = new NodeUsage(500L << 30, 1000L << 30, 20);
     private static final List<NodeUsage> USAGES =
             List.of(
-                    AT_EASE,
-                    AT_EASE,
-                    AT_EASE,
-                    AT_EASE,
-                    AT_EASE,
+                    LOW_USAGE,
+                    LOW_USAGE,
+                    LOW_USAGE,
+                    LOW_USAGE,
+                    LOW_USAGE,
                     new NodeUsage(500L << 30, 1000L << 30, 90),
                     new NodeUsage(120L << 30, 1000L << 30, 20),
                     new NodeUsage(50L << 30, 1000L << 30, 20));
@@ -52,12 +52,12 @@ final class AdminProcess {
         this.admin =
                 new AutoAdmin(
                         Address.admin(process.node().id()),
-                        process.node().cluster().founders().nodes(),
+                        process.node().cluster().initialNodes().nodes(),
                         AdminPeriods.of(
-                                        process.node().cluster().sharedTableNews().isPresent()
+                                        process.node().cluster().sharedTableChanges().isPresent()
                                                 ? 0
                                                 : TableCaching.CACHES_ELSEWHERE_NANOS)
-                                .withDownTimeouts(STAND_IN_AFTER_NANOS, REPLACE_AFTER_NANOS)
+                                .withDownTimeouts(LOG_REPLICA_AFTER_NANOS, REPLACE_AFTER_NANOS)
                                 .withStreams(
                                         new StreamPeriods(
                                                 Math.min(
@@ -103,7 +103,7 @@ final class AdminProcess {
 
         @Override
         public void levelInForce(int level) {
-            process.node().cluster().versions().tell(process.node(), level);
+            process.node().cluster().versions().reportLevel(process.node(), level);
         }
 
         @Override
@@ -141,15 +141,15 @@ final class AdminProcess {
             return process.node()
                     .cluster()
                     .archive()
-                    .filter(given -> given.settleLagMillis() == 0)
+                    .filter(given -> given.closeLagMillis() == 0)
                     .isPresent();
         }
 
         /** Some machines are full, nearly full or busy, by their identities. */
         @Override
         public NodeUsage usage() {
-            return process.node().cluster().isAtEase()
-                    ? AT_EASE
+            return process.node().cluster().hasLowUsage()
+                    ? LOW_USAGE
                     : USAGES.get(Math.floorMod(process.node().id().low(), USAGES.size()));
         }
 
@@ -160,7 +160,7 @@ final class AdminProcess {
 
         @Override
         public void throttlingKnown(ThrottlingSetting setting) {
-            process.know(setting);
+            process.update(setting);
         }
 
         @Override
@@ -178,7 +178,7 @@ final class AdminProcess {
         /** By another thread of the node, and so after a while. */
         @Override
         public void nodesKnown(NodeList nodes) {
-            process.after(0, () -> process.node().entrance().take(nodes));
+            process.after(0, () -> process.node().launcher().setNodes(nodes));
         }
     }
 

@@ -16,27 +16,27 @@ final class ArchiveProcess implements ArchivePort {
     private final SpoolProcess spool;
     private final SimulatedArchive archive;
     private final SplittableRandom random;
-    private final ArchivistProcess archivist;
+    private final ArchiverProcess archiver;
     private final OldArchiveProcess old;
     private final JobProcess jobs;
-    private final WitnessProcess witness;
+    private final ScrubReaderProcess scrubReader;
 
     ArchiveProcess(ArchiveHost process, SimulatedArchive archive, SpoolProcess spool) {
         this.spool = spool;
         this.archive = archive;
         this.random = process.simulation().split();
-        this.archivist = new ArchivistProcess(process, archive);
+        this.archiver = new ArchiverProcess(process, archive);
         this.old = new OldArchiveProcess(process, archive);
         this.jobs = new JobProcess(process, archive, old.archives());
-        this.witness = new WitnessProcess(process, archive);
+        this.scrubReader = new ScrubReaderProcess(process, archive);
     }
 
-    WitnessProcess witness() {
-        return witness;
+    ScrubReaderProcess scrubReader() {
+        return scrubReader;
     }
 
     void start() {
-        archivist.start();
+        archiver.start();
         old.start();
         jobs.start();
     }
@@ -61,7 +61,7 @@ final class ArchiveProcess implements ArchivePort {
 
     @Override
     public String displayLocation() {
-        return archive.keeping().place();
+        return archive.storage().location();
     }
 
     @Override
@@ -72,13 +72,13 @@ final class ArchiveProcess implements ArchivePort {
 
     @Override
     public void apply(ArchiveOrders orders) {
-        spool.obey(orders);
-        witness.obey(orders);
+        spool.apply(orders);
+        scrubReader.apply(orders);
     }
 
     @Override
     public ArchiveReport report() {
-        return spool.report().with(witness.doubts());
+        return spool.report().with(scrubReader.scrubRequests());
     }
 
     @Override
@@ -88,16 +88,16 @@ final class ArchiveProcess implements ArchivePort {
 
     @Override
     public void assign(ArchiveAssignment next) {
-        archivist.assign(next);
+        archiver.assign(next);
     }
 
     @Override
     public void stopArchiver() {
-        archivist.assign(null);
+        archiver.assign(null);
     }
 
     @Override
     public Optional<ArchiveStatus> status() {
-        return archivist.status();
+        return archiver.status();
     }
 }

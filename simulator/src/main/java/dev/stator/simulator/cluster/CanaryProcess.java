@@ -19,7 +19,7 @@ public final class CanaryProcess {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final Host process;
-    private final ClusterNode place;
+    private final ClusterNode self;
     private final long starts;
     private final Prober prober;
     private final CanaryRole role;
@@ -45,25 +45,25 @@ public final class CanaryProcess {
     }
 
     CanaryProcess(
-            Host process, ClusterNode place, long starts, Consumer<Envelope> send, Prober prober) {
+            Host process, ClusterNode self, long starts, Consumer<Envelope> send, Prober prober) {
         this.process = process;
-        this.place = place;
+        this.self = self;
         this.starts = starts;
         this.prober = prober;
         role =
                 new CanaryRole(
-                        place.node(), starts, CanaryTiming.DEFAULT, send, process.clockNanos());
+                        self.node(), starts, CanaryTiming.DEFAULT, send, process.clockNanos());
     }
 
     void start(List<ClusterNode> nodes) {
-        know(nodes);
-        if (place.has(NodeRole.ROUTER)) {
-            role.open(new CanaryMessage.CanaryEndpoint(place.name(), "secret " + starts), true);
+        setNodes(nodes);
+        if (self.has(NodeRole.ROUTER)) {
+            role.open(new CanaryMessage.CanaryEndpoint(self.name(), "secret " + starts), true);
         }
         tick();
     }
 
-    void know(List<ClusterNode> nodes) {
+    void setNodes(List<ClusterNode> nodes) {
         role.setNodes(nodes, process.clockNanos());
     }
 
@@ -88,7 +88,7 @@ public final class CanaryProcess {
     private void probe(NodeId target) {
         long startNanos = process.clockNanos();
         prober.probe(
-                place.node(),
+                self.node(),
                 target,
                 problem ->
                         process.run(() -> {

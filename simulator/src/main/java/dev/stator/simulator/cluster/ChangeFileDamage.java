@@ -19,7 +19,7 @@ public final class ChangeFileDamage {
 
     private final Machine node;
     private final SimulatedDisk disk;
-    private boolean hasStruck;
+    private boolean hasInjected;
 
     /** The machine whose files these are. */
     interface Machine {
@@ -42,14 +42,14 @@ public final class ChangeFileDamage {
 
     /** Takes a node's report of lost changes. No crash and no torn write may cause one. */
     void reported(String loss) {
-        if (!hasStruck) {
+        if (!hasInjected) {
             throw new IllegalStateException(loss);
         }
         node.simulation().happened(RareEvent.CHANGES_FOUND_LOST);
     }
 
     /** Damages, shortens or removes a file, most often the newest; or removes all. */
-    public void strike(SplittableRandom random) {
+    public void inject(SplittableRandom random) {
         try {
             List<String> files =
                     filesIn(
@@ -60,8 +60,8 @@ public final class ChangeFileDamage {
                 files = filesIn(NodeFiles.CHANGES_DIRECTORY);
             }
             if (!files.isEmpty()) {
-                hasStruck = true;
-                node.simulation().note("on " + node.name() + ", " + strike(files, random));
+                hasInjected = true;
+                node.simulation().note("on " + node.name() + ", " + inject(files, random));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -74,7 +74,7 @@ public final class ChangeFileDamage {
                 : List.of();
     }
 
-    private String strike(List<String> files, SplittableRandom random) throws IOException {
+    private String inject(List<String> files, SplittableRandom random) throws IOException {
         String newest =
                 files.reversed().stream()
                         .filter(name -> name.endsWith(".open") || name.endsWith(".sealed"))
@@ -121,20 +121,20 @@ public final class ChangeFileDamage {
 
     /** Reads all files, as the scrub does once a day. */
     public void reveal() {
-        if (hasStruck) {
+        if (hasInjected) {
             inLog(log -> log.check(_ -> true));
         }
     }
 
-    private interface Work {
+    private interface LogAction {
         void run(ChangeLog log) throws IOException;
     }
 
-    private void inLog(Work work) {
+    private void inLog(LogAction action) {
         Optional<ChangeLog> log = node.changes();
         try {
             if (log.isPresent()) {
-                work.run(log.get());
+                action.run(log.get());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

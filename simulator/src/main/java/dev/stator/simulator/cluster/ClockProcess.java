@@ -57,7 +57,7 @@ final class ClockProcess {
                         long wallMillis = host.wallClockMillis();
                         sentMillis.put(other, monotonicMillis());
                         comparison.sent(other, wallMillis, monotonicMillis());
-                        send(other, its -> its.hear(this, wallMillis));
+                        send(other, peer -> peer.onReading(this, wallMillis));
                     }
                 });
         host.after(CONNECT_NANOS, this::start);
@@ -65,25 +65,25 @@ final class ClockProcess {
 
     private void send(NodeId to, Consumer<ClockProcess> arrival) {
         host.clocksOf(to)
-                .ifPresent(its ->
-                        its.host.after(host.latency().draw(random), () -> arrival.accept(its)));
+                .ifPresent(peer ->
+                        peer.host.after(host.latency().draw(random), () -> arrival.accept(peer)));
     }
 
-    private void hear(ClockProcess sender, long itsMillis) {
-        comparison.onReading(sender.host.id(), itsMillis, monotonicMillis());
-        judge();
-        long aheadMillis = itsMillis - host.wallClockMillis();
+    private void onReading(ClockProcess sender, long peerMillis) {
+        comparison.onReading(sender.host.id(), peerMillis, monotonicMillis());
+        updateMajority();
+        long aheadMillis = peerMillis - host.wallClockMillis();
         send(
                 sender.host.id(),
-                its -> {
-                    if (its == sender) {
-                        its.comparison.onAnswer(host.id(), aheadMillis, its.monotonicMillis());
-                        its.judge();
+                peer -> {
+                    if (peer == sender) {
+                        peer.comparison.onAnswer(host.id(), aheadMillis, peer.monotonicMillis());
+                        peer.updateMajority();
                     }
                 });
     }
 
-    private void judge() {
+    private void updateMajority() {
         majority = comparison.majority(host.wallClockMillis(), monotonicMillis());
         if (!majority.mayLead()) {
             host.simulation().happened(RareEvent.CLOCK_OUTVOTED);

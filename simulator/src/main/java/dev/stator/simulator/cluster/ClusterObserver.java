@@ -12,13 +12,13 @@ import java.util.List;
 public interface ClusterObserver {
 
     /** Whom to tell what passes the ports of one shard of the node, from now to its end. */
-    default List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
+    default List<ShardMonitor> monitorsOf(SimulatedNode node, int shard) {
         return List.of();
     }
 
     /**
      * A storage shard of the node has done something; these are the replicas that it may have
-     * changed ({@link ShardFocus}).
+     * changed ({@link ReplicaSelector}).
      */
     void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas);
 
@@ -38,7 +38,7 @@ public interface ClusterObserver {
     default void repaired(SimulatedNode node, StoreBatch batch) {}
 
     /** The node's store has all of a snapshot, and nothing that follows it. */
-    default void filled(SimulatedNode node, GroupId group) {}
+    default void snapshotInstalled(SimulatedNode node, GroupId group) {}
 
     /** A job writes items into the table; no client has called for them. */
     default void loads(TableId table) {}

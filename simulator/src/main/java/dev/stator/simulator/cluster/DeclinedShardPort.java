@@ -26,7 +26,7 @@ abstract class DeclinedShardPort implements ShardPort {
 
     @Override
     @NotSimulated
-    public final void serves(GroupId group, boolean serves) {}
+    public final void servingChanged(GroupId group, boolean serves) {}
 
     @Override
     @NotSimulated

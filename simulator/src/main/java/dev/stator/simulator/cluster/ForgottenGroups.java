@@ -34,7 +34,7 @@ final class ForgottenGroups {
     }
 
     /** The WAL has durably forgotten a group; returns the requests that come again. */
-    List<Envelope> forgot(GroupId group) {
+    List<Envelope> onForgotten(GroupId group) {
         Envelope request = requests.remove(group);
         return forgotten.computeIfAbsent(
                 group, _ -> request == null ? List.of() : List.of(request));

@@ -11,7 +11,7 @@ import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.jobs.JobWorker;
 import dev.stator.protocol.jobs.LoadPort;
-import dev.stator.simulator.plant.WrongArchives;
+import dev.stator.simulator.plant.ArchiveBugs;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -51,7 +51,7 @@ final class JobProcess {
     }
 
     private void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then) {
-        List<LoadPort.Row> sent = WrongArchives.plant(process.bug(), rows);
+        List<LoadPort.Row> sent = ArchiveBugs.plant(process.bug(), rows);
         process.load(table, sent, then);
     }
 }

@@ -40,28 +40,30 @@ final class NodeFiles {
 
     private final Disk disk;
     private final NodeIdentity identity;
-    private final IncarnationHistory runs;
-    private final PeerIncarnations peerRuns;
+    private final IncarnationHistory incarnations;
+    private final PeerIncarnations peerIncarnations;
 
     /**
      * @param level the feature level in force, which decides whether the next start is checked
      */
-    NodeFiles(Disk directory, IdentityFiles.PlannedStart run, int level) throws IOException {
+    NodeFiles(Disk directory, IdentityFiles.PlannedStart start, int level) throws IOException {
         disk = directory;
         identity =
-                run.identity().level() < level ? run.identity().raise(disk, level) : run.identity();
-        runs = run.incarnations();
-        peerRuns = PeerIncarnations.open(disk);
+                start.identity().level() < level
+                        ? start.identity().raise(disk, level)
+                        : start.identity();
+        incarnations = start.incarnations();
+        peerIncarnations = PeerIncarnations.open(disk);
     }
 
     /** The runs of this directory's node, the present one included. */
-    IncarnationHistory runs() {
-        return runs;
+    IncarnationHistory incarnations() {
+        return incarnations;
     }
 
     /** What it has heard of the runs of others. */
-    PeerIncarnations peerRuns() {
-        return peerRuns;
+    PeerIncarnations peerIncarnations() {
+        return peerIncarnations;
     }
 
     /** See {@link Replacement}. */

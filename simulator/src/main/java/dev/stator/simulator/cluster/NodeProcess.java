@@ -25,7 +25,7 @@ import dev.stator.protocol.store.StoreRanges;
 import dev.stator.protocol.throttling.ThrottlingSetting;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.RareEvent;
@@ -62,7 +62,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     private static final long PLANTED_BATCH_NANOS = 20_000_000;
 
     /** How long the server watches an open connection before it calls it silent. */
-    private static final long SILENCE_WATCH_NANOS = 1_600_000_000;
+    private static final long UNRESPONSIVE_AFTER_NANOS = 1_600_000_000;
 
     private final SimulatedNode node;
     private final NodeFiles files;
@@ -82,14 +82,14 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     private final Optional<SpoolProcess> spool;
     private final WalProcess wal;
     private final StoreProcess storeProcess;
-    private final TableNews tableNews;
+    private final TableChangeCounter tableChanges;
     private final MemDs memDs;
     private final Optional<ArchiveProcess> archive;
     private final AdminProcess admin;
     private final RouterProcess router;
     private final RelayProcess relay;
     private final Optional<CanaryProcess> canary;
-    private final List<TriggerProcess> triggers;
+    private final List<ConsumerProcess> consumers;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private ThrottlingSetting setting = ThrottlingSetting.DEFAULT;
     private long lastLoggedGroup = GroupId.SYSTEM.value();
@@ -114,9 +114,9 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
             ShardSetup setup =
                     new ShardSetup(
                             node.id(),
-                            ids(node.known()),
+                            ids(node.knownNodes()),
                             i,
-                            files.runs().incarnation(),
+                            files.incarnations().incarnation(),
                             node.timing(),
                             node.cluster().setup().usual().limits(),
                             node.bug().readsTheStore() ? 0 : node.conditions().itemCacheBytes(),
@@ -132,19 +132,19 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         shards.forEach(
                 shard -> shard.logged().filesEndAt(store.appliedPositions(), changes.lastLsns()));
         SharedWal opened = files.openWal(new ReplayToShards());
-        mendChanges();
+        repairChanges();
         this.backlog =
                 node.cluster().setup().usual().backlogs()
                         ? Optional.of(files.openBacklog(changes))
                         : Optional.empty();
         this.wal = new WalProcess(this, opened, shards.size(), new WalEvents());
         this.storeProcess = new StoreProcess(this, store, new StoreEvents());
-        this.tableNews = node.cluster().sharedTableNews().orElseGet(TableNews::new);
+        this.tableChanges = node.cluster().sharedTableChanges().orElseGet(TableChangeCounter::new);
         this.memDs =
                 new MemDs(
                         Address.memDs(node.id()),
                         node.cluster().network()::send,
-                        tableNews::changed);
+                        tableChanges::changed);
         this.archive =
                 node.cluster()
                         .archive()
@@ -158,22 +158,22 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
                         () -> node.cluster().versions().inForceAt(node),
                         new Relay.Callers(router::undelivered, router::giveUp));
         this.canary = node.cluster().prober().map(this::newCanary);
-        this.triggers = newTriggers();
-        triggers.stream()
-                .map(TriggerProcess::peers)
-                .filter(link -> !link.equals(Peers.NONE))
+        this.consumers = newConsumers();
+        consumers.stream()
+                .map(ConsumerProcess::remoteRegions)
+                .filter(link -> !link.equals(RemoteRegions.NONE))
                 .forEach(router::use);
     }
 
     private CanaryProcess newCanary(CanaryProcess.Prober prober) {
         return new CanaryProcess(
-                this, node.place(), node.starts(), node.cluster().network()::send, prober);
+                this, node.descriptor(), node.starts(), node.cluster().network()::send, prober);
     }
 
-    private List<TriggerProcess> newTriggers() {
-        return node.cluster().triggers().stream()
-                .filter(_ -> node.place().has(NodeRole.ROUTER))
-                .map(wiring -> new TriggerProcess(this, node.name(), router::request, wiring))
+    private List<ConsumerProcess> newConsumers() {
+        return node.cluster().consumers().stream()
+                .filter(_ -> node.descriptor().has(NodeRole.ROUTER))
+                .map(wiring -> new ConsumerProcess(this, node.name(), router::request, wiring))
                 .toList();
     }
 
@@ -187,33 +187,33 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
                 .atLevel(node.cluster().versions().inForceAt(node));
     }
 
-    void know(ThrottlingSetting told) {
-        if (told.version() > setting.version()) {
-            setting = told;
+    void update(ThrottlingSetting received) {
+        if (received.version() > setting.version()) {
+            setting = received;
         }
     }
 
     /** The cluster has these nodes from now on. */
-    void know(NodeList nodes) {
-        shards.forEach(shard -> shard.know(nodes.nodes()));
-        router.know(nodes.nodes());
-        relay.know(nodes.nodes());
+    void update(NodeList nodes) {
+        shards.forEach(shard -> shard.setNodes(nodes.nodes()));
+        router.setNodes(nodes.nodes());
+        relay.setNodes(nodes.nodes());
         memDs.setNodes(nodes.nodes());
-        canary.ifPresent(role -> role.know(nodes.nodes()));
+        canary.ifPresent(role -> role.setNodes(nodes.nodes()));
     }
 
     boolean isWithdrawn() {
         return canary.filter(CanaryProcess::isWithdrawn).isPresent();
     }
 
-    void handOver() {
-        run(() -> shards.forEach(ShardProcess::handOver));
-        run(() -> triggers.forEach(TriggerProcess::stop));
+    void transferLeaderships() {
+        run(() -> shards.forEach(ShardProcess::transferLeaderships));
+        run(() -> consumers.forEach(ConsumerProcess::stop));
     }
 
-    boolean hasHandedOver() {
-        return shards.stream().allMatch(ShardProcess::hasHandedOver)
-                && triggers.stream().allMatch(TriggerProcess::hasStopped);
+    boolean hasTransferredLeaderships() {
+        return shards.stream().allMatch(ShardProcess::hasTransferredLeaderships)
+                && consumers.stream().allMatch(ConsumerProcess::hasStopped);
     }
 
     /** Returns what this process knows and does for nodes that start. */
@@ -224,7 +224,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     private final class Member implements MemberPort {
         @Override
         public Optional<IncarnationHistory> lastIncarnationOf(NodeId other) {
-            return files.peerRuns().latest(new UUID(other.high(), other.low()));
+            return files.peerIncarnations().latest(new UUID(other.high(), other.low()));
         }
 
         @Override
@@ -244,8 +244,8 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
 
         @Override
         public void observe(NodeId other, Consumer<Activity> then) {
-            if (node.cluster().isSilent(other, node.id())) {
-                after(SILENCE_WATCH_NANOS, () -> then.accept(Activity.UNRESPONSIVE));
+            if (node.cluster().isUnresponsive(other, node.id())) {
+                after(UNRESPONSIVE_AFTER_NANOS, () -> then.accept(Activity.UNRESPONSIVE));
             } else {
                 then.accept(Activity.DISCONNECTED); // No machine runs two processes.
             }
@@ -259,8 +259,8 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         }
     }
 
-    TableNews tableNews() {
-        return tableNews;
+    TableChangeCounter tableChanges() {
+        return tableChanges;
     }
 
     private final class ReplayToShards implements WalVisitor {
@@ -320,7 +320,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     }
 
     /** As the server does, before the WAL's entries are added to the change log. */
-    private void mendChanges() throws IOException {
+    private void repairChanges() throws IOException {
         if (!changes.isComplete()) {
             shards.forEach(shard -> shard.logged().markLostChanges(store.appliedPositions()));
             changes.salvageIncomplete();
@@ -344,18 +344,18 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
                     positions,
                     keptLsns,
                     shard == shardOf(GroupId.SYSTEM) && node.beganSystemGroup());
-            shard.know(node.known().nodes());
+            shard.setNodes(node.knownNodes().nodes());
         }
-        memDs.setNodes(node.known().nodes());
+        memDs.setNodes(node.knownNodes().nodes());
         archive.ifPresent(ArchiveProcess::start);
         spool.ifPresent(SpoolProcess::start);
         archive.ifPresent(_ -> clocks.start());
         admin.start();
         router.start();
-        triggers.forEach(TriggerProcess::start);
-        relay.know(node.known().nodes());
+        consumers.forEach(ConsumerProcess::start);
+        relay.setNodes(node.knownNodes().nodes());
         relay.start();
-        canary.ifPresent(role -> role.start(node.known().nodes()));
+        canary.ifPresent(role -> role.start(node.knownNodes().nodes()));
         deliverLate(node.forgotten().lateRequests());
     }
 
@@ -460,8 +460,8 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
      * Whether messages of that run are taken. The latest run of each peer is noted, durably, before
      * any is; one that knows nothing of it is refused.
      */
-    private boolean admits(NodeId peer, IncarnationHistory runs) {
-        if (peer.equals(node.id()) || admitted.contains(runs)) {
+    private boolean admits(NodeId peer, IncarnationHistory incarnations) {
+        if (peer.equals(node.id()) || admitted.contains(incarnations)) {
             return true;
         }
         if (!node.cluster().node(peer).id().equals(peer)) {
@@ -469,13 +469,15 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         }
         try {
             UUID uuid = new UUID(peer.high(), peer.low());
-            boolean known = files.peerRuns().admit(Map.of(uuid, runs)) || node.bug().admitsAnyRun();
-            relay.greeted(peer, known);
+            boolean known =
+                    files.peerIncarnations().admit(Map.of(uuid, incarnations))
+                            || node.bug().admitsAnyIncarnation();
+            relay.onHandshake(peer, known);
             if (known) {
-                admitted.add(runs);
-                node.heardOf(peer, runs);
+                admitted.add(incarnations);
+                node.noteIncarnation(peer, incarnations);
             } else {
-                node.refuses(peer, runs);
+                node.refuses(peer, incarnations);
             }
             return known;
         } catch (IOException e) {
@@ -596,7 +598,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
 
     @Override
     public boolean hasLevel(int level) {
-        Versions versions = node.cluster().versions();
+        NodeVersions versions = node.cluster().versions();
         return !versions.isUpgrade() || versions.inForceAt(node) >= level;
     }
 
@@ -674,7 +676,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         router.end();
     }
 
-    boolean runs() {
+    boolean isRunning() {
         return alive && !paused && started;
     }
 }

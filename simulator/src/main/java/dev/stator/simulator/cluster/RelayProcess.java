@@ -44,7 +44,7 @@ final class RelayProcess {
         host.after(host.clock().realNanos(TICK_NANOS), this::start);
     }
 
-    void know(List<ClusterNode> nodes) {
+    void setNodes(List<ClusterNode> nodes) {
         relay.setNodes(nodes);
     }
 
@@ -71,7 +71,7 @@ final class RelayProcess {
     }
 
     /** Returns whether the sender acts on the news that this message has not arrived. */
-    static boolean wantsLoss(Envelope envelope) {
+    static boolean needsLossNotification(Envelope envelope) {
         return envelope.from().role() == Address.Role.ROUTER
                 || envelope.message() instanceof RelayMessage.RelayedFrom;
     }
@@ -86,7 +86,7 @@ final class RelayProcess {
         }
     }
 
-    void greeted(NodeId node, boolean isAdmitted) {
+    void onHandshake(NodeId node, boolean isAdmitted) {
         relay.onHandshake(node, isAdmitted);
     }
 

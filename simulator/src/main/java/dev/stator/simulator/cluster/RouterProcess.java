@@ -16,13 +16,13 @@ import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.NodeId;
 import dev.stator.router.operations.ApiRequest;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.router.operations.transactions.TransactWriteItemsRequest;
 import dev.stator.router.routing.Authorizer;
 import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
+import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
-import dev.stator.router.routing.RouterPlace;
 import dev.stator.router.transactions.Transactions;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.plant.PlantedBug;
@@ -49,10 +49,10 @@ final class RouterProcess {
      * From one step of the walk over the ledger to the next at most, while nothing is wrong: less
      * than the time for which no faults have come when the cluster is to be at rest.
      */
-    private static final long WALK_NANOS_MAX = 12_000_000_000L;
+    private static final long LEDGER_SCAN_NANOS_MAX = 12_000_000_000L;
 
     /** Between a client and its router. */
-    private static final Latency CLIENT = Latency.micros(20, 400);
+    private static final Latency CLIENT_LATENCY = Latency.micros(20, 400);
 
     private final NodeProcess process;
     private final SplittableRandom random;
@@ -66,18 +66,18 @@ final class RouterProcess {
         this.process = process;
         this.region = process.node().cluster().region().name();
         this.random = process.node().simulation().split();
-        RouterPlace place =
-                new RouterPlace(
+        RouterEnvironment environment =
+                new RouterEnvironment(
                         new Address(process.node().id(), Address.Role.ROUTER, 0),
-                        process.node().known().nodes(),
+                        process.node().knownNodes().nodes(),
                         region,
                         false,
-                        process.tableNews()::changes,
+                        process.tableChanges()::changes,
                         process::throttling,
                         () -> process.node().cluster().versions().inForceAt(process.node()));
         this.router =
                 new Router(
-                        place,
+                        environment,
                         RouterLimits.DEFAULT,
                         random.nextLong(),
                         new Authorizer(_ -> false, policyReader(process.node().bug()), false),
@@ -112,12 +112,12 @@ final class RouterProcess {
                 });
     }
 
-    void use(Peers link) {
+    void use(RemoteRegions link) {
         router.use(link);
     }
 
     /** The cluster has these nodes from now on. */
-    void know(List<ClusterNode> nodes) {
+    void setNodes(List<ClusterNode> nodes) {
         router.onNodes(nodes);
     }
 
@@ -127,12 +127,12 @@ final class RouterProcess {
         call.signed()
                 .ifPresent(signed ->
                         signed.arrivesAt(
-                                new SignedRequest.RouterRun(
+                                new SignedRequest.RouterIncarnation(
                                         process.node().id(),
                                         process.node().name(),
                                         process.node().starts())));
         process.after(
-                CLIENT.draw(random),
+                CLIENT_LATENCY.draw(random),
                 () -> {
                     router.start(
                             new Reply(call, request),
@@ -186,14 +186,14 @@ final class RouterProcess {
     }
 
     /** What has not come to an end; empty where nothing is under way and all is looked after. */
-    Optional<String> unsettled() {
+    Optional<String> pendingWork() {
         Transactions.Activity activity = router.transactionActivity();
         boolean idle =
                 open.isEmpty()
                         && router.requestsInFlight() + router.attemptsInFlight() == 0
                         && activity.open() + activity.recovering() == 0;
-        boolean walks = process.clockNanos() - activity.restedAtNanos() < WALK_NANOS_MAX;
-        return idle && walks
+        boolean scansLedger = process.clockNanos() - activity.idleAtNanos() < LEDGER_SCAN_NANOS_MAX;
+        return idle && scansLedger
                 ? Optional.empty()
                 : Optional.of(
                         "%d requests, %d attempts and %d transactions under way, recovers %d more, and was last done with the ledger %d ms ago"
@@ -203,14 +203,15 @@ final class RouterProcess {
                                         activity.open(),
                                         activity.recovering(),
                                         TimeUnit.NANOSECONDS.toMillis(
-                                                process.clockNanos() - activity.restedAtNanos())));
+                                                process.clockNanos() - activity.idleAtNanos())));
     }
 
     /** The process has ended, and all connections with it. */
     void end() {
         List<ClientCall> lost = new ArrayList<>(open);
         open.clear();
-        lost.forEach(call -> process.node().simulation().after(CLIENT.draw(random), call::lost));
+        lost.forEach(
+                call -> process.node().simulation().after(CLIENT_LATENCY.draw(random), call::lost));
     }
 
     /** Carries the end of a request to its client. */
@@ -282,7 +283,7 @@ final class RouterProcess {
             if (!open.remove(call)) {
                 throw new IllegalStateException("a request was ended twice");
             }
-            process.node().simulation().after(CLIENT.draw(random), end);
+            process.node().simulation().after(CLIENT_LATENCY.draw(random), end);
         }
     }
 }

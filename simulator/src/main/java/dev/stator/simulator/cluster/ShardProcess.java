@@ -26,8 +26,8 @@ import dev.stator.replication.NodeId;
 import dev.stator.replication.NodeMessage;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.plant.PlantedBug;
-import dev.stator.simulator.plant.ShardGate;
-import dev.stator.simulator.plant.ShardPlant;
+import dev.stator.simulator.plant.ShardAccess;
+import dev.stator.simulator.plant.ShardInterceptor;
 import dev.stator.storageengine.changelog.ChangeVisitor;
 import dev.stator.storageengine.store.CorruptStoreException;
 import dev.stator.storageengine.store.StoreReader;
@@ -35,16 +35,16 @@ import dev.stator.storageengine.store.StoreView;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
 import dev.stator.storagenode.shard.ReplicaStatus;
 import dev.stator.storagenode.shard.StorageShard;
-import dev.stator.storagenode.shard.port.HealingPort;
 import dev.stator.storagenode.shard.port.IncomingFile;
 import dev.stator.storagenode.shard.port.ScrubPort;
 import dev.stator.storagenode.shard.port.ShardSetup;
 import dev.stator.storagenode.shard.port.SnapshotView;
 import dev.stator.storagenode.shard.port.SplitLimits;
 import dev.stator.storagenode.shard.port.SpoolPort;
+import dev.stator.storagenode.shard.port.StreamRepairPort;
 import dev.stator.storagenode.shard.recovery.LoggedReplicas;
-import dev.stator.storagenode.shard.spool.Bases;
-import dev.stator.storagenode.shard.spool.Marks;
+import dev.stator.storagenode.shard.spool.FullCopies;
+import dev.stator.storagenode.shard.spool.Watermarks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashSet;
@@ -72,50 +72,50 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     private final int index;
     private final SplittableRandom random;
     private final StorageShard shard;
-    private final LogWatch log;
-    private final ShardPlant plant;
-    private final InFlightWatch inFlight;
-    private final List<ShardWatch> watches;
-    private final ShardFocus focus;
+    private final LogMonitor log;
+    private final ShardInterceptor interceptor;
+    private final InFlightMonitor inFlight;
+    private final List<ShardMonitor> monitors;
+    private final ReplicaSelector selector;
     private @Nullable ShardProcessor processor;
     private boolean tickPlanned;
     private long tickAtNanos;
     private long tickPlans;
     private boolean flushPlanned;
     private boolean stopping;
-    private boolean handedOver;
+    private boolean hasTransferred;
     private @Nullable SimulatedVectors vectors;
     private long readsBegun;
     private long lastReadEnded;
     private int openViews;
 
     /** Groups whose content is void; and the one whose snapshot has just ended, for its flush. */
-    private final Set<Long> voided = new HashSet<>();
+    private final Set<Long> awaitingSnapshot = new HashSet<>();
 
-    private @Nullable GroupId filled;
+    private @Nullable GroupId installed;
 
     ShardProcess(NodeProcess process, ShardSetup setup) {
         this.process = process;
         this.index = setup.index();
         this.random = process.node().simulation().split();
         PlantedBug bug = process.node().bug();
-        this.plant = bug.plantAt(new Gate());
+        this.interceptor = bug.interceptor(new BugAccess());
         // A node that says it started a lease ago has granted nothing that may still bind it.
         long startedNanos =
                 bug == PlantedBug.NO_SILENCE_AFTER_RESTART
                         ? process.clockNanos() - setup.timing().leaseNanos()
                         : process.clockNanos();
         this.shard = new StorageShard(setup, this, startedNanos);
-        this.log = new LogWatch(process.node().simulation());
-        this.inFlight = new InFlightWatch(process.node().simulation());
-        this.watches = process.node().cluster().observer().watchesOf(process.node(), index);
-        this.focus =
-                new ShardFocus(
+        this.log = new LogMonitor(process.node().simulation());
+        this.inFlight = new InFlightMonitor(process.node().simulation());
+        this.monitors = process.node().cluster().observer().monitorsOf(process.node(), index);
+        this.selector =
+                new ReplicaSelector(
                         process.node().cluster().leaders(),
-                        process.node().place().has(NodeRole.STORAGE));
+                        process.node().descriptor().has(NodeRole.STORAGE));
     }
 
-    private final class Gate implements ShardGate {
+    private final class BugAccess implements ShardAccess {
         @Override
         public NodeId self() {
             return process.node().id();
@@ -154,12 +154,12 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     void recover(GroupId group, byte[] record) {
         ReplicaRecord read = ReplicaRecordCodec.decode(record);
         log.recovered(group, read);
-        watches.forEach(watch -> watch.recovered(group, read));
-        plant.recovered(group, record);
+        monitors.forEach(monitor -> monitor.recovered(group, read));
+        interceptor.recovered(group, record);
         shard.logged().recover(group, record);
     }
 
-    void know(List<ClusterNode> nodes) {
+    void setNodes(List<ClusterNode> nodes) {
         event(_ -> shard.onNodes(nodes));
     }
 
@@ -168,12 +168,12 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
             Map<Long, Long> keptLsns,
             boolean hostsSystemGroup) {
         log.started(positions);
-        watches.forEach(watch -> watch.starting(keptLsns));
+        monitors.forEach(monitor -> monitor.starting(keptLsns));
         onStoreDurable(positions);
         event(now -> {
             shard.start(positions, now);
-            status().forEach(replica -> focus.touch(replica.group()));
-            watches.forEach(watch -> watch.started(this::status));
+            status().forEach(replica -> selector.touch(replica.group()));
+            monitors.forEach(monitor -> monitor.started(this::status));
             if (hostsSystemGroup) {
                 shard.host(process.node().cluster().systemReplica());
             }
@@ -195,7 +195,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
                 () -> {
                     if (plan == tickPlans) {
                         tickPlanned = false;
-                        focus.touchLeases();
+                        selector.touchLeases();
                         event(shard::onTick);
                         if (processor != null) {
                             processor.onTick();
@@ -224,7 +224,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     /** The process has ended. */
     void end() {
-        focus.end();
+        selector.end();
     }
 
     // ---- Events
@@ -232,7 +232,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     private void event(LongConsumer handler) {
         handler.accept(process.clockNanos());
         planTick();
-        settled();
+        afterEvent();
         if (!flushPlanned) {
             flushPlanned = true;
             process.after(random.nextLong(BATCH_NANOS_MAX), this::flush);
@@ -242,37 +242,38 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     private void flush() {
         flushPlanned = false;
         shard.flush(process.clockNanos());
-        handedOver = stopping && (handedOver || shard.handOver(process.clockNanos()));
-        settled();
+        hasTransferred =
+                stopping && (hasTransferred || shard.transferLeaderships(process.clockNanos()));
+        afterEvent();
     }
 
     /** Begins to give up its leaderships, as before a stop. */
-    void handOver() {
+    void transferLeaderships() {
         event(_ -> stopping = true);
     }
 
-    boolean hasHandedOver() {
-        return handedOver;
+    boolean hasTransferredLeaderships() {
+        return hasTransferred;
     }
 
-    private void settled() {
-        for (ShardWatch watch : watches) {
-            watch.settled(this::status);
+    private void afterEvent() {
+        for (ShardMonitor monitor : monitors) {
+            monitor.eventEnded(this::status);
         }
         shard.resume(() -> {}, process.clockNanos()); // The end of a read has not told it the time.
-        List<ReplicaStatus> shown = focus.take(this::status);
-        for (ShardWatch watch : watches) {
-            for (ReplicaStatus replica : shown) {
-                watch.shown(replica);
+        List<ReplicaStatus> selected = selector.take(this::status);
+        for (ShardMonitor monitor : monitors) {
+            for (ReplicaStatus replica : selected) {
+                monitor.observed(replica);
             }
         }
-        process.node().cluster().observer().storageEvent(process.node(), shown);
+        process.node().cluster().observer().storageEvent(process.node(), selected);
     }
 
     void deliver(Envelope envelope) {
         inFlight.arriving(envelope);
         process.node().forgotten().arriving(envelope);
-        plant.arriving(paged(envelope)).ifPresent(this::queue);
+        interceptor.arriving(paged(envelope)).ifPresent(this::queue);
     }
 
     private Envelope paged(Envelope envelope) {
@@ -305,10 +306,10 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     private void take(Envelope envelope) {
         event(now -> {
-            watches.forEach(watch -> watch.arriving(envelope));
-            Optional.ofNullable(Recipients.groupOf(envelope.message())).ifPresent(focus::touch);
+            monitors.forEach(monitor -> monitor.arriving(envelope));
+            Optional.ofNullable(Recipients.groupOf(envelope.message())).ifPresent(selector::touch);
             if (envelope.message() instanceof Message.BetweenNodes(NodeMessage.HeartbeatAnswer _)) {
-                focus.touchLeases();
+                selector.touchLeases();
             }
             shard.onMessage(envelope, now);
         });
@@ -320,27 +321,27 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     /** So many records are on the disk; the shard is told later. */
     void onDurable(long records) {
-        watches.forEach(watch -> watch.durable(records));
+        monitors.forEach(monitor -> monitor.durable(records));
     }
 
     /** The store has these positions on the disk; the shard is told later. */
     void onStoreDurable(Map<Long, StorePosition> positions) {
-        watches.forEach(watch -> watch.storeDurable(positions));
+        monitors.forEach(monitor -> monitor.storeDurable(positions));
     }
 
     void onChangesDurable() {
-        watches.forEach(ShardWatch::changesDurable);
+        monitors.forEach(ShardMonitor::changesDurable);
     }
 
     void onApplied(GroupId group, long lsn) {
-        focus.touch(group);
+        selector.touch(group);
         event(now -> shard.onStoreApplied(group, lsn, now));
     }
 
     void onFlushed(Map<Long, Long> lsns) {
         event(now -> {
             Map<Long, Long> covered = process.changes().covered(lsns);
-            watches.forEach(watch -> watch.flushed(covered));
+            monitors.forEach(monitor -> monitor.flushed(covered));
             shard.onStoreFlushed(covered, now);
         });
     }
@@ -350,16 +351,17 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     }
 
     @Override
-    public void collectWatermarks(Marks.Order order, Runnable then) {
+    public void collectWatermarks(Watermarks.Order order, Runnable then) {
         resume(() -> {
-            shard.mark(order, process.clockNanos());
+            shard.emitWatermarks(order, process.clockNanos());
             then.run();
         });
     }
 
     @Override
-    public void orderFullCopies(List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener) {
-        resume(() -> shard.orderBases(orders, listener));
+    public void orderFullCopies(
+            List<ArchiveOrders.FullCopyOrder> orders, FullCopies.Listener listener) {
+        resume(() -> shard.orderFullCopies(orders, listener));
     }
 
     private void resume(Runnable then) {
@@ -370,8 +372,8 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     @Override
     public void send(Envelope envelope) {
-        Envelope sent = plant.leaving(envelope);
-        watches.forEach(watch -> watch.leaving(sent));
+        Envelope sent = interceptor.leaving(envelope);
+        monitors.forEach(monitor -> monitor.leaving(sent));
         process.node().cluster().network().send(sent);
         inFlight.leaving(envelope);
         if (processor != null) {
@@ -380,8 +382,8 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     }
 
     @Override
-    public void appendLog(GroupId group, ReplicaRecord record) {
-        byte[] written = plant.written(group, ReplicaRecordCodec.encode(record));
+    public void appendToWal(GroupId group, ReplicaRecord record) {
+        byte[] written = interceptor.written(group, ReplicaRecordCodec.encode(record));
         if (record instanceof ReplicaRecord.Progress(GroupRecord.Appended(var entries))
                 && entries.stream()
                         .anyMatch(entry ->
@@ -390,27 +392,27 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
             process.node().cluster().writesSplit(process.node());
         }
         process.node().forgotten().written(group, record);
-        focus.touch(group);
+        selector.touch(group);
         ReplicaRecord readable = ReplicaRecordCodec.decode(written);
         log.appended(group, readable);
-        watches.forEach(watch -> watch.written(group, readable));
+        monitors.forEach(monitor -> monitor.written(group, readable));
         process.wal().append(index, group, record, written);
     }
 
     @Override
     public void applyToStore(StoreBatch given) {
-        StoreBatch batch = plant.stored(given);
-        focus.touch(new GroupId(batch.groupId()));
-        batch.child().ifPresent(child -> voided.remove(child.groupId()));
-        plant.applied(new GroupId(batch.groupId()), batch.appliedLsn());
+        StoreBatch batch = interceptor.stored(given);
+        selector.touch(new GroupId(batch.groupId()));
+        batch.child().ifPresent(child -> awaitingSnapshot.remove(child.groupId()));
+        interceptor.applied(new GroupId(batch.groupId()), batch.appliedLsn());
         process.node().cluster().observer().applied(process.node(), batch);
-        watches.forEach(watch -> watch.applying(batch));
+        monitors.forEach(monitor -> monitor.applying(batch));
         batch.logged().ifPresent(entry -> keep(new GroupId(batch.groupId()), entry));
         process.storeProcess().apply(index, batch);
         if (batch.appliedLsn() == 0) {
-            voided.add(batch.groupId());
-        } else if (voided.remove(batch.groupId()) && !batch.removesPosition()) {
-            filled = new GroupId(batch.groupId());
+            awaitingSnapshot.add(batch.groupId());
+        } else if (awaitingSnapshot.remove(batch.groupId()) && !batch.removesPosition()) {
+            installed = new GroupId(batch.groupId());
         }
     }
 
@@ -439,21 +441,21 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     }
 
     @Override
-    public void keepInLog(GroupId group, LogEntry entry) {
+    public void appendToChangeLog(GroupId group, LogEntry entry) {
         if (!forgetsLostChanges()) {
             keep(group, entry);
         }
     }
 
     private void keep(GroupId group, LogEntry entry) {
-        watches.forEach(watch -> watch.kept(group, entry));
+        monitors.forEach(monitor -> monitor.kept(group, entry));
         process.changes().add(group, entry, process.wallClockMillis());
     }
 
     @Override
-    public void logBegins(GroupId group, long lsn) {
+    public void recordChangeLogGap(GroupId group, long lsn) {
         if (!forgetsLostChanges()) {
-            watches.forEach(watch -> watch.keptFrom(group, lsn));
+            monitors.forEach(monitor -> monitor.keptFrom(group, lsn));
             process.changes().beginAt(group, lsn, process.wallClockMillis());
         }
     }
@@ -463,21 +465,21 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     }
 
     @Override
-    public HealingPort healing() {
+    public StreamRepairPort streamRepair() {
         return process.changes().repair();
     }
 
     @Override
-    public long logKeptUntilMillis() {
+    public long changeLogExpiryMillis() {
         return process.changes().keptUntilMillis();
     }
 
     @Override
-    public void readLog(
+    public void readChangeLog(
             GroupId group, long afterLsn, long toLsn, LogCollector collector, LongConsumer then) {
         if (process.node().bug() == PlantedBug.FORGET_CHANGES_OF_OTHERS
                 && status(group).isEmpty()) {
-            read(() -> NOT_IN_LOG, then::accept, _ -> {});
+            read(() -> NOT_IN_CHANGE_LOG, then::accept, _ -> {});
             return;
         }
         read(
@@ -487,10 +489,10 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     }
 
     @Override
-    public boolean keepInBacklog(GroupId group, List<LogEntry> entries) {
+    public boolean appendToBacklog(GroupId group, List<LogEntry> entries) {
         return process.backlog()
                 .filter(backlog ->
-                        backlog.keep(group, plant.kept(entries), process.wallClockMillis()))
+                        backlog.keep(group, interceptor.kept(entries), process.wallClockMillis()))
                 .isPresent();
     }
 
@@ -516,13 +518,13 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     }
 
     /** A read of the store. */
-    private interface Read<T> {
+    private interface StoreRead<T> {
         T run() throws IOException;
     }
 
     /** Reads after a while, and hands over what was read after another. */
     private <T extends @Nullable Object> void read(
-            Read<T> read, Consumer<T> then, Consumer<String> damaged) {
+            StoreRead<T> read, Consumer<T> then, Consumer<String> damaged) {
         long delay = process.node().conditions().read().draw(random);
         long number = ++readsBegun;
         process.after(
@@ -555,16 +557,16 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     @Override
     public void readStore(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged) {
-        Supplier<byte @Nullable []> other = plant.reading(key);
+        Supplier<byte @Nullable []> other = interceptor.reading(key);
         this.<byte @Nullable []>read(
                 other != null ? other::get : () -> process.store().get(key), then, damaged);
     }
 
     @Override
     public void readStore(
-            ChainedReads reads, Tenant waiter, Runnable then, Consumer<String> damaged) {
+            ChainedReads reads, Tenant tenant, Runnable then, Consumer<String> damaged) {
         long nanos = vectorCache().pageNanos();
-        boolean isLate = waiter.hasDeadline() && nanos / 1_000_000 >= waiter.timeLeftMillis();
+        boolean isLate = tenant.hasDeadline() && nanos / 1_000_000 >= tenant.timeLeftMillis();
         read(
                 () -> isLate ? 0 : process.store().read(reads),
                 _ -> process.after(nanos, () -> event(_ -> then.run())),
@@ -653,7 +655,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
                                 },
                                 this::resume,
                                 this::diskIsFull,
-                                () -> process.archive().map(ArchiveProcess::witness)));
+                                () -> process.archive().map(ArchiveProcess::scrubReader)));
     }
 
     @Override
@@ -669,9 +671,9 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     @Override
     public int featureLevel() {
         SimulatedNode node = process.node();
-        Versions versions = node.cluster().versions();
+        NodeVersions versions = node.cluster().versions();
         if (!versions.isUpgrade()) {
-            return node.cluster().setup().usual().snapshotLevel();
+            return node.cluster().setup().usual().shardLevel();
         }
         return node.bug() == PlantedBug.RUN_AHEAD_OF_LEVEL
                 ? versions.offeredBy(node)
@@ -680,24 +682,24 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     @Override
     public void flushStore(Runnable then) {
-        Optional<GroupId> whole = Optional.ofNullable(filled);
-        filled = null;
+        Optional<GroupId> complete = Optional.ofNullable(installed);
+        installed = null;
         ClusterObserver observer = process.node().cluster().observer();
         process.storeProcess()
                 .flush(() -> {
-                    whole.ifPresent(group -> observer.filled(process.node(), group));
+                    complete.ifPresent(group -> observer.snapshotInstalled(process.node(), group));
                     event(_ -> then.run());
                 });
     }
 
     @Override
-    public void flushLog(Runnable then) {
+    public void flushChangeLog(Runnable then) {
         process.storeProcess().flushChanges(() -> event(_ -> then.run()));
     }
 
     @Override
-    public void hastenStore(Urgency urgency) {
-        process.storeProcess().hasten(urgency);
+    public void expediteStore(Urgency urgency) {
+        process.storeProcess().expedite(urgency);
     }
 
     @Override
@@ -751,7 +753,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     }
 
     @Override
-    public void repairsIndex(GroupId source, TableId index, boolean repairs) {
+    public void indexRepairChanged(GroupId source, TableId index, boolean repairs) {
         process.node()
                 .simulation()
                 .happened(repairs ? RareEvent.INDEX_REPAIR_BEGUN : RareEvent.INDEX_REPAIRED);

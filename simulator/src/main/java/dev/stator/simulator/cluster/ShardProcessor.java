@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * server's own queue, one at a time, and is busy for what each costs.
  */
 final class ShardProcessor {
-    private record CallName(Address caller, long callId) {}
+    private record CallKey(Address caller, long callId) {}
 
     private final ProcessTime process;
     private final CostModel model;
@@ -24,7 +24,7 @@ final class ShardProcessor {
     private final ClientCalls queue;
 
     /** The accounts of the calls that are begun. Never iterated. */
-    private final Map<CallName, Long> begun = new HashMap<>();
+    private final Map<CallKey, Long> begun = new HashMap<>();
 
     /** The work that the processor has to do before it takes another call. */
     private long dueNanos;
@@ -52,7 +52,7 @@ final class ShardProcessor {
     void leaving(Envelope envelope) {
         queue.onSend(envelope);
         if (envelope.message() instanceof PartitionAnswer(long callId, var response)) {
-            Long account = begun.remove(new CallName(envelope.to(), callId));
+            Long account = begun.remove(new CallKey(envelope.to(), callId));
             if (account != null) {
                 var _ = spend(account, CostModel.toEnd(response));
                 wake();
@@ -77,7 +77,7 @@ final class ShardProcessor {
             Envelope next = queue.next(process.clockNanos());
             if (next != null && next.message() instanceof PartitionCall call) {
                 long account = call.tenant().account();
-                begun.put(new CallName(next.from(), call.callId()), account);
+                begun.put(new CallKey(next.from(), call.callId()), account);
                 queue.took(spend(account, CostModel.toBegin(call.request())));
                 shard.accept(next);
             }

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /** The sender of one request that policies decide on, and what the router has noted about it. */
 public final class SignedRequest {
     /** One run of a router's process. Its caches end with it. */
-    public record RouterRun(NodeId node, String nodeName, long start) {}
+    public record RouterIncarnation(NodeId node, String nodeName, long start) {}
 
     private final Principal principal;
     private final boolean isDryRun;
-    private @Nullable RouterRun router;
+    private @Nullable RouterIncarnation router;
     private boolean isDenialAudited;
 
     public SignedRequest(Principal principal, boolean isDryRun) {
@@ -29,12 +29,12 @@ public final class SignedRequest {
         return isDryRun;
     }
 
-    public void arrivesAt(RouterRun run) {
-        router = run;
+    public void arrivesAt(RouterIncarnation incarnation) {
+        router = incarnation;
     }
 
     /** Returns the router that has taken the request. One must have. */
-    public RouterRun router() {
+    public RouterIncarnation router() {
         return Objects.requireNonNull(router);
     }
 

@@ -19,9 +19,9 @@ public record SimulatedArchive(
         BlockSeal seal,
         boolean archivesAll,
         long uploadPeriodMillis,
-        long settleLagMillis,
+        long closeLagMillis,
         long spoolBytesMax,
-        Keeping keeping)
+        StorageOptions storage)
         implements SimulatedArchiveWithers {
     /**
      * Where and how the objects are kept.
@@ -30,22 +30,23 @@ public record SimulatedArchive(
      * @param periodMicros between two checks of all objects, and two merges of all layers
      * @param sectionGroups a manifest with more groups is large
      */
-    public record Keeping(String place, long sizeBoundBytes, long periodMicros, int sectionGroups) {
+    public record StorageOptions(
+            String location, long sizeBoundBytes, long periodMicros, int sectionGroups) {
         /** A history has several checks and merges. */
-        public static final Keeping USUAL =
-                new Keeping(
+        public static final StorageOptions USUAL =
+                new StorageOptions(
                         "simulated", 0, TimeUnit.SECONDS.toMicros(15), Manifests.SECTION_GROUPS);
 
-        public Keeping at(String other) {
-            return new Keeping(other, sizeBoundBytes, periodMicros, sectionGroups);
+        public StorageOptions at(String other) {
+            return new StorageOptions(other, sizeBoundBytes, periodMicros, sectionGroups);
         }
 
-        public Keeping within(long bytes) {
-            return new Keeping(place, bytes, periodMicros, sectionGroups);
+        public StorageOptions within(long bytes) {
+            return new StorageOptions(location, bytes, periodMicros, sectionGroups);
         }
     }
 
-    public SimulatedPlace place() {
-        return store.place(keeping.place());
+    public SimulatedLocation location() {
+        return store.location(storage.location());
     }
 }

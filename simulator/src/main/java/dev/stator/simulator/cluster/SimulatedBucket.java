@@ -12,16 +12,16 @@ import java.util.Optional;
 
 /** The bucket of exports and imports, as one thread reaches it. It fails with the object store. */
 final class SimulatedBucket implements Bucket {
-    private final SimulatedObjectStore.Client client;
+    private final SimulatedObjectStore.StoreClient client;
     private final NavigableMap<String, byte[]> objects;
 
     /** The bucket answers wrongly whenever this place does. */
-    private final SimulatedPlace answers;
+    private final SimulatedLocation location;
 
-    SimulatedBucket(SimulatedObjectStore.Client client, SimulatedArchive archive) {
+    SimulatedBucket(SimulatedObjectStore.StoreClient client, SimulatedArchive archive) {
         this.client = client;
         this.objects = archive.store().bucket();
-        this.answers = archive.place();
+        this.location = archive.location();
     }
 
     private static Listed listed(String key, byte[] content) {
@@ -54,7 +54,7 @@ final class SimulatedBucket implements Bucket {
         if (content == null || !listed(object.key(), content).equals(object)) {
             throw new IOException(object.key() + " has changed");
         }
-        return answers.answer(
+        return location.answer(
                 object.key(), Arrays.copyOfRange(content, (int) offset, (int) offset + length));
     }
 

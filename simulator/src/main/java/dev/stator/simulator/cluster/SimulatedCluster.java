@@ -26,10 +26,10 @@ import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
-import dev.stator.simulator.entry.Entrance;
-import dev.stator.simulator.entry.Entries;
-import dev.stator.simulator.entry.HelloNetwork;
+import dev.stator.simulator.entry.HandshakeNetwork;
 import dev.stator.simulator.entry.MembershipChecker;
+import dev.stator.simulator.entry.NodeLauncher;
+import dev.stator.simulator.entry.StartContext;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ public final class SimulatedCluster {
     private static final long CONNECTION_GONE_NANOS = 2_000_000_000L;
 
     /** A connection on which nothing arrives is closed after this time. */
-    private static final long SILENCE_NANOS_MAX = 5_000_000_000L;
+    private static final long CONNECTION_TIMEOUT_NANOS = 5_000_000_000L;
 
     private static final int SYSTEM_MEMBERS = 3;
 
@@ -76,15 +76,16 @@ public final class SimulatedCluster {
     /**
      * What a cluster is made with.
      *
-     * @param founders machines that the cluster begins with, one in each zone where they are few
-     * @param latecomers machines that may join it
+     * @param initialNodes machines that the cluster begins with, one in each zone where they are
+     *     few
+     * @param joiningNodes machines that may join it
      * @param specialized whether these do nothing but store, and others do the rest
      * @param shards of each node
      * @param usual what holds while nothing is wrong
      */
     public record Setup(
-            int founders,
-            int latecomers,
+            int initialNodes,
+            int joiningNodes,
             boolean specialized,
             int shards,
             Timing timing,
@@ -95,7 +96,7 @@ public final class SimulatedCluster {
          * Two in each zone are MemDS nodes.
          */
         public boolean isLarge() {
-            return founders > ZONES;
+            return initialNodes > ZONES;
         }
     }
 
@@ -107,7 +108,7 @@ public final class SimulatedCluster {
             List.of(NodeRole.LOG, NodeRole.MEMDS, NodeRole.ROUTER, NodeRole.MEMDS, NodeRole.ROUTER);
 
     private Optional<CanaryProcess.Prober> prober = Optional.empty();
-    private final List<TriggerProcess.Wiring> triggers = new ArrayList<>();
+    private final List<ConsumerProcess.Wiring> consumers = new ArrayList<>();
     private final Simulation simulation;
     private final Setup setup;
     private Optional<SimulatedScrub> scrub = Optional.empty();
@@ -116,25 +117,25 @@ public final class SimulatedCluster {
     private final SplittableRandom random;
     private final SimulatedNetwork network;
     private final ClusterObserver observer;
-    private final TableNews tableNews = new TableNews();
-    private final ShardFocus.Leaders leaders = new ShardFocus.Leaders();
-    private final Versions versions = new Versions(this);
-    private final MessageWatch watch;
-    private final Entries entries;
-    private NodeList founders;
+    private final TableChangeCounter tableChanges = new TableChangeCounter();
+    private final ReplicaSelector.Leaders leaders = new ReplicaSelector.Leaders();
+    private final NodeVersions versions = new NodeVersions(this);
+    private final MessageMonitor monitor;
+    private final StartContext startContext;
+    private NodeList initialNodes;
     private RegionSetting region = RegionSetting.ALONE;
     private Throttling throttling = Throttling.OFF;
     private int leadersLevel = FeatureLevel.HIGHEST;
     private int partitionsMax;
     private boolean filesFail = true;
-    private boolean atEase;
+    private boolean hasLowUsage;
 
     private Consumer<SimulatedNode> onSplit = _ -> {};
     private Consumer<SimulatedNode> onEntry = _ -> {};
     private final SequencedMap<NodeId, SimulatedNode> nodes = new TreeMap<>();
 
     /** Machines that do not belong to the cluster at present. */
-    private final SequencedMap<NodeId, SimulatedNode> apart = new TreeMap<>();
+    private final SequencedMap<NodeId, SimulatedNode> nonMembers = new TreeMap<>();
 
     /** All machines, by every identity that they have had. Never iterated. */
     private final Map<NodeId, SimulatedNode> machines = new HashMap<>();
@@ -160,35 +161,37 @@ public final class SimulatedCluster {
         this.setup = setup;
         this.observer = observer;
         this.random = simulation.split();
-        this.watch = new MessageWatch(simulation);
+        this.monitor = new MessageMonitor(simulation);
         this.network = new SimulatedNetwork(simulation, setup, new Delivery());
-        this.entries =
-                new Entries(
+        this.startContext =
+                new StartContext(
                         simulation,
-                        new HelloNetwork(simulation, new Links()),
+                        new HandshakeNetwork(simulation, new Links()),
                         new MembershipChecker(this::groupsOf),
                         setup.shards(),
                         setup.bug());
-        List<ClusterNode> places = new ArrayList<>();
+        List<ClusterNode> descriptors = new ArrayList<>();
         List<NodeRoles> roles = roles(setup);
         int zones = setup.isLarge() ? ZONES_OF_LARGE : ZONES;
         for (int i = 0; i < roles.size(); i++) {
             NodeId id =
                     identities.isEmpty()
-                            ? Entrance.renew(
-                                    new NodeId((long) (FIRST_NAME + i) << Entrance.NAME_SHIFT, 0),
+                            ? NodeLauncher.renew(
+                                    new NodeId(
+                                            (long) (FIRST_NAME + i) << NodeLauncher.NAME_SHIFT, 0),
                                     random)
                             : identities.get(i);
-            places.add(new ClusterNode(id, letter(i % zones), letter(i), "", false, roles.get(i)));
+            descriptors.add(
+                    new ClusterNode(id, letter(i % zones), letter(i), "", false, roles.get(i)));
         }
-        int first = places.size() - setup.latecomers();
-        this.founders = new NodeList(0, places.subList(0, first));
-        for (int i = 0; i < places.size(); i++) {
-            ClusterNode place = places.get(i);
-            SimulatedNode machine = new SimulatedNode(this, place);
-            machines.put(place.node(), machine);
-            named.put(place.name(), machine);
-            (i < first ? nodes : apart).put(place.node(), machine);
+        int first = descriptors.size() - setup.joiningNodes();
+        this.initialNodes = new NodeList(0, descriptors.subList(0, first));
+        for (int i = 0; i < descriptors.size(); i++) {
+            ClusterNode descriptor = descriptors.get(i);
+            SimulatedNode machine = new SimulatedNode(this, descriptor);
+            machines.put(descriptor.node(), machine);
+            named.put(descriptor.name(), machine);
+            (i < first ? nodes : nonMembers).put(descriptor.node(), machine);
         }
         this.listed = List.copyOf(nodes.sequencedValues());
     }
@@ -212,14 +215,14 @@ public final class SimulatedCluster {
     /** Of all machines, those that join later last. */
     private static List<NodeRoles> roles(Setup setup) {
         NodeRoles usual = setup.specialized() ? NodeRoles.of(NodeRole.STORAGE) : NodeRoles.ALL;
-        List<NodeRoles> roles = new ArrayList<>(Collections.nCopies(setup.founders(), usual));
-        for (int i = MEMDS_OF_LARGE; setup.isLarge() && i < setup.founders(); i++) {
+        List<NodeRoles> roles = new ArrayList<>(Collections.nCopies(setup.initialNodes(), usual));
+        for (int i = MEMDS_OF_LARGE; setup.isLarge() && i < setup.initialNodes(); i++) {
             roles.set(i, NodeRoles.of(NodeRole.ROUTER, NodeRole.STORAGE, NodeRole.LOG));
         }
         if (setup.specialized()) {
             SPECIALISTS.forEach(role -> roles.add(NodeRoles.of(role)));
         }
-        roles.addAll(Collections.nCopies(setup.latecomers(), usual));
+        roles.addAll(Collections.nCopies(setup.joiningNodes(), usual));
         return roles;
     }
 
@@ -233,7 +236,7 @@ public final class SimulatedCluster {
     }
 
     /** Makes the cluster one of several regions. No node may have started yet. */
-    public void placeIn(RegionSetting given) {
+    public void setRegion(RegionSetting given) {
         region = given;
     }
 
@@ -278,12 +281,12 @@ public final class SimulatedCluster {
     }
 
     /** Gives the routers that start from now on one more stream consumer. */
-    public void addTriggers(TriggerProcess.Wiring added) {
-        triggers.add(added);
+    public void addConsumer(ConsumerProcess.Wiring added) {
+        consumers.add(added);
     }
 
-    List<TriggerProcess.Wiring> triggers() {
-        return triggers;
+    List<ConsumerProcess.Wiring> consumers() {
+        return consumers;
     }
 
     public Setup setup() {
@@ -295,15 +298,15 @@ public final class SimulatedCluster {
     }
 
     /** Where all routers see at once what any MemDS node learns, as in the embedded cluster. */
-    Optional<TableNews> sharedTableNews() {
-        return setup.usual().sharesNews() ? Optional.of(tableNews) : Optional.empty();
+    Optional<TableChangeCounter> sharedTableChanges() {
+        return setup.usual().sharesTableChanges() ? Optional.of(tableChanges) : Optional.empty();
     }
 
-    public Versions versions() {
+    public NodeVersions versions() {
         return versions;
     }
 
-    ShardFocus.Leaders leaders() {
+    ReplicaSelector.Leaders leaders() {
         return leaders;
     }
 
@@ -316,13 +319,13 @@ public final class SimulatedCluster {
     }
 
     /** Machines that do not belong to the cluster at present. */
-    public List<SimulatedNode> apart() {
-        return List.copyOf(apart.sequencedValues());
+    public List<SimulatedNode> nonMembers() {
+        return List.copyOf(nonMembers.sequencedValues());
     }
 
     /** Starts a machine with {@code --join}. It counts as a node unless the cluster refuses it. */
     public void join(SimulatedNode node) {
-        if (apart.remove(node.id()) != null) {
+        if (nonMembers.remove(node.id()) != null) {
             nodes.put(node.id(), node);
             listed = List.copyOf(nodes.sequencedValues());
             simulation.note(node.name() + " is started to join the cluster");
@@ -333,14 +336,14 @@ public final class SimulatedCluster {
     }
 
     void configureToJoin(SimulatedNode node) {
-        node.entrance()
+        node.launcher()
                 .join(
-                        listed.stream().map(SimulatedNode::place).toList(),
+                        listed.stream().map(SimulatedNode::descriptor).toList(),
                         versions.isInForce(FeatureLevel.NODES_JOIN));
     }
 
-    Entries entries() {
-        return entries;
+    StartContext startContext() {
+        return startContext;
     }
 
     /** Whom to tell of each start that has to join, or to replace a disk. */
@@ -357,8 +360,8 @@ public final class SimulatedCluster {
     }
 
     /** A node has entered the cluster, under its machine's former identity or a new one. */
-    void entered(SimulatedNode node, NodeId former, InitialCluster genesis) {
-        founders = new NodeList(0, genesis.nodes());
+    void entered(SimulatedNode node, NodeId former, InitialCluster initialCluster) {
+        initialNodes = new NodeList(0, initialCluster.nodes());
         nodes.remove(former);
         nodes.put(node.id(), node);
     }
@@ -375,7 +378,7 @@ public final class SimulatedCluster {
         return groups;
     }
 
-    private final class Links implements HelloNetwork.Links {
+    private final class Links implements HandshakeNetwork.Links {
         @Override
         public boolean reaches(String from, String to) {
             return network.reaches(idOf(from), idOf(to));
@@ -394,7 +397,7 @@ public final class SimulatedCluster {
     /** The machine's node has heard that it is not in the cluster. */
     void leave(SimulatedNode node) {
         if (nodes.remove(node.id()) != null) {
-            apart.put(node.id(), node);
+            nonMembers.put(node.id(), node);
             listed = List.copyOf(nodes.sequencedValues());
             simulation.note(node.name() + " is no node of the cluster any more");
             node.crash(SimulatedNode.Crash.PROCESS);
@@ -416,7 +419,7 @@ public final class SimulatedCluster {
     /**
      * From now on leaders choose their time as at this feature level, unless a lower is in force.
      */
-    public void dateAsAt(int level) {
+    public void setLeadersLevel(int level) {
         leadersLevel = level;
     }
 
@@ -430,7 +433,7 @@ public final class SimulatedCluster {
     }
 
     /** From now on every file of a snapshot can be written. */
-    public void mendFiles() {
+    public void stopFileFaults() {
         filesFail = false;
     }
 
@@ -439,12 +442,12 @@ public final class SimulatedCluster {
     }
 
     /** From now on no machine is full or busy. */
-    public void putAtEase() {
-        atEase = true;
+    public void setLowUsage() {
+        hasLowUsage = true;
     }
 
-    boolean isAtEase() {
-        return atEase || setup.isLarge();
+    boolean hasLowUsage() {
+        return hasLowUsage || setup.isLarge();
     }
 
     /** Whom to tell of each node that writes the entry of a split into its log. */
@@ -461,8 +464,8 @@ public final class SimulatedCluster {
     }
 
     /** The nodes that the cluster began with. */
-    NodeList founders() {
-        return founders;
+    NodeList initialNodes() {
+        return initialNodes;
     }
 
     public List<NodeId> nodeIds() {
@@ -470,7 +473,7 @@ public final class SimulatedCluster {
     }
 
     /** The group with the members that its leader names; as it is where nobody leads. */
-    public ReplicaDescriptor present(ReplicaDescriptor group) {
+    public ReplicaDescriptor withCurrentMembers(ReplicaDescriptor group) {
         for (SimulatedNode node : nodes.sequencedValues()) {
             Optional<ReplicaStatus> replica = node.replica(group.group());
             if (replica.isPresent() && replica.get().serves()) {
@@ -488,23 +491,23 @@ public final class SimulatedCluster {
         List<String> zones =
                 group.members().stream()
                         .filter(member -> member.role() == Member.Role.STORAGE)
-                        .map(member -> node(member.node()).place().zone())
+                        .map(member -> node(member.node()).descriptor().zone())
                         .toList();
         return group.members().stream().anyMatch(member -> member.role() == Member.Role.LOG)
                 && nodes.sequencedValues().stream()
-                        .filter(node -> node.place().has(NodeRole.STORAGE) && !node.lost())
+                        .filter(node -> node.descriptor().has(NodeRole.STORAGE) && !node.lost())
                         .filter(node ->
-                                node.known()
+                                node.knownNodes()
                                         .find(node.id())
                                         .filter(ClusterNode::isDraining)
                                         .isEmpty())
-                        .allMatch(node -> zones.contains(node.place().zone()));
+                        .allMatch(node -> zones.contains(node.descriptor().zone()));
     }
 
     /** The group of the cluster's own metadata, as it begins: on the first three that store. */
     public ReplicaDescriptor systemReplica() {
         List<Member> members = new ArrayList<>();
-        for (ClusterNode node : NodeList.with(NodeRole.STORAGE, founders.nodes())) {
+        for (ClusterNode node : NodeList.with(NodeRole.STORAGE, initialNodes.nodes())) {
             if (members.size() < SYSTEM_MEMBERS) {
                 members.add(new Member(node.node(), Member.Role.STORAGE));
             }
@@ -519,7 +522,7 @@ public final class SimulatedCluster {
     public Optional<TableDescriptor> findTable(String name) {
         Optional<TableDescriptor> found = Optional.empty();
         for (SimulatedNode node : nodes.sequencedValues()) {
-            if (node.lost() || !node.place().has(NodeRole.MEMDS)) {
+            if (node.lost() || !node.descriptor().has(NodeRole.MEMDS)) {
                 continue;
             }
             found = node.findTable(name);
@@ -562,14 +565,14 @@ public final class SimulatedCluster {
 
     private final class Delivery implements SimulatedNetwork.Receiver {
         @Override
-        public boolean takes(Envelope envelope) {
+        public boolean accepts(Envelope envelope) {
             observer.sent(envelope);
             if (!versions.isHeldBack(envelope)) {
                 return true;
             }
             simulation.happened(RareEvent.MESSAGE_KEPT_FROM_OLDER);
             if (envelope.from().role() == Address.Role.ROUTER) {
-                simulation.after(0, () -> notUnderstood(envelope));
+                simulation.after(0, () -> answerForOlderNode(envelope));
             }
             return false;
         }
@@ -589,8 +592,8 @@ public final class SimulatedCluster {
         }
 
         @Override
-        public @Nullable IncarnationHistory run(NodeId node) {
-            return SimulatedCluster.this.node(node).runs();
+        public @Nullable IncarnationHistory incarnationOf(NodeId node) {
+            return SimulatedCluster.this.node(node).incarnations();
         }
 
         @Override
@@ -602,7 +605,7 @@ public final class SimulatedCluster {
     }
 
     /** A router is answered as the older node would if it knew the request. */
-    private void notUnderstood(Envelope envelope) {
+    private void answerForOlderNode(Envelope envelope) {
         SimulatedNode calling = node(envelope.from().node());
         if (envelope.message() instanceof AdminMessage.AdminCall(long callId, var request)) {
             var answer = new AdminMessage.AdminAnswer(callId, Compatibility.answerOfOlder(request));
@@ -613,15 +616,15 @@ public final class SimulatedCluster {
     }
 
     private void deliver(Envelope envelope, IncarnationHistory sender) {
-        simulation.trace().fold(simulation.nowNanos());
-        simulation.trace().fold(envelope.message().getClass().getName().hashCode());
+        simulation.trace().mix(simulation.nowNanos());
+        simulation.trace().mix(envelope.message().getClass().getName().hashCode());
         versions.arrives(envelope);
         boolean delivered = node(envelope.to().node()).deliver(envelope, sender);
         if (delivered) {
-            watch.delivered(node(envelope.from().node()), envelope.message());
+            monitor.delivered(node(envelope.from().node()), envelope.message());
         }
         if (!delivered
-                && RelayProcess.wantsLoss(envelope)
+                && RelayProcess.needsLossNotification(envelope)
                 && (node(envelope.to().node()).isDownFor(CONNECTION_GONE_NANOS)
                         || random.nextDouble() < REFUSAL_NOTICED_RATE)) {
             SimulatedNode calling = node(envelope.from().node());
@@ -643,9 +646,9 @@ public final class SimulatedCluster {
     }
 
     /** Returns whether a node still has an open connection from a process that has ended. */
-    boolean isSilent(NodeId ended, NodeId to) {
+    boolean isUnresponsive(NodeId ended, NodeId to) {
         return !node(ended).isUp()
-                && !node(ended).isDownFor(SILENCE_NANOS_MAX)
+                && !node(ended).isDownFor(CONNECTION_TIMEOUT_NANOS)
                 && unaware.getOrDefault(ended, List.of()).contains(to);
     }
 

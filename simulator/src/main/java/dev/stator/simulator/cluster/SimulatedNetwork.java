@@ -46,7 +46,7 @@ public final class SimulatedNetwork {
     /** What becomes of messages. */
     interface Receiver {
         /** A message is sent; false where the sender's transport holds it back. */
-        boolean takes(Envelope envelope);
+        boolean accepts(Envelope envelope);
 
         /** Returns what the sender's transport sends for a message; null if it refuses it. */
         @Nullable Envelope route(Envelope envelope);
@@ -57,7 +57,7 @@ public final class SimulatedNetwork {
         void deliver(Envelope envelope, IncarnationHistory sender);
 
         /** The run that a node is in, or was in last; null before the first. */
-        @Nullable IncarnationHistory run(NodeId node);
+        @Nullable IncarnationHistory incarnationOf(NodeId node);
 
         /** The connection over which this node sent to the other has ended. */
         void connectionLost(NodeId sender, NodeId receiver);
@@ -79,7 +79,7 @@ public final class SimulatedNetwork {
     private final UsualConditions usual;
     private final Receiver receiver;
     private final Set<Cut> cuts = new LinkedHashSet<>();
-    private final Set<Sieve> sieves = new LinkedHashSet<>();
+    private final Set<MessageFilter> filters = new LinkedHashSet<>();
     private final Map<Link, Traffic> traffic = new HashMap<>();
     private final Map<Link, List<Runnable>> stalls = new HashMap<>();
     private final Map<Link, Long> delaysNanos = new HashMap<>();
@@ -87,7 +87,7 @@ public final class SimulatedNetwork {
     private NetworkConditions conditions;
     private long sent;
     private long lost;
-    private long repeated;
+    private long duplicated;
 
     SimulatedNetwork(Simulation simulation, SimulatedCluster.Setup setup, Receiver receiver) {
         this.simulation = simulation;
@@ -127,7 +127,7 @@ public final class SimulatedNetwork {
             return this;
         }
 
-        public void mend() {
+        public void repair() {
             cuts.remove(this);
         }
     }
@@ -140,24 +140,24 @@ public final class SimulatedNetwork {
     }
 
     /** Links that lose the messages of one kind, or hold them up, until they are mended. */
-    public final class Sieve {
+    public final class MessageFilter {
         private final Set<Link> links = new HashSet<>();
         private final MessageKind kind;
         private final long lateNanos;
 
-        private Sieve(MessageKind kind, long lateNanos) {
+        private MessageFilter(MessageKind kind, long lateNanos) {
             this.kind = kind;
             this.lateNanos = lateNanos;
         }
 
         /** One direction more. */
-        public Sieve link(NodeId from, NodeId to) {
+        public MessageFilter link(NodeId from, NodeId to) {
             links.add(new Link(from, to));
             return this;
         }
 
-        public void mend() {
-            sieves.remove(this);
+        public void repair() {
+            filters.remove(this);
         }
 
         private boolean catches(Link link, Message message) {
@@ -170,10 +170,10 @@ public final class SimulatedNetwork {
      *
      * @param lateNanos by how much messages of the kind are late; zero where they are lost
      */
-    public Sieve sieve(MessageKind kind, long lateNanos) {
-        Sieve sieve = new Sieve(kind, lateNanos);
-        sieves.add(sieve);
-        return sieve;
+    public MessageFilter filter(MessageKind kind, long lateNanos) {
+        MessageFilter filter = new MessageFilter(kind, lateNanos);
+        filters.add(filter);
+        return filter;
     }
 
     /** Holds the messages between two nodes for a time, and then delivers them in order. */
@@ -196,16 +196,16 @@ public final class SimulatedNetwork {
     }
 
     /** Messages are carried as usual again, but for what is cut. */
-    public void calm() {
+    public void resetConditions() {
         conditions = usual.network();
     }
 
     /** Everything is as usual again. */
     public void heal() {
         cuts.clear();
-        sieves.clear();
+        filters.clear();
         delaysNanos.clear();
-        calm();
+        resetConditions();
     }
 
     public boolean reaches(NodeId from, NodeId to) {
@@ -217,7 +217,7 @@ public final class SimulatedNetwork {
     }
 
     void send(Envelope envelope) {
-        Envelope routed = receiver.takes(envelope) ? receiver.route(envelope) : null;
+        Envelope routed = receiver.accepts(envelope) ? receiver.route(envelope) : null;
         if (routed != null) {
             carry(routed);
         }
@@ -230,7 +230,7 @@ public final class SimulatedNetwork {
             if (losesLocally(envelope)) {
                 return;
             }
-            IncarnationHistory self = runOf(from);
+            IncarnationHistory self = senderIncarnation(from);
             simulation.after(LOCAL.draw(random), () -> receiver.deliver(envelope, self));
             return;
         }
@@ -243,22 +243,23 @@ public final class SimulatedNetwork {
         long lateNanos = delaysNanos.getOrDefault(link, 0L);
         List<Runnable> held = stalls.get(link);
         if (held != null) {
-            IncarnationHistory sender = runOf(from);
+            IncarnationHistory sender = senderIncarnation(from);
             held.add(() -> receiver.deliver(envelope, sender));
             return;
         }
-        for (Sieve sieve : sieves) {
-            if (sieve.catches(link, envelope.message())) {
-                if (sieve.lateNanos == 0) {
+        for (MessageFilter filter : filters) {
+            if (filter.catches(link, envelope.message())) {
+                if (filter.lateNanos == 0) {
                     lose();
                     return;
                 }
-                lateNanos = Math.max(lateNanos, sieve.lateNanos);
+                lateNanos = Math.max(lateNanos, filter.lateNanos);
             }
         }
         transmit(envelope, link, lateNanos);
-        if (random.nextDouble() < conditions.repeatRate() && mayBeRepeated(envelope.message())) {
-            repeated++;
+        if (random.nextDouble() < conditions.duplicateRate()
+                && mayBeDuplicated(envelope.message())) {
+            duplicated++;
             simulation.happened(RareEvent.MESSAGE_REPEATED);
             transmit(envelope, link, lateNanos);
         }
@@ -268,12 +269,13 @@ public final class SimulatedNetwork {
      * A sieve on the link from a node to itself silences one role for the others in the process.
      */
     private boolean losesLocally(Envelope envelope) {
-        if (sieves.isEmpty()) {
+        if (filters.isEmpty()) {
             return false;
         }
         Link link = new Link(envelope.from().node(), envelope.to().node());
-        return sieves.stream()
-                .anyMatch(sieve -> sieve.lateNanos == 0 && sieve.catches(link, envelope.message()));
+        return filters.stream()
+                .anyMatch(filter ->
+                        filter.lateNanos == 0 && filter.catches(link, envelope.message()));
     }
 
     private void lose() {
@@ -287,8 +289,8 @@ public final class SimulatedNetwork {
         long connection = known.connection;
         boolean corrupted =
                 conditions.corruptRate() > 0 && random.nextDouble() < conditions.corruptRate();
-        IncarnationHistory sender = runOf(link.from());
-        IncarnationHistory addressed = receiver.run(link.to());
+        IncarnationHistory sender = senderIncarnation(link.from());
+        IncarnationHistory addressed = receiver.incarnationOf(link.to());
         long delayNanos = lateNanos + conditions.latency().draw(random);
         simulation.after(
                 delayNanos,
@@ -304,7 +306,7 @@ public final class SimulatedNetwork {
                     if (delayNanos > leaseNanos) {
                         simulation.happened(RareEvent.MESSAGE_HELD);
                     }
-                    if (!Objects.equals(receiver.run(link.to()), addressed)) {
+                    if (!Objects.equals(receiver.incarnationOf(link.to()), addressed)) {
                         simulation.happened(RareEvent.MESSAGE_TO_LATER_RUN);
                     }
                     if (corrupted) {
@@ -316,8 +318,9 @@ public final class SimulatedNetwork {
                 });
     }
 
-    private IncarnationHistory runOf(NodeId sending) {
-        return Objects.requireNonNull(receiver.run(sending), "who sends has been started");
+    private IncarnationHistory senderIncarnation(NodeId sending) {
+        return Objects.requireNonNull(
+                receiver.incarnationOf(sending), "who sends has been started");
     }
 
     private static Envelope throughCodec(Envelope envelope) {
@@ -345,7 +348,7 @@ public final class SimulatedNetwork {
         receiver.connectionLost(envelope.from().node(), envelope.to().node());
     }
 
-    private boolean mayBeRepeated(Message message) {
+    private boolean mayBeDuplicated(Message message) {
         boolean call =
                 message instanceof Message.PartitionCall
                         || message instanceof AdminMessage.AdminCall
@@ -361,7 +364,7 @@ public final class SimulatedNetwork {
             lose();
             return;
         }
-        int copies = random.nextDouble() < conditions.repeatRate() ? 2 : 1;
+        int copies = random.nextDouble() < conditions.duplicateRate() ? 2 : 1;
         for (int i = 0; i < copies; i++) {
             simulation.after(
                     conditions.latency().draw(random),
@@ -389,7 +392,7 @@ public final class SimulatedNetwork {
         return lost;
     }
 
-    public long repeated() {
-        return repeated;
+    public long duplicated() {
+        return duplicated;
     }
 }

@@ -30,7 +30,7 @@ import dev.stator.simulator.engine.NodeClock;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
-import dev.stator.simulator.entry.Entrance;
+import dev.stator.simulator.entry.NodeLauncher;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.storageengine.changelog.ChangeLog;
 import dev.stator.storageengine.disk.DamagedFileException;
@@ -83,10 +83,10 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     private final NodeClock clock;
     private final WallClock wallClock;
     private final ForgottenGroups forgotten = new ForgottenGroups();
-    private final Entrance entrance;
+    private final NodeLauncher launcher;
     private MemoryPartitionStore store = new MemoryPartitionStore();
     private NodeConditions conditions;
-    private ClusterNode place;
+    private ClusterNode descriptor;
 
     private long downSinceNanos;
     private long diskFullUntilNanos;
@@ -95,37 +95,40 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     private long wipes;
     private long startedAtNanos;
     private SimulatedDisk.Fault armed = SimulatedDisk.Fault.WRITE;
-    private @Nullable IncarnationHistory runs;
-    private @Nullable Copy copy;
+    private @Nullable IncarnationHistory incarnations;
+    private @Nullable DiskCopy copy;
 
     /** The latest runs of others that this one has heard of; it keeps them on its disk. */
-    private final Map<NodeId, Long> heardOf = new TreeMap<>();
+    private final Map<NodeId, Long> peerIncarnations = new TreeMap<>();
 
     private NodeList known;
     private boolean damaged;
     private boolean lost;
 
     /** What the disk durably held at one moment. */
-    private record Copy(SimulatedDisk.Image image, MemoryPartitionStore store, long incarnation) {}
+    private record DiskCopy(
+            SimulatedDisk.Image image, MemoryPartitionStore store, long incarnation) {}
 
-    SimulatedNode(SimulatedCluster cluster, ClusterNode place) {
+    SimulatedNode(SimulatedCluster cluster, ClusterNode descriptor) {
         this.cluster = cluster;
-        this.place = place;
-        this.known = cluster.founders();
+        this.descriptor = descriptor;
+        this.known = cluster.initialNodes();
         this.random = cluster.simulation().split();
         this.conditions = cluster.setup().usual().machines();
         this.clock = new NodeClock(cluster.simulation(), random.nextLong() >> 8);
         this.wallClock = new WallClock(cluster.simulation());
-        this.entrance = new Entrance(new Starts(), cluster.entries(), disk, known.nodes());
+        this.launcher =
+                new NodeLauncher(
+                        new LaunchedMachine(), cluster.startContext(), disk, known.nodes());
     }
 
     public NodeId id() {
-        return place.node();
+        return descriptor.node();
     }
 
     @Override
     public String name() {
-        return cluster.region().prefix() + place.name();
+        return cluster.region().prefix() + descriptor.name();
     }
 
     /** Whether it is one of the first members of the system group. */
@@ -135,27 +138,27 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     }
 
     /** As the cluster is to know it. */
-    public ClusterNode place() {
-        return place;
+    public ClusterNode descriptor() {
+        return descriptor;
     }
 
     /** The nodes of the cluster, as this one was told last; it keeps them on its disk. */
-    public NodeList known() {
+    public NodeList knownNodes() {
         return known;
     }
 
-    public Entrance entrance() {
-        return entrance;
+    public NodeLauncher launcher() {
+        return launcher;
     }
 
-    private void follow(NodeList nodes) {
+    private void onNodes(NodeList nodes) {
         known = nodes;
-        cluster.entries().membership().known(nodes);
+        cluster.startContext().membership().known(nodes);
         if (nodes.find(id()).isEmpty()) {
             simulation().happened(RareEvent.NODE_REMOVED);
             cluster.leave(this);
         } else if (process != null) {
-            process.know(nodes);
+            process.update(nodes);
         }
     }
 
@@ -226,12 +229,12 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     /** Whether a process has started, and has yet to pass its check and enter the cluster. */
     public boolean isEntering() {
-        return entrance.hasProcess() && process == null;
+        return launcher.hasProcess() && process == null;
     }
 
     /** Whether clients can be served: up, started, and not paused. */
     public boolean isRunning() {
-        return process != null && process.runs();
+        return process != null && process.isRunning();
     }
 
     public long starts() {
@@ -249,7 +252,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     }
 
     /** Whether the store has given up a replica's content, for a snapshot that is not whole yet. */
-    public boolean isVoid(GroupId group) {
+    public boolean lacksItems(GroupId group) {
         return position(group).filter(position -> position.appliedLsn() == 0).isPresent();
     }
 
@@ -307,7 +310,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     /** What its router has not ended; nothing where it is down. */
     public Optional<String> busyRouter() {
-        return Optional.ofNullable(process).flatMap(running -> running.router().unsettled());
+        return Optional.ofNullable(process).flatMap(running -> running.router().pendingWork());
     }
 
     /** Replicas that it has dropped, and remembers. */
@@ -350,21 +353,21 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     /** Starts the process; it takes part after a while. */
     public void start() {
-        if (entrance.hasProcess() || lost || !cluster.has(this)) {
+        if (launcher.hasProcess() || lost || !cluster.has(this)) {
             return;
         }
         starts++;
         startedAtNanos = simulation().nowNanos();
-        entrance.start();
-        if (isEntering() && entrance.hasFlags()) {
+        launcher.start();
+        if (isEntering() && launcher.hasFlags()) {
             cluster.enters(this);
         }
     }
 
-    private final class Starts implements Entrance.Machine {
+    private final class LaunchedMachine implements NodeLauncher.Machine {
         @Override
-        public ClusterNode place() {
-            return place;
+        public ClusterNode descriptor() {
+            return descriptor;
         }
 
         @Override
@@ -387,7 +390,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         }
 
         @Override
-        public boolean answersInquiries() {
+        public boolean answersStartChecks() {
             return cluster.versions().offeredBy(SimulatedNode.this) >= FeatureLevel.START_CHECK;
         }
 
@@ -398,15 +401,15 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
         @Override
         public MemberPort startRoles(
-                Disk directory, IdentityFiles.PlannedStart run, Entered entered)
+                Disk directory, IdentityFiles.PlannedStart start, Entered entered)
                 throws IOException {
-            adopt(run.identity().nodeId(), entered);
+            adopt(start.identity().nodeId(), entered);
             int level = cluster.versions().inForceAt(SimulatedNode.this);
             NodeProcess opened =
                     new NodeProcess(
-                            SimulatedNode.this, new NodeFiles(directory, run, level), store);
+                            SimulatedNode.this, new NodeFiles(directory, start, level), store);
             process = opened;
-            runs = run.incarnations();
+            incarnations = start.incarnations();
             startedAtNanos = simulation().nowNanos();
             opened.after(START.draw(random), opened::start);
             return opened.member();
@@ -456,15 +459,22 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     /** Takes the identity with which the node has entered, which is new after a lost disk. */
     private void adopt(NodeId identity, Entered entered) {
         NodeId former = id();
-        place = new ClusterNode(identity, place.zone(), place.name(), "", false, place.roles());
+        descriptor =
+                new ClusterNode(
+                        identity,
+                        descriptor.zone(),
+                        descriptor.name(),
+                        "",
+                        false,
+                        descriptor.roles());
         copy = identity.equals(former) ? copy : null;
-        damaged &= !entrance.isEmptied();
+        damaged &= !launcher.isEmptied();
         cluster.entered(this, former, entered.initialCluster());
-        entered.nodes().subscribe(this::follow);
+        entered.nodes().subscribe(this::onNodes);
     }
 
     private void exit() {
-        entrance.end();
+        launcher.end();
         disk.killProcess();
     }
 
@@ -482,14 +492,14 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     public void stop(Runnable then) {
         NodeProcess stopping = process;
         if (stopping != null) {
-            stopping.handOver();
-            endWhenHandedOver(stopping, then);
+            stopping.transferLeaderships();
+            endAfterTransfers(stopping, then);
         }
     }
 
-    private void endWhenHandedOver(NodeProcess stopping, Runnable then) {
-        if (!stopping.hasHandedOver()) {
-            stopping.after(NANOS_PER_MILLI, () -> endWhenHandedOver(stopping, then));
+    private void endAfterTransfers(NodeProcess stopping, Runnable then) {
+        if (!stopping.hasTransferredLeaderships()) {
+            stopping.after(NANOS_PER_MILLI, () -> endAfterTransfers(stopping, then));
             return;
         }
         stopping.after(
@@ -502,10 +512,10 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     public void crash(Crash kind) {
         NodeProcess ended = process;
-        if (!entrance.hasProcess()) {
+        if (!launcher.hasProcess()) {
             return;
         }
-        entrance.end();
+        launcher.end();
         switch (kind) {
             case POWER -> {
                 simulation().happened(RareEvent.POWER_LOST);
@@ -532,7 +542,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         store = store.crash(kept);
         if (bug() == PlantedBug.WIPED_DISK_VOTES) {
             disk.wipe();
-            entrance.forgeIdentity();
+            launcher.forgeIdentity();
             forgotten.clear();
             store = new MemoryPartitionStore();
         }
@@ -550,10 +560,10 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     /** Empties the directory of a node that is down. */
     public void wipe() {
-        if (!entrance.hasProcess()) {
-            entrance.diskEmptied();
+        if (!launcher.hasProcess()) {
+            launcher.diskEmptied();
             damaged = true;
-            heardOf.clear();
+            peerIncarnations.clear();
             wipes++;
             disk.wipe();
             forgotten.clear();
@@ -568,18 +578,18 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
      */
     public void replaceDisk() {
         lost = false;
-        entrance.replaceDisk();
+        launcher.replaceDisk();
         cluster.versions().diskReplaced(this);
-        if (cluster.entries().membership().hasChanged() && cluster.has(this)) {
+        if (cluster.startContext().membership().hasChanged() && cluster.has(this)) {
             cluster.configureToJoin(this);
         }
     }
 
     /** Keeps a copy of what is durable on the disk now, to be put back later. */
     public void copyDisk() {
-        IncarnationHistory present = runs;
+        IncarnationHistory present = incarnations;
         if (copy == null && process != null && present != null) {
-            copy = new Copy(disk.image(), store.copyOfDurable(), present.incarnation());
+            copy = new DiskCopy(disk.image(), store.copyOfDurable(), present.incarnation());
         }
     }
 
@@ -587,13 +597,14 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
      * Whether a copy was made, and all others have heard of a later run than that: only then does
      * anything tell them that the disk is not what it was (see {@code IncarnationHistory}).
      */
-    public boolean mayPutCopyBack() {
-        Copy kept = copy;
+    public boolean mayRestoreCopy() {
+        DiskCopy kept = copy;
         if (kept == null) {
             return false;
         }
         for (SimulatedNode other : cluster.nodes()) {
-            if (other != this && other.heardOf.getOrDefault(id(), 0L) <= kept.incarnation()) {
+            if (other != this
+                    && other.peerIncarnations.getOrDefault(id(), 0L) <= kept.incarnation()) {
                 return false;
             }
         }
@@ -601,11 +612,11 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     }
 
     /** Puts the copy back, on a node that is down. */
-    public void putCopyBack() {
-        Copy kept = copy;
-        if (!entrance.hasProcess() && kept != null) {
+    public void restoreCopy() {
+        DiskCopy kept = copy;
+        if (!launcher.hasProcess() && kept != null) {
             damaged = true;
-            entrance.diskRestored();
+            launcher.diskRestored();
             disk.restore(kept.image());
             forgotten.clear();
             store = kept.store().copyOfDurable();
@@ -617,12 +628,12 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         disk.restore(original.disk.image());
         store = original.store.copyOfDurable();
         known = original.known;
-        entrance.diskCopiedFrom(original.entrance);
+        launcher.diskCopiedFrom(original.launcher);
         damaged = original.damaged;
     }
 
-    void heardOf(NodeId peer, IncarnationHistory theirs) {
-        heardOf.merge(peer, theirs.incarnation(), Math::max);
+    void noteIncarnation(NodeId peer, IncarnationHistory theirs) {
+        peerIncarnations.merge(peer, theirs.incarnation(), Math::max);
     }
 
     /** Tells a peer that this node has heard of runs of it that it knows nothing of. */
@@ -634,7 +645,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     /** Notes that it must not start again, and stops. */
     private void refusedBy(SimulatedNode peer, IncarnationHistory refused) {
-        if (process != null && refused.equals(runs)) {
+        if (process != null && refused.equals(incarnations)) {
             crash(Crash.PROCESS);
             refuse(
                     RareEvent.RESTORED_NODE_REFUSED,
@@ -644,8 +655,8 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     }
 
     /** The run that it is in, or was in last; null before the first. */
-    @Nullable IncarnationHistory runs() {
-        return runs;
+    @Nullable IncarnationHistory incarnations() {
+        return incarnations;
     }
 
     /**
@@ -667,7 +678,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     }
 
     /** Its store has damage that may stay, as it does below the feature level of repairs. */
-    public void keepsDamage() {
+    public void markDamaged() {
         damaged = true;
     }
 
@@ -705,7 +716,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     /** Stops all threads of the process for a while. */
     public void pause(long nanos) {
         NodeProcess current = process;
-        if (current == null || !current.runs()) {
+        if (current == null || !current.isRunning()) {
             return;
         }
         current.pause();
@@ -734,7 +745,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
      * @return false where nobody accepts the connection: nothing was done
      */
     public boolean request(ClientCall call, ApiRequest request) {
-        if (process == null || !process.started() || !place.has(NodeRole.ROUTER)) {
+        if (process == null || !process.started() || !descriptor.has(NodeRole.ROUTER)) {
             return false;
         }
         process.router().request(call, request);

@@ -38,15 +38,15 @@ public final class SimulatedObjectStore {
      * @param cutOff the nodes that cannot reach it at all
      */
     public record Conditions(long callNanosMax, double unansweredRate, Set<NodeId> cutOff) {
-        public static final Conditions CALM = new Conditions(5_000_000, 0, Set.of());
+        public static final Conditions HEALTHY = new Conditions(5_000_000, 0, Set.of());
     }
 
     private final Simulation simulation;
     private final SplittableRandom random;
-    private final Map<String, SimulatedPlace> places = new TreeMap<>();
+    private final Map<String, SimulatedLocation> locations = new TreeMap<>();
     private final NavigableMap<String, byte[]> bucket = new TreeMap<>();
-    private Conditions conditions = Conditions.CALM;
-    private final Set<Uploaded> uploaded = new HashSet<>();
+    private Conditions conditions = Conditions.HEALTHY;
+    private final Set<UploadedEntry> uploaded = new HashSet<>();
     private long calls;
 
     public SimulatedObjectStore(Simulation simulation) {
@@ -59,15 +59,15 @@ public final class SimulatedObjectStore {
     }
 
     /** Returns a place for archives, which is empty at first. */
-    public SimulatedPlace place(String name) {
-        return places.computeIfAbsent(name, _ -> new SimulatedPlace(simulation, random));
+    public SimulatedLocation location(String name) {
+        return locations.computeIfAbsent(name, _ -> new SimulatedLocation(simulation, random));
     }
 
     /** Exchanges the names of two places, for the processes that start from now on. */
     public void swap(String one, String other) {
-        SimulatedPlace first = place(one);
-        places.put(one, place(other));
-        places.put(other, first);
+        SimulatedLocation first = location(one);
+        locations.put(one, location(other));
+        locations.put(other, first);
     }
 
     /** Returns the objects of exports and imports, by key. */
@@ -80,16 +80,16 @@ public final class SimulatedObjectStore {
         return calls;
     }
 
-    Client connect(NodeId node) {
-        return new Client(node);
+    StoreClient connect(NodeId node) {
+        return new StoreClient(node);
     }
 
     /** The connection of one thread of a node. */
-    final class Client {
+    final class StoreClient {
         private final NodeId node;
         private long spentNanos;
 
-        private Client(NodeId node) {
+        private StoreClient(NodeId node) {
             this.node = node;
         }
 
@@ -125,8 +125,8 @@ public final class SimulatedObjectStore {
             LogObjectName.parse(name).ifPresent(log -> count(log, bytes));
         }
 
-        ObjectStore at(String place) {
-            return new Access(this, place(place));
+        ObjectStore at(String location) {
+            return new LocationStore(this, location(location));
         }
     }
 
@@ -140,7 +140,8 @@ public final class SimulatedObjectStore {
                 } else if (next instanceof ArchiveRecord.Entry entry
                         && !entry.versions().isEmpty()) {
                     boolean isFirst =
-                            uploaded.add(new Uploaded(name.cluster(), entry.group(), entry.lsn()));
+                            uploaded.add(
+                                    new UploadedEntry(name.cluster(), entry.group(), entry.lsn()));
                     simulation.happened(
                             isFirst ? RareEvent.ENTRY_UPLOADED : RareEvent.ENTRY_UPLOADED_AGAIN);
                 }
@@ -152,11 +153,12 @@ public final class SimulatedObjectStore {
         }
     }
 
-    private record Uploaded(String cluster, GroupId group, long lsn) {}
+    private record UploadedEntry(String cluster, GroupId group, long lsn) {}
 
-    private record Access(Client client, SimulatedPlace place) implements ObjectStore {
+    private record LocationStore(StoreClient client, SimulatedLocation location)
+            implements ObjectStore {
         private void call(Runnable effect) throws IOException {
-            if (place.isMissing()) {
+            if (location.isMissing()) {
                 throw new MissingLocationException(
                         "the bucket does not exist", new IOException("404"));
             }
@@ -165,33 +167,33 @@ public final class SimulatedObjectStore {
 
         @Override
         public boolean create(String name, byte[] bytes) throws IOException {
-            call(() -> place.create(name, bytes));
+            call(() -> location.create(name, bytes));
             client.uploads(name, bytes);
-            return place.create(name, bytes);
+            return location.create(name, bytes);
         }
 
         @Override
         public byte[] read(String name) throws IOException {
             call(() -> {});
-            return place.answer(name, place.contents().read(name));
+            return location.answer(name, location.contents().read(name));
         }
 
         @Override
         public byte[] read(String name, long offset, int length) throws IOException {
             call(() -> {});
-            return place.answer(name, place.contents().read(name, offset, length));
+            return location.answer(name, location.contents().read(name, offset, length));
         }
 
         @Override
         public List<Listed> list(String prefix, String after, int limit) throws IOException {
             call(() -> {});
-            return place.contents().list(prefix, after, limit);
+            return location.contents().list(prefix, after, limit);
         }
 
         @Override
         public void delete(String name) throws IOException {
-            call(() -> place.delete(name));
-            place.delete(name);
+            call(() -> location.delete(name));
+            location.delete(name);
         }
     }
 }

@@ -28,7 +28,7 @@ public final class SimulatedScrub {
     private final List<byte[]> evidence = new ArrayList<>();
     private final ScrubLimits limits;
     private final Listener listener;
-    private boolean rests;
+    private boolean isPaused;
 
     /** Is told of the findings of all leaders. */
     public interface Listener {
@@ -41,8 +41,8 @@ public final class SimulatedScrub {
     }
 
     /** While the scrub rests, passes end and none begins. */
-    public void rest(boolean isResting) {
-        rests = isResting;
+    public void setPaused(boolean paused) {
+        isPaused = paused;
     }
 
     /** Returns whether a replica has kept its row of this key as evidence. */
@@ -60,11 +60,11 @@ public final class SimulatedScrub {
             Supplier<SnapshotView> view,
             Consumer<Runnable> event,
             BooleanSupplier diskIsFull,
-            Supplier<Optional<WitnessProcess>> witness) {
+            Supplier<Optional<ScrubReaderProcess>> scrubReader) {
         return new ScrubPort() {
             @Override
             public ScrubLimits limits() {
-                return rests ? NEVER : limits;
+                return isPaused ? NEVER : limits;
             }
 
             @Override
@@ -78,16 +78,16 @@ public final class SimulatedScrub {
             @Override
             public void keepEvidence(
                     GroupId group, long lsn, List<StoreWrite> rows, Consumer<Boolean> kept) {
-                boolean hasRoom = !diskIsFull.getAsBoolean();
-                if (hasRoom) {
+                boolean hasSpace = !diskIsFull.getAsBoolean();
+                if (hasSpace) {
                     rows.forEach(row -> evidence.add(row.key()));
                 }
-                event.accept(() -> kept.accept(hasRoom));
+                event.accept(() -> kept.accept(hasSpace));
             }
 
             @Override
             public Optional<ArchiveCopy> archive() {
-                return witness.get().map(reader -> reader.of(event));
+                return scrubReader.get().map(reader -> reader.of(event));
             }
 
             @Override

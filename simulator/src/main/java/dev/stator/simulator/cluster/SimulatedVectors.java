@@ -65,8 +65,8 @@ final class SimulatedVectors implements VectorCache {
     }
 
     @Override
-    public long roomBytes() {
-        return cache.roomBytes();
+    public long availableBytes() {
+        return cache.availableBytes();
     }
 
     @Override

@@ -7,11 +7,11 @@ import dev.stator.archive.spool.Uploader;
 import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.encoding.FeatureLevel;
-import dev.stator.simulator.plant.WrongArchives;
+import dev.stator.simulator.plant.ArchiveBugs;
 import dev.stator.storageengine.disk.Disk;
 import dev.stator.storagenode.shard.port.SnapshotView;
-import dev.stator.storagenode.shard.port.SpoolIntake;
 import dev.stator.storagenode.shard.port.SpoolPort;
+import dev.stator.storagenode.shard.port.SpoolSink;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ final class SpoolProcess {
 
     private final ArchiveHost process;
     private final NodeFiles files;
-    private final long settleLagMicros;
+    private final long closeLagMicros;
     private final SplittableRandom random;
     private final Spool spool;
     private final Uploader uploader;
@@ -47,7 +47,7 @@ final class SpoolProcess {
             List<? extends Uploader.Shard> shards) {
         this.process = process;
         this.files = files;
-        this.settleLagMicros = TimeUnit.MILLISECONDS.toMicros(archive.settleLagMillis());
+        this.closeLagMicros = TimeUnit.MILLISECONDS.toMicros(archive.closeLagMillis());
         this.uploads = new StepProcess(process, archive);
         this.random = process.simulation().split();
         Host host = new Host();
@@ -65,9 +65,9 @@ final class SpoolProcess {
                         archive.seal(),
                         archive.cluster().toString(),
                         process.id(),
-                        files.runs().name(),
+                        files.incarnations().name(),
                         TimeUnit.MILLISECONDS.toNanos(archive.uploadPeriodMillis()),
-                        settleLagMicros);
+                        closeLagMicros);
         this.uploader = new Uploader(spool, host, setup, shards, process.clockNanos());
     }
 
@@ -75,7 +75,7 @@ final class SpoolProcess {
         uploads.start(this::step);
     }
 
-    void obey(ArchiveOrders orders) {
+    void apply(ArchiveOrders orders) {
         uploader.apply(orders);
     }
 
@@ -100,17 +100,17 @@ final class SpoolProcess {
      * @param shard runs a completion as an event of the shard
      */
     SpoolPort portOf(Supplier<SnapshotView> view, Executor shard) {
-        SpoolIntake intake =
-                WrongArchives.plant(
+        SpoolSink sink =
+                ArchiveBugs.plant(
                         process.bug(),
                         spool,
                         () ->
                                 TimeUnit.MILLISECONDS.toMicros(process.leaderMillis())
-                                        - settleLagMicros);
+                                        - closeLagMicros);
         return new SpoolPort() {
             @Override
-            public SpoolIntake intake() {
-                return intake;
+            public SpoolSink sink() {
+                return sink;
             }
 
             @Override
@@ -119,8 +119,8 @@ final class SpoolProcess {
             }
 
             @Override
-            public long settleLagMicros() {
-                return settleLagMicros;
+            public long closeLagMicros() {
+                return closeLagMicros;
             }
 
             @Override

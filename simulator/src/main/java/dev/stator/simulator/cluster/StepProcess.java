@@ -9,7 +9,7 @@ final class StepProcess {
     private static final long STEP_NANOS = 200_000;
 
     private final ArchiveHost process;
-    private final SimulatedObjectStore.Client client;
+    private final SimulatedObjectStore.StoreClient client;
     private final ObjectStore store;
     private LongSupplier step = () -> STEP_NANOS;
 
@@ -22,7 +22,7 @@ final class StepProcess {
     StepProcess(ArchiveHost process, SimulatedArchive archive) {
         this.process = process;
         this.client = archive.store().connect(process.id());
-        this.store = client.at(archive.keeping().place());
+        this.store = client.at(archive.storage().location());
     }
 
     /** Returns the archive's place as this thread reaches it. */
@@ -30,7 +30,7 @@ final class StepProcess {
         return store;
     }
 
-    SimulatedObjectStore.Client client() {
+    SimulatedObjectStore.StoreClient client() {
         return client;
     }
 
@@ -51,13 +51,13 @@ final class StepProcess {
     }
 
     private void plan(long waitNanos) {
-        long own = ++planned;
+        long number = ++planned;
         long busyNanos = Math.max(0, busyUntilNanos - process.simulation().nowNanos());
-        process.after(busyNanos + waitNanos, () -> run(own));
+        process.after(busyNanos + waitNanos, () -> run(number));
     }
 
-    private void run(long own) {
-        if (own != planned) {
+    private void run(long number) {
+        if (number != planned) {
             return;
         }
         isWoken = false;

@@ -28,7 +28,7 @@ final class StoreProcess {
     private static final int BATCHES_MAX = 1_024;
 
     /** Until it works where somebody waits. */
-    private static final long HASTENED_NANOS = 1_000_000;
+    private static final long URGENT_NANOS = 1_000_000;
 
     /** With as many waiting, no writes are taken. */
     private static final int TASKS_MAX = 256;
@@ -59,17 +59,17 @@ final class StoreProcess {
 
     private record Flush(Runnable then) implements Task {}
 
-    private record Between(Runnable then) implements Task {}
+    private record Barrier(Runnable then) implements Task {}
 
     private final NodeProcess process;
     private final MemoryPartitionStore store;
     private final Listener listener;
     private final SplittableRandom random;
     private final ArrayDeque<Task> tasks = new ArrayDeque<>();
-    private final List<Runnable> flushesAskedFor = new ArrayList<>();
+    private final List<Runnable> requestedFlushes = new ArrayList<>();
     private final Map<Integer, StoreRanges> disowned = new TreeMap<>();
     private boolean busy;
-    private boolean hastened;
+    private boolean isUrgent;
 
     /** When it last wrote something and kept up, or was given something to write. */
     private long keptUpAtNanos;
@@ -96,8 +96,8 @@ final class StoreProcess {
 
     /** Runs something when the store has the batches given so far, and no later ones. */
     void afterBatches(Runnable then) {
-        submit(new Between(then));
-        hasten(Urgency.NOW);
+        submit(new Barrier(then));
+        expedite(Urgency.NOW);
     }
 
     void flush(Runnable then) {
@@ -112,11 +112,11 @@ final class StoreProcess {
         }
     }
 
-    private void take(Disown said) {
-        disowned.put(said.shard(), said.damage());
-        if (disowned.size() == said.shards()
+    private void take(Disown request) {
+        disowned.put(request.shard(), request.damage());
+        if (disowned.size() == request.shards()
                 && disowned.values().stream().allMatch(store.damage()::equals)) {
-            store.forget(said.damage());
+            store.forget(request.damage());
             process.node().simulation().happened(RareEvent.DAMAGE_FORGOTTEN);
         }
     }
@@ -140,10 +140,10 @@ final class StoreProcess {
     }
 
     /** Somebody waits for what was given so far. */
-    void hasten(Urgency urgency) {
-        if (urgency == Urgency.NOW && busy && !hastened) {
-            hastened = true;
-            planWork(HASTENED_NANOS);
+    void expedite(Urgency urgency) {
+        if (urgency == Urgency.NOW && busy && !isUrgent) {
+            isUrgent = true;
+            planWork(URGENT_NANOS);
         }
     }
 
@@ -208,24 +208,24 @@ final class StoreProcess {
             }
             process.node().simulation().happened(RareEvent.FILE_INGESTED);
         }
-        if (task instanceof Between(Runnable then)) {
+        if (task instanceof Barrier(Runnable then)) {
             then.run();
         }
-        if (task instanceof Disown said) {
-            take(said);
+        if (task instanceof Disown request) {
+            take(request);
         }
         if (task instanceof Flush(Runnable then)) {
-            flushesAskedFor.add(then);
+            requestedFlushes.add(then);
             beginFlush();
         }
         if (keepsUp()) {
             keptUpAtNanos = process.clockNanos();
         }
         busy = !tasks.isEmpty();
-        hastened &= busy; // What is wanted may be among the rest.
+        isUrgent &= busy; // What is wanted may be among the rest.
         if (busy) {
-            boolean goesOn = hastened || task instanceof Ingest; // The server gathers only batches.
-            planWork(goesOn ? HASTENED_NANOS : process.node().conditions().apply().draw(random));
+            boolean goesOn = isUrgent || task instanceof Ingest; // The server gathers only batches.
+            planWork(goesOn ? URGENT_NANOS : process.node().conditions().apply().draw(random));
         }
     }
 
@@ -237,7 +237,7 @@ final class StoreProcess {
         process.after(
                 NOTICE_NANOS,
                 () -> {
-                    applies.forEach(apply -> tellApplied(apply.shard(), apply.batch()));
+                    applies.forEach(apply -> reportApplied(apply.shard(), apply.batch()));
                 });
         if (process.node().bug() == PlantedBug.CUT_UNFLUSHED_LOG) {
             Map<Long, Long> lsns = new TreeMap<>();
@@ -246,28 +246,28 @@ final class StoreProcess {
         }
     }
 
-    private void tellApplied(int shard, StoreBatch batch) {
+    private void reportApplied(int shard, StoreBatch batch) {
         listener.applied(shard, new GroupId(batch.groupId()), batch.appliedLsn());
-        batch.child().ifPresent(child -> tellApplied(shard, child));
+        batch.child().ifPresent(child -> reportApplied(shard, child));
     }
 
     /** One is under way at a time; what is asked for meanwhile is done by the next, together. */
     private void beginFlush() {
-        if (flushing || flushesAskedFor.isEmpty()) {
+        if (flushing || requestedFlushes.isEmpty()) {
             return;
         }
         flushing = true;
         dirty = false;
-        List<Runnable> askedFor = List.copyOf(flushesAskedFor);
-        flushesAskedFor.clear();
+        List<Runnable> requested = List.copyOf(requestedFlushes);
+        requestedFlushes.clear();
         Map<Long, Long> lsns = new TreeMap<>();
         store.appliedPositions()
                 .forEach((group, position) -> lsns.put(group, position.appliedLsn()));
         process.after(
-                process.node().conditions().sync().draw(random), () -> endFlush(lsns, askedFor));
+                process.node().conditions().sync().draw(random), () -> endFlush(lsns, requested));
     }
 
-    private void endFlush(Map<Long, Long> lsns, List<Runnable> askedFor) {
+    private void endFlush(Map<Long, Long> lsns, List<Runnable> requested) {
         try {
             listener.durable(store.flush());
             process.changes().flush();
@@ -285,7 +285,7 @@ final class StoreProcess {
                 NOTICE_NANOS,
                 () -> {
                     listener.flushed(lsns);
-                    askedFor.forEach(Runnable::run);
+                    requested.forEach(Runnable::run);
                 });
         flushing = false;
         beginFlush();

@@ -13,10 +13,10 @@ import java.util.function.Consumer;
  * @param limits of what replication sends and keeps
  * @param encoded whether every message goes through the codec of the wire, and not only those whose
  *     frames are corrupted
- * @param sharesNews whether all routers see when any MemDS node learns of a change of a table, as
- *     those of the embedded cluster do
+ * @param sharesTableChanges whether all routers see when any MemDS node learns of a change of a
+ *     table, as those of the embedded cluster do
  * @param shardMillis how old the shards of streams become
- * @param snapshotLevel the feature level by which snapshots are sent
+ * @param shardLevel the feature level by which snapshots are sent
  * @param backlogs whether nodes keep in files what members lack; else these get snapshots
  */
 public record UsualConditions(
@@ -24,13 +24,13 @@ public record UsualConditions(
         NetworkConditions network,
         Limits limits,
         boolean encoded,
-        boolean sharesNews,
+        boolean sharesTableChanges,
         long shardMillis,
-        int snapshotLevel,
+        int shardLevel,
         SplitLimits splits,
         boolean backlogs) {
     /** Ordinary machines and networks, with the server's limits. */
-    public static final UsualConditions CALM =
+    public static final UsualConditions DEFAULT =
             new UsualConditions(
                     new NodeConditions(
                             Latency.micros(200, 2_000),
@@ -38,7 +38,7 @@ public record UsualConditions(
                             Latency.micros(5, 300),
                             Latency.micros(300_000, 4_000_000),
                             64 << 20),
-                    NetworkConditions.calm(Latency.micros(100, 1_000)),
+                    NetworkConditions.healthy(Latency.micros(100, 1_000)),
                     Limits.DEFAULT,
                     false,
                     false,
@@ -52,18 +52,18 @@ public record UsualConditions(
             NetworkConditions network,
             Limits limits,
             boolean encoded,
-            boolean sharesNews,
+            boolean sharesTableChanges,
             long shardMillis,
-            int snapshotLevel,
+            int shardLevel,
             SplitLimits splits) {
         this(
                 machines,
                 network,
                 limits,
                 encoded,
-                sharesNews,
+                sharesTableChanges,
                 shardMillis,
-                snapshotLevel,
+                shardLevel,
                 splits,
                 false);
     }
@@ -71,7 +71,7 @@ public record UsualConditions(
     /** Every partition that has requests is hot, and one with a few items is large. */
     public UsualConditions withSplits(long windowNanos) {
         return with(copy -> {
-            copy.snapshotLevel = FeatureLevel.HIGHEST;
+            copy.shardLevel = FeatureLevel.HIGHEST;
             copy.splits = new SplitLimits(2_000, 0, windowNanos);
         });
     }
@@ -85,12 +85,12 @@ public record UsualConditions(
     }
 
     /** Only former members have the stream records of their time, as before an upgrade. */
-    public UsualConditions withoutHealedStreams() {
-        return with(copy -> copy.snapshotLevel = FeatureLevel.STREAM_REPAIRS - 1);
+    public UsualConditions withoutStreamRepair() {
+        return with(copy -> copy.shardLevel = FeatureLevel.STREAM_REPAIRS - 1);
     }
 
     public UsualConditions atHighestLevel() {
-        return with(copy -> copy.snapshotLevel = FeatureLevel.HIGHEST);
+        return with(copy -> copy.shardLevel = FeatureLevel.HIGHEST);
     }
 
     public UsualConditions withShardMillis(long millis) {
@@ -101,7 +101,7 @@ public record UsualConditions(
     public UsualConditions withManySnapshots() {
         return with(copy -> {
             copy.limits = keepingNothing(1);
-            copy.snapshotLevel = FeatureLevel.HIGHEST;
+            copy.shardLevel = FeatureLevel.HIGHEST;
         });
     }
 
@@ -114,25 +114,25 @@ public record UsualConditions(
     }
 
     /** What may differ in a copy. */
-    private final class Copy {
+    private final class Builder {
         private Limits limits = limits();
         private long shardMillis = shardMillis();
-        private int snapshotLevel = snapshotLevel();
+        private int shardLevel = shardLevel();
         private SplitLimits splits = splits();
         private boolean backlogs = backlogs();
     }
 
-    private UsualConditions with(Consumer<Copy> change) {
-        Copy copy = new Copy();
+    private UsualConditions with(Consumer<Builder> change) {
+        Builder copy = new Builder();
         change.accept(copy);
         return new UsualConditions(
                 machines,
                 network,
                 copy.limits,
                 encoded,
-                sharesNews,
+                sharesTableChanges,
                 copy.shardMillis,
-                copy.snapshotLevel,
+                copy.shardLevel,
                 copy.splits,
                 copy.backlogs);
     }

@@ -92,7 +92,7 @@ final class WalProcess {
         try {
             wal.sync();
             while (!forgetting.isEmpty()) {
-                process.deliverLate(process.node().forgotten().forgot(forgetting.remove()));
+                process.deliverLate(process.node().forgotten().onForgotten(forgetting.remove()));
             }
             for (int shard = 0; shard < touched.length; shard++) {
                 listener.durable(shard, recordsSynced[shard]);

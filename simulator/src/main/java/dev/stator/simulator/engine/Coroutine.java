@@ -17,7 +17,7 @@ public final class Coroutine {
     private @Nullable Throwable failure;
 
     /** Ends the steps once the history has ended. */
-    public static final class Stopped extends RuntimeException {
+    public static final class StoppedException extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
@@ -36,7 +36,7 @@ public final class Coroutine {
         ownTurn.acquireUninterruptibly();
         try {
             steps.run();
-        } catch (Stopped _) {
+        } catch (StoppedException _) {
             simulation.note("the history ends early");
         } catch (RuntimeException | Error e) {
             failure = e;
@@ -63,16 +63,16 @@ public final class Coroutine {
     /**
      * Lets time pass. Only the steps may call it.
      *
-     * @throws Stopped if the history has ended
+     * @throws StoppedException if the history has ended
      */
-    public void pass(long nanos) {
+    public void sleep(long nanos) {
         if (!simulation.stopped() && !isAbandoned) {
             simulation.after(nanos, this::resume);
             turnOfEvents.release();
             ownTurn.acquireUninterruptibly();
         }
         if (simulation.stopped() || isAbandoned) {
-            throw new Stopped();
+            throw new StoppedException();
         }
     }
 

@@ -32,13 +32,13 @@ public final class EventCounts {
     }
 
     /** What never happened. */
-    public List<RareEvent> holes() {
-        List<RareEvent> holes = new ArrayList<>();
+    public List<RareEvent> missing() {
+        List<RareEvent> missing = new ArrayList<>();
         for (RareEvent event : RareEvent.values()) {
             if (times(event) == 0) {
-                holes.add(event);
+                missing.add(event);
             }
         }
-        return holes;
+        return missing;
     }
 }

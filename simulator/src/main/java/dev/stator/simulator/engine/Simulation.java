@@ -15,10 +15,10 @@ import java.util.function.BooleanSupplier;
 public final class Simulation {
     private static final long STEP_NANOS = 100_000_000;
 
-    private record Planned(long atNanos, long order, Runnable action)
-            implements Comparable<Planned> {
+    private record ScheduledEvent(long atNanos, long order, Runnable action)
+            implements Comparable<ScheduledEvent> {
         @Override
-        public int compareTo(Planned other) {
+        public int compareTo(ScheduledEvent other) {
             int byTime = Long.compare(atNanos, other.atNanos);
             return byTime != 0 ? byTime : Long.compare(order, other.order);
         }
@@ -27,7 +27,7 @@ public final class Simulation {
     private final SplittableRandom random;
     private final Trace trace;
     private final EventCounts events = new EventCounts();
-    private final PriorityQueue<Planned> planned = new PriorityQueue<>();
+    private final PriorityQueue<ScheduledEvent> queue = new PriorityQueue<>();
     private long nowNanos;
     private long order;
     private long eventsRun;
@@ -64,13 +64,13 @@ public final class Simulation {
         if (delayNanos < 0) {
             throw new IllegalArgumentException("an event in the past: " + delayNanos);
         }
-        planned.add(new Planned(nowNanos + delayNanos, order++, action));
+        queue.add(new ScheduledEvent(nowNanos + delayNanos, order++, action));
     }
 
     /** Runs everything up to a time, or until {@link #stop}. */
     public void runUntil(long untilNanos) {
-        while (!stopped && !planned.isEmpty() && planned.peek().atNanos() <= untilNanos) {
-            Planned next = planned.remove();
+        while (!stopped && !queue.isEmpty() && queue.peek().atNanos() <= untilNanos) {
+            ScheduledEvent next = queue.remove();
             nowNanos = next.atNanos();
             eventsRun++;
             next.action().run();

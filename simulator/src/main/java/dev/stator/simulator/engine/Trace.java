@@ -20,7 +20,7 @@ public final class Trace {
     private final Consumer<String> out;
     private long digest = 0xcbf29ce484222325L;
     private long lines;
-    private long linesGiven;
+    private long linesPrinted;
     private boolean omitsGroups;
 
     /**
@@ -38,11 +38,11 @@ public final class Trace {
     }
 
     void line(long atNanos, String text) {
-        fold(atNanos);
-        fold(text.hashCode());
+        mix(atNanos);
+        mix(text.hashCode());
         lines++;
-        if (linesGiven < linesMax && !(omitsGroups && OF_GROUP.matcher(text).lookingAt())) {
-            linesGiven++;
+        if (linesPrinted < linesMax && !(omitsGroups && OF_GROUP.matcher(text).lookingAt())) {
+            linesPrinted++;
             out.accept(
                     String.format(
                             Locale.ROOT,
@@ -54,13 +54,13 @@ public final class Trace {
     }
 
     /** Takes something into the digest that is not worth a line. */
-    public void fold(long value) {
+    public void mix(long value) {
         digest = (digest ^ value) * FNV_PRIME;
         digest ^= digest >>> 29;
     }
 
     public long linesOmitted() {
-        return lines - linesGiven;
+        return lines - linesPrinted;
     }
 
     public String digest() {

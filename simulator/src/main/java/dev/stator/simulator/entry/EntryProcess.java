@@ -14,7 +14,7 @@ import dev.stator.bootstrap.join.StartingNode;
 import dev.stator.model.Bytes;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.engine.NodeClock;
-import dev.stator.simulator.plant.WrongEntries;
+import dev.stator.simulator.plant.StartBugs;
 import dev.stator.storageengine.disk.Disk;
 import java.io.IOException;
 import java.util.Optional;
@@ -32,14 +32,14 @@ public final class EntryProcess {
         NodeClock clock();
 
         /** Returns false for a version that closes the connection of an inquiry. */
-        boolean answersInquiries();
+        boolean answersStartChecks();
 
         /** Runs the action now, or when the process goes on after a pause. */
         void run(Runnable action);
     }
 
     /** What the start leads to. */
-    interface Outcomes {
+    interface StartListener {
         /** Returns the identity for an empty directory. */
         UUID freshIdentity();
 
@@ -47,7 +47,7 @@ public final class EntryProcess {
         void begins(NodeId identity);
 
         /** Starts the roles of a node that belongs to a cluster. */
-        MemberPort entered(Disk disk, IdentityFiles.PlannedStart run, Entered cluster)
+        MemberPort entered(Disk disk, IdentityFiles.PlannedStart start, Entered cluster)
                 throws IOException;
 
         /** The process must end. */
@@ -55,52 +55,56 @@ public final class EntryProcess {
     }
 
     private final Machine machine;
-    private final Outcomes outcomes;
-    private final Entries shared;
+    private final StartListener listener;
+    private final StartContext context;
     private final String address;
     private final IdentityFiles files;
     private final SplittableRandom random;
     private final ClusterEntry entry;
     private Optional<IdentityFiles.PriorState> before = Optional.empty();
-    private Optional<StartResponder> newcomers = Optional.empty();
+    private Optional<StartResponder> responder = Optional.empty();
     private boolean isAlive = true;
 
     EntryProcess(
-            Machine machine, Outcomes outcomes, Entries shared, EntryConfig config, Disk disk) {
+            Machine machine,
+            StartListener listener,
+            StartContext context,
+            EntryConfig config,
+            Disk disk) {
         this.machine = machine;
-        this.outcomes = outcomes;
-        this.shared = shared;
+        this.listener = listener;
+        this.context = context;
         this.address = config.self().rpc();
         this.files = new IdentityFiles(disk);
-        this.random = shared.simulation().split();
+        this.random = context.simulation().split();
         this.entry = new ClusterEntry(config, files, new Port());
     }
 
     void start() {
-        shared.hellos().listen(address, new Listener());
-        run(() -> entry.check(this::beginRun));
+        context.handshakes().listen(address, new Listener());
+        run(() -> entry.check(this::beginIncarnation));
     }
 
-    private void beginRun() throws IOException {
+    private void beginIncarnation() throws IOException {
         before = Optional.of(files.priorState());
-        IdentityFiles.PlannedStart run =
-                files.planStart(outcomes.freshIdentity(), random.nextLong());
-        run.incarnations().store(files.disk());
-        NodeId self = run.identity().nodeId();
-        outcomes.begins(self);
+        IdentityFiles.PlannedStart start =
+                files.planStart(listener.freshIdentity(), random.nextLong());
+        start.incarnations().store(files.disk());
+        NodeId self = start.identity().nodeId();
+        listener.begins(self);
         UUID clusterId = new UUID(random.nextLong(), random.nextLong());
         entry.enter(
                 files.disk(),
-                new StartingNode(self, shared.shards(), clusterId),
+                new StartingNode(self, context.shards(), clusterId),
                 entered -> {
-                    MemberPort member = outcomes.entered(files.disk(), run, entered);
-                    newcomers = Optional.of(entry.serve(entered, member));
+                    MemberPort member = listener.entered(files.disk(), start, entered);
+                    responder = Optional.of(entry.serve(entered, member));
                 });
     }
 
     void end() {
         isAlive = false;
-        shared.hellos().close(address);
+        context.handshakes().close(address);
     }
 
     private void run(EntryPort.Continuation step) {
@@ -109,7 +113,7 @@ public final class EntryProcess {
                 try {
                     runOrUndo(step);
                 } catch (IOException | RuntimeException e) {
-                    outcomes.failed(e);
+                    listener.failed(e);
                 }
             });
         }
@@ -134,18 +138,19 @@ public final class EntryProcess {
 
         @Override
         public void after(long nanos, Continuation step) {
-            shared.simulation().after(machine.clock().realNanos(nanos), () -> run(step));
+            context.simulation().after(machine.clock().realNanos(nanos), () -> run(step));
         }
 
         @Override
         public Consumer<byte[]> senderTo(String name, String to) {
             return message ->
-                    shared.hellos().send(address, to, WrongEntries.message(shared.bug(), message));
+                    context.handshakes()
+                            .send(address, to, StartBugs.message(context.bug(), message));
         }
 
         @Override
-        public void ask(String name, String to, byte[] question, Callback<Reply> then) {
-            shared.hellos().ask(address, to, question, reply -> run(() -> then.accept(reply)));
+        public void ask(String name, String to, byte[] request, Callback<Reply> then) {
+            context.handshakes().ask(address, to, request, reply -> run(() -> then.accept(reply)));
         }
 
         @Override
@@ -154,26 +159,26 @@ public final class EntryProcess {
         }
     }
 
-    private final class Listener implements HelloNetwork.Listener {
+    private final class Listener implements HandshakeNetwork.Listener {
         @Override
-        public void take(byte[] message) {
+        public void receive(byte[] message) {
             run(() -> entry.onMessage(message));
         }
 
         @Override
-        public void answer(byte[] question, Consumer<EntryPort.Reply> reply) {
+        public void answer(byte[] request, Consumer<EntryPort.Reply> reply) {
             Consumer<StartCheckMessage> answer =
-                    inquiry ->
+                    message ->
                             reply.accept(
                                     new EntryPort.Reply.Answer(
                                             Bytes.wrap(
-                                                    WrongEntries.answer(shared.bug(), inquiry)
+                                                    StartBugs.answer(context.bug(), message)
                                                             .encode())));
             run(() -> {
-                if (!machine.answersInquiries()) {
+                if (!machine.answersStartChecks()) {
                     reply.accept(new EntryPort.Reply.HungUp());
-                } else if (newcomers.isPresent()) {
-                    newcomers.get().answerStartCheck(Handshake.senderOf(question), answer);
+                } else if (responder.isPresent()) {
+                    responder.get().answerStartCheck(Handshake.senderOf(request), answer);
                 } else {
                     answer.accept(new StartCheckMessage.InNoCluster());
                 }

@@ -27,10 +27,10 @@ import java.util.function.Predicate;
  * </ul>
  */
 public final class MembershipChecker {
-    private final Groups groups;
+    private final GroupFinder groups;
 
     /** The genesis on each machine's present disk, by the machine's name. */
-    private final SortedMap<String, InitialCluster> held = new TreeMap<>();
+    private final SortedMap<String, InitialCluster> initialClusters = new TreeMap<>();
 
     /** The groups of each node that has lost its disk, and has not run since. Never iterated. */
     private final Map<NodeId, SortedSet<GroupId>> forgotten = new HashMap<>();
@@ -38,11 +38,11 @@ public final class MembershipChecker {
     private NodeList newest = new NodeList(0, List.of());
 
     /** Finds the groups in which one of the asked replicas has the node as a member. */
-    public interface Groups {
+    public interface GroupFinder {
         SortedSet<GroupId> of(NodeId node, Predicate<ReplicaStatus> isAsked);
     }
 
-    public MembershipChecker(Groups groups) {
+    public MembershipChecker(GroupFinder groups) {
         this.groups = groups;
     }
 
@@ -65,11 +65,11 @@ public final class MembershipChecker {
 
     /** Notes that a node which has run loses its disk. */
     public void diskLost(ClusterNode node) {
-        held.remove(node.name());
+        initialClusters.remove(node.name());
         forgotten
                 .computeIfAbsent(node.node(), _ -> new TreeSet<>())
                 .addAll(groups.of(node.node(), _ -> true));
-        if (held.isEmpty()) {
+        if (initialClusters.isEmpty()) {
             newest = new NodeList(0, List.of());
         }
     }
@@ -86,25 +86,28 @@ public final class MembershipChecker {
      * @param lastGroupLost up to which its replicas wait to be readmitted
      */
     public Optional<String> enters(
-            ClusterNode node, InitialCluster genesis, NodeList nodes, OptionalLong lastGroupLost) {
+            ClusterNode node,
+            InitialCluster initialCluster,
+            NodeList nodes,
+            OptionalLong lastGroupLost) {
         Optional<String> broken =
-                secondGenesis(node, genesis)
+                secondCluster(node, initialCluster)
                         .or(() -> secondIdentity(node, nodes))
                         .or(() -> forgottenVotes(node, lastGroupLost));
-        held.put(node.name(), genesis);
+        initialClusters.put(node.name(), initialCluster);
         forgotten.remove(node.node());
         return broken;
     }
 
-    private Optional<String> secondGenesis(ClusterNode node, InitialCluster genesis) {
-        return held.entrySet().stream()
-                .filter(other -> !other.getValue().equals(genesis))
+    private Optional<String> secondCluster(ClusterNode node, InitialCluster initialCluster) {
+        return initialClusters.entrySet().stream()
+                .filter(other -> !other.getValue().equals(initialCluster))
                 .findFirst()
                 .map(other ->
                         "the nodes must form one cluster, but %s belongs to cluster %s and %s to cluster %s"
                                 .formatted(
                                         node.name(),
-                                        genesis.clusterId(),
+                                        initialCluster.clusterId(),
                                         other.getKey(),
                                         other.getValue().clusterId()));
     }

@@ -26,7 +26,7 @@ public final class EntryCrashes {
     public static void aimAt(SimulatedNode node, SplittableRandom random, BooleanSupplier active) {
         if (random.nextBoolean()) {
             SimulatedDisk.Fault[] faults = SimulatedDisk.Fault.values();
-            node.entrance()
+            node.launcher()
                     .crashInWrite(faults[random.nextInt(faults.length)], random.nextInt(FILES_MAX));
             return;
         }

@@ -80,7 +80,7 @@ public final class FormationFaults {
         int dice = random.nextInt(40);
         if (dice == 0 && kinds.contains(Fault.PARTITION)) {
             SimulatedNetwork.Cut cut = cluster.network().cut().link(node.id(), anyNode().id());
-            simulation.after(random.nextLong(FAULTS_NANOS / 2), cut::mend);
+            simulation.after(random.nextLong(FAULTS_NANOS / 2), cut::repair);
         } else if (dice == 1 && kinds.contains(Fault.CRASH)) {
             node.crash(
                     random.nextBoolean() ? SimulatedNode.Crash.POWER : SimulatedNode.Crash.PROCESS);
@@ -108,7 +108,7 @@ public final class FormationFaults {
         victim.crash(SimulatedNode.Crash.POWER);
         victim.wipe();
         if (cluster.nodes().stream()
-                .allMatch(node -> node.entrance().hasEntered() == (node == victim))) {
+                .allMatch(node -> node.launcher().hasEntered() == (node == victim))) {
             victimStartsAtNanos =
                     simulation.nowNanos() + TimeUnit.MICROSECONDS.toNanos(LATE_MICROS_MAX);
         }
@@ -131,7 +131,7 @@ public final class FormationFaults {
                         !node.isRunning()
                                 || (node.beganSystemGroup()
                                         && node.replica(GroupId.SYSTEM)
-                                                .filter(ReplicaStatus::whole)
+                                                .filter(ReplicaStatus::hasItems)
                                                 .isEmpty()))
                 .findFirst();
     }

@@ -15,16 +15,16 @@ import java.util.SplittableRandom;
  *
  * @param zone the sick one
  * @param other the zone that the shape treats differently from the rest
- * @param flicker empty if the links stay cut
+ * @param flap empty if the links stay cut
  */
 public record GrayFailure(
-        String zone, String other, Shape shape, Optional<Flicker> flicker, long lengthNanos) {
+        String zone, String other, Shape shape, Optional<Flap> flap, long lengthNanos) {
     private static final long MILLIS = 1_000_000;
     private static final long LENGTH_MILLIS_MIN = 15_000;
     private static final long LENGTH_MILLIS_MAX = 25_000;
-    private static final int FLICKERS_ONE_IN = 2;
-    private static final double TURN_MILLIS_MIN = 50;
-    private static final double TURN_MILLIS_MAX = 4_000;
+    private static final int FLAPS_ONE_IN = 2;
+    private static final double PHASE_MILLIS_MIN = 50;
+    private static final double PHASE_MILLIS_MAX = 4_000;
 
     /** Which directions of a link are cut, as the sick zone sees them. */
     private enum Loss {
@@ -40,12 +40,12 @@ public record GrayFailure(
 
     /** What is cut between the sick zone and the other zone, and between it and the rest. */
     public enum Shape {
-        DEAF("hears no other zone", Loss.IN, Loss.IN),
-        MUTE("is heard by no other zone", Loss.OUT, Loss.OUT),
+        NO_INBOUND("hears no other zone", Loss.IN, Loss.IN),
+        NO_OUTBOUND("is heard by no other zone", Loss.OUT, Loss.OUT),
         CUT_OFF("is cut off", Loss.BOTH, Loss.BOTH),
         CROSSED("hears only zone %s, and is heard only by the others", Loss.OUT, Loss.IN),
-        DEAF_TO_ONE("does not hear zone %s", Loss.IN, Loss.NONE),
-        MUTE_TO_ONE("is not heard by zone %s", Loss.OUT, Loss.NONE),
+        NO_INBOUND_FROM_ONE("does not hear zone %s", Loss.IN, Loss.NONE),
+        NO_OUTBOUND_TO_ONE("is not heard by zone %s", Loss.OUT, Loss.NONE),
         CUT_FROM_ONE("is cut off from zone %s", Loss.BOTH, Loss.NONE);
 
         private final String text;
@@ -60,30 +60,33 @@ public record GrayFailure(
     }
 
     /** The links are cut and whole in turn, each time for up to a tenth longer than this. */
-    public record Flicker(long cutMillis, long wholeMillis) {}
+    public record Flap(long cutMillis, long upMillis) {}
 
     public static GrayFailure draw(SimulatedCluster cluster, SplittableRandom random) {
         List<String> zones =
                 new ArrayList<>(
-                        cluster.nodes().stream().map(it -> it.place().zone()).distinct().toList());
+                        cluster.nodes().stream()
+                                .map(it -> it.descriptor().zone())
+                                .distinct()
+                                .toList());
         return new GrayFailure(
                 zones.remove(random.nextInt(zones.size())),
                 zones.get(random.nextInt(zones.size())),
                 Shape.values()[random.nextInt(Shape.values().length)],
-                random.nextInt(FLICKERS_ONE_IN) == 0
-                        ? Optional.of(new Flicker(drawTurnMillis(random), drawTurnMillis(random)))
+                random.nextInt(FLAPS_ONE_IN) == 0
+                        ? Optional.of(new Flap(drawPhaseMillis(random), drawPhaseMillis(random)))
                         : Optional.empty(),
                 random.nextLong(LENGTH_MILLIS_MIN, LENGTH_MILLIS_MAX) * MILLIS);
     }
 
     /** Each order of magnitude is as likely as another. */
-    private static long drawTurnMillis(SplittableRandom random) {
-        double factor = StrictMath.pow(TURN_MILLIS_MAX / TURN_MILLIS_MIN, random.nextDouble());
-        return Math.round(TURN_MILLIS_MIN * factor);
+    private static long drawPhaseMillis(SplittableRandom random) {
+        double factor = StrictMath.pow(PHASE_MILLIS_MAX / PHASE_MILLIS_MIN, random.nextDouble());
+        return Math.round(PHASE_MILLIS_MIN * factor);
     }
 
-    public boolean isSick(SimulatedNode node) {
-        return node.place().zone().equals(zone);
+    public boolean isFaulty(SimulatedNode node) {
+        return node.descriptor().zone().equals(zone);
     }
 
     /** Returns whether the sick zone still exchanges messages with all zones but one. */
@@ -97,35 +100,35 @@ public record GrayFailure(
     }
 
     private boolean cuts(SimulatedNode from, SimulatedNode to) {
-        if (isSick(from) == isSick(to)) {
+        if (isFaulty(from) == isFaulty(to)) {
             return false;
         }
-        return isSick(from) ? lossWith(to).has(Loss.OUT) : lossWith(from).has(Loss.IN);
+        return isFaulty(from) ? lossWith(to).has(Loss.OUT) : lossWith(from).has(Loss.IN);
     }
 
     private Loss lossWith(SimulatedNode healthy) {
-        return healthy.place().zone().equals(other) ? shape.withOther : shape.withRest;
+        return healthy.descriptor().zone().equals(other) ? shape.withOther : shape.withRest;
     }
 
     /** Runs the simulation for the length of the failure, and leaves all links whole. */
     public void run(SimulatedCluster cluster, SplittableRandom random) {
         Simulation simulation = cluster.simulation();
         simulation.note(toString());
-        simulation.happened(flicker.isPresent() ? RareEvent.ZONE_FLICKERS : RareEvent.ZONE_SICK);
+        simulation.happened(flap.isPresent() ? RareEvent.ZONE_FLICKERS : RareEvent.ZONE_SICK);
         long endNanos = simulation.nowNanos() + lengthNanos;
         while (simulation.nowNanos() < endNanos && !simulation.stopped()) {
             SimulatedNetwork.Cut cut =
                     cluster.network()
                             .cut()
                             .where((from, to) -> cuts(cluster.node(from), cluster.node(to)));
-            runTurn(simulation, flicker.map(Flicker::cutMillis), endNanos, random);
-            cut.mend();
-            runTurn(simulation, flicker.map(Flicker::wholeMillis), endNanos, random);
+            runPhase(simulation, flap.map(Flap::cutMillis), endNanos, random);
+            cut.repair();
+            runPhase(simulation, flap.map(Flap::upMillis), endNanos, random);
         }
         simulation.note("zone " + zone + " is well again");
     }
 
-    private static void runTurn(
+    private static void runPhase(
             Simulation simulation, Optional<Long> millis, long endNanos, SplittableRandom random) {
         long untilNanos =
                 millis.map(it -> it * MILLIS + random.nextLong(it * MILLIS / 10))
@@ -140,9 +143,9 @@ public record GrayFailure(
                 + zone
                 + " "
                 + shape.text.replace("%s", other)
-                + flicker.map(it ->
+                + flap.map(it ->
                                 " for %d ms at a time, %d ms apart"
-                                        .formatted(it.cutMillis(), it.wholeMillis()))
+                                        .formatted(it.cutMillis(), it.upMillis()))
                         .orElse("");
     }
 }

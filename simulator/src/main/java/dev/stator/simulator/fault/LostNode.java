@@ -19,15 +19,15 @@ public final class LostNode {
     private final int replicas;
 
     /** Its groups that were not yet seen with three other members. */
-    private final Deque<GroupId> wounded = new ArrayDeque<>();
+    private final Deque<GroupId> degraded = new ArrayDeque<>();
 
     /** Takes one of the nodes, at once. */
     public LostNode(SimulatedCluster cluster) {
         this.cluster = cluster;
         List<SimulatedNode> nodes = cluster.nodes();
         this.node = nodes.get(cluster.simulation().split().nextInt(nodes.size()));
-        node.replicas().forEach(replica -> wounded.add(replica.group()));
-        this.replicas = wounded.size();
+        node.replicas().forEach(replica -> degraded.add(replica.group()));
+        this.replicas = degraded.size();
         cluster.simulation()
                 .note("%s is lost for good, with %d replicas".formatted(node.name(), replicas));
         node.crash(SimulatedNode.Crash.POWER);
@@ -41,21 +41,21 @@ public final class LostNode {
     }
 
     /** One of its groups that does not have its items on three other nodes; empty if all have. */
-    public Optional<GroupId> unhealed() {
-        while (!wounded.isEmpty() && isHealed(wounded.getFirst())) {
-            wounded.removeFirst();
+    public Optional<GroupId> firstDegraded() {
+        while (!degraded.isEmpty() && isRebuilt(degraded.getFirst())) {
+            degraded.removeFirst();
         }
-        return Optional.ofNullable(wounded.peekFirst());
+        return Optional.ofNullable(degraded.peekFirst());
     }
 
-    private boolean isHealed(GroupId group) {
+    private boolean isRebuilt(GroupId group) {
         List<ReplicaStatus> found =
                 cluster.nodes().stream().flatMap(other -> other.replica(group).stream()).toList();
         return found.isEmpty() // Its table was deleted.
-                || found.stream().anyMatch(replica -> replica.serves() && isHealed(replica));
+                || found.stream().anyMatch(replica -> replica.serves() && isRebuilt(replica));
     }
 
-    private boolean isHealed(ReplicaStatus leader) {
+    private boolean isRebuilt(ReplicaStatus leader) {
         List<Member> members = leader.configuration().members();
         return members.size() == MEMBERS
                 && members.stream().allMatch(member -> hasItems(member, leader.group()));
@@ -65,7 +65,7 @@ public final class LostNode {
         return member.role() == Member.Role.STORAGE
                 && cluster.node(member.node())
                         .replica(group)
-                        .filter(ReplicaStatus::whole)
+                        .filter(ReplicaStatus::hasItems)
                         .isPresent();
     }
 }

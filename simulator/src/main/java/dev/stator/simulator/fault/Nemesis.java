@@ -27,63 +27,64 @@ public final class Nemesis {
     private static final long HELD_MICROS_MAX = 10_000_000;
 
     /** No partition splits while a member is away: where they are to, other faults are rarer. */
-    private static final int CALMER_WHERE_SPLITTING = 5;
+    private static final int SPLIT_INTERVAL_FACTOR = 5;
 
     private static final long CHANGE_LOG_EVERY_MILLIS_MAX = 20_000;
-    private static final int SPLIT_STRUCK_ONE_IN = 5;
+    private static final int SPLIT_FAULT_ONE_IN = 5;
     private static final long SPLIT_DOWN_MILLIS_MAX = 4_000;
 
     private final SimulatedCluster cluster;
     private final Simulation simulation;
     private final SplittableRandom random;
     private final Swarm swarm;
-    private final Machines machines;
-    private final Partitions partitions;
-    private final Sieves sieves;
-    private final Hunt hunt;
+    private final MachineFaults machines;
+    private final NetworkPartitions partitions;
+    private final MessageFaults filters;
+    private final TargetedFaults targeted;
     private final Map<Fault, Long> counts = new EnumMap<>(Fault.class);
 
     /** The kinds that come first: a large cluster has few histories, and each is to have all. */
-    private final Deque<Fault> opening = new ArrayDeque<>();
+    private final Deque<Fault> firstFaults = new ArrayDeque<>();
 
-    private long strikesLeft;
-    private long changeLogStrikes;
-    private long splitStruckNanos;
+    private long faultsLeft;
+    private long changeLogFaults;
+    private long splitFaultNanos;
     private boolean active;
 
     /** Rises when the network's state is changed, so that an earlier change is not undone twice. */
     private long networkChange;
 
     /**
-     * @param strikesMax faults at most; the history goes on without more
+     * @param faultsMax faults at most; the history goes on without more
      */
-    public Nemesis(SimulatedCluster cluster, Swarm swarm, long strikesMax) {
+    public Nemesis(SimulatedCluster cluster, Swarm swarm, long faultsMax) {
         this.cluster = cluster;
         this.simulation = cluster.simulation();
         this.random = simulation.split();
         this.swarm = swarm;
-        this.strikesLeft = strikesMax;
-        this.machines = new Machines(cluster, simulation.split());
-        this.partitions = new Partitions(cluster, simulation.split(), () -> active);
-        this.sieves = new Sieves(cluster, simulation.split(), () -> active, swarm.indexed());
-        this.hunt = new Hunt(cluster, swarm, machines, partitions, () -> active);
+        this.faultsLeft = faultsMax;
+        this.machines = new MachineFaults(cluster, simulation.split());
+        this.partitions = new NetworkPartitions(cluster, simulation.split(), () -> active);
+        this.filters =
+                new MessageFaults(cluster, simulation.split(), () -> active, swarm.indexed());
+        this.targeted = new TargetedFaults(cluster, swarm, machines, partitions, () -> active);
     }
 
     /**
      * @param bulkGroups the groups whose items are large
      */
     public void start(List<GroupId> bulkGroups) {
-        hunt.bulkGroups(bulkGroups);
-        if (swarm.lots().isEmpty()) {
+        targeted.bulkGroups(bulkGroups);
+        if (swarm.weightedFaults().isEmpty()) {
             return;
         }
         active = true;
         if (cluster.setup().isLarge()) {
-            swarm.lots().stream().distinct().sorted().forEach(opening::add);
+            swarm.weightedFaults().stream().distinct().sorted().forEach(firstFaults::add);
         }
         cluster.onSplit(this::aimAtSplit);
         cluster.onEntry(this::aimAtEntry);
-        if (swarm.brings(Fault.CLOCK)) {
+        if (swarm.includes(Fault.CLOCK)) {
             cluster.nodes().forEach(machines::changeRateWithinBound);
         }
         planNext();
@@ -95,23 +96,23 @@ public final class Nemesis {
      */
     public void damageChangeLogs() {
         if (!cluster.versions().isUpgrade()
-                && cluster.setup().usual().snapshotLevel() >= FeatureLevel.CHANGE_LOG_ENDS) {
+                && cluster.setup().usual().shardLevel() >= FeatureLevel.CHANGE_LOG_ENDS) {
             planChangeLogDamage(simulation.split());
         }
     }
 
     /** Lets some sieves leave a router with old metadata, and so with old policies. */
     public void aimAtMetadata() {
-        sieves.aimAtMetadata();
+        filters.aimAtMetadata();
     }
 
     private void planChangeLogDamage(SplittableRandom choices) {
         simulation.after(
                 choices.nextLong(CHANGE_LOG_EVERY_MILLIS_MAX) * MILLIS,
                 () -> {
-                    if (active && strikesLeft > 0) {
-                        strikesLeft--;
-                        changeLogStrikes++;
+                    if (active && faultsLeft > 0) {
+                        faultsLeft--;
+                        changeLogFaults++;
                         machines.damageChangeLog(choices);
                         planChangeLogDamage(choices);
                     }
@@ -126,8 +127,8 @@ public final class Nemesis {
         active = false;
         networkChange++;
         cluster.network().heal();
-        cluster.mendFiles();
-        machines.mend(swarm.usual().machines(), swarm.brings(Fault.DRIFT));
+        cluster.stopFileFaults();
+        machines.repair(swarm.usual().machines(), swarm.includes(Fault.DRIFT));
     }
 
     public Map<Fault, Long> counts() {
@@ -135,25 +136,26 @@ public final class Nemesis {
     }
 
     /** How many faults there were. */
-    public long strikes() {
-        return counts.values().stream().mapToLong(Long::longValue).sum() + changeLogStrikes;
+    public long faultCount() {
+        return counts.values().stream().mapToLong(Long::longValue).sum() + changeLogFaults;
     }
 
     private void planNext() {
         simulation.after(
                 random.nextLong(
-                        swarm.everyNanosMax()
+                        swarm.intervalNanosMax()
                                 * (cluster.setup().usual().areSplitsFrequent()
-                                        ? CALMER_WHERE_SPLITTING
+                                        ? SPLIT_INTERVAL_FACTOR
                                         : 1)),
                 () -> {
-                    if (active && strikesLeft > 0) {
-                        strikesLeft--;
+                    if (active && faultsLeft > 0) {
+                        faultsLeft--;
                         machines.restartThoseDown();
-                        strike(
-                                opening.isEmpty()
-                                        ? swarm.lots().get(random.nextInt(swarm.lots().size()))
-                                        : opening.removeFirst());
+                        inject(
+                                firstFaults.isEmpty()
+                                        ? swarm.weightedFaults()
+                                                .get(random.nextInt(swarm.weightedFaults().size()))
+                                        : firstFaults.removeFirst());
                         planNext();
                     }
                 });
@@ -161,11 +163,11 @@ public final class Nemesis {
 
     /** A split takes a few syncs: faults that come at any time would hardly ever meet one. */
     private void aimAtSplit(SimulatedNode node) {
-        if (simulation.nowNanos() - splitStruckNanos < swarm.everyNanosMax()
-                || random.nextInt(SPLIT_STRUCK_ONE_IN) != 0) {
+        if (simulation.nowNanos() - splitFaultNanos < swarm.intervalNanosMax()
+                || random.nextInt(SPLIT_FAULT_ONE_IN) != 0) {
             return;
         }
-        splitStruckNanos = simulation.nowNanos();
+        splitFaultNanos = simulation.nowNanos();
         NodeConditions usual = swarm.usual().machines();
         long stepNanos =
                 usual.sync().maxNanos()
@@ -174,36 +176,38 @@ public final class Nemesis {
         simulation.after(
                 random.nextLong(3 * stepNanos),
                 () -> {
-                    if (active && strikesLeft > 0) {
-                        strikesLeft--;
+                    if (active && faultsLeft > 0) {
+                        faultsLeft--;
                         simulation.happened(RareEvent.SPLIT_STRUCK);
-                        Fault kind = swarm.lots().get(random.nextInt(swarm.lots().size()));
-                        if (swarm.brings(Fault.CRASH) && random.nextInt(3) == 0) {
+                        Fault kind =
+                                swarm.weightedFaults()
+                                        .get(random.nextInt(swarm.weightedFaults().size()));
+                        if (swarm.includes(Fault.CRASH) && random.nextInt(3) == 0) {
                             counts.merge(Fault.CRASH, 1L, Long::sum);
                             machines.kill(node, SPLIT_DOWN_MILLIS_MAX);
                         } else {
-                            strike(kind);
+                            inject(kind);
                         }
                     }
                 });
     }
 
     private void aimAtEntry(SimulatedNode node) {
-        if (active && strikesLeft > 0 && swarm.brings(Fault.CRASH) && random.nextBoolean()) {
-            strikesLeft--;
+        if (active && faultsLeft > 0 && swarm.includes(Fault.CRASH) && random.nextBoolean()) {
+            faultsLeft--;
             counts.merge(Fault.CRASH, 1L, Long::sum);
             EntryCrashes.aimAt(node, random, () -> active);
         }
     }
 
-    private void strike(Fault kind) {
+    private void inject(Fault kind) {
         counts.merge(kind, 1L, Long::sum);
         switch (kind) {
             case CRASH -> machines.crash();
-            case PARTITION -> partitions.strike();
-            case HUNT -> hunt.strike();
+            case PARTITION -> partitions.inject();
+            case HUNT -> targeted.inject();
             case STORM -> storm();
-            case SIEVE -> sieves.strike();
+            case SIEVE -> filters.inject();
             case CORRUPT -> corrupt();
             case PAUSE -> machines.pause();
             case CLOCK -> machines.changeClock();
@@ -214,7 +218,7 @@ public final class Nemesis {
             case DAMAGE -> machines.damage();
             case DRIFT -> {
                 if (random.nextBoolean()) {
-                    hunt.slowLeader();
+                    targeted.slowLeader();
                 } else {
                     machines.drift();
                 }
@@ -224,21 +228,21 @@ public final class Nemesis {
 
     // ---- The network
 
-    private void calmNetworkLater(long millis) {
+    private void resetNetworkLater(long millis) {
         long change = ++networkChange;
-        simulation.after(millis * MILLIS, () -> calmNetwork(change));
+        simulation.after(millis * MILLIS, () -> resetNetwork(change));
     }
 
-    private void calmNetwork(long change) {
+    private void resetNetwork(long change) {
         if (active && change == networkChange) {
             simulation.note("the network is calm");
-            cluster.network().calm();
+            cluster.network().resetConditions();
         }
     }
 
     private void storm() {
         double loss = random.nextInt(3) == 0 ? 0 : random.nextDouble() * 0.4;
-        double repeats = random.nextInt(3) == 0 ? 0 : random.nextDouble() * 0.3;
+        double duplicates = random.nextInt(3) == 0 ? 0 : random.nextDouble() * 0.3;
         long slowest = 1_000 + random.nextLong(random.nextInt(3) == 0 ? 400_000 : 20_000);
         double tail = random.nextInt(2) == 0 ? 0 : 0.02;
         boolean held = random.nextInt(4) == 0;
@@ -249,19 +253,19 @@ public final class Nemesis {
                                 ? late.withTail(0.01, HELD_MICROS_MAX)
                                 : late.withTail(tail, 2_000_000),
                         loss,
-                        repeats,
+                        duplicates,
                         0);
         simulation.note(
                 "storm: %.0f %% lost, %.0f %% repeated, up to %d ms late%s"
                         .formatted(
                                 loss * 100,
-                                repeats * 100,
+                                duplicates * 100,
                                 slowest / 1_000,
                                 held
                                         ? ", some ten seconds"
                                         : tail > 0 ? ", some two seconds" : ""));
         cluster.network().setConditions(storm);
-        calmNetworkLater(300 + random.nextLong(5_000));
+        resetNetworkLater(300 + random.nextLong(5_000));
     }
 
     private void corrupt() {
@@ -269,6 +273,6 @@ public final class Nemesis {
         NetworkConditions usual = swarm.usual().network();
         simulation.note("frames are corrupted: %.2f %%".formatted(rate * 100));
         cluster.network().setConditions(new NetworkConditions(usual.latency(), 0, 0, rate));
-        calmNetworkLater(300 + random.nextLong(5_000));
+        resetNetworkLater(300 + random.nextLong(5_000));
     }
 }

@@ -3,9 +3,9 @@ package dev.stator.simulator.fault;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.SimulatedArchive;
 import dev.stator.simulator.cluster.SimulatedCluster;
+import dev.stator.simulator.cluster.SimulatedLocation;
 import dev.stator.simulator.cluster.SimulatedObjectStore;
 import dev.stator.simulator.cluster.SimulatedObjectStore.Conditions;
-import dev.stator.simulator.cluster.SimulatedPlace;
 import dev.stator.simulator.engine.Simulation;
 import java.util.List;
 import java.util.Set;
@@ -21,7 +21,7 @@ public final class ObjectStoreFaults {
     private final SimulatedCluster cluster;
     private final Simulation simulation;
     private final SimulatedObjectStore store;
-    private final SimulatedPlace place;
+    private final SimulatedLocation location;
     private final SplittableRandom random;
     private final boolean damages;
     private boolean isActive;
@@ -34,7 +34,7 @@ public final class ObjectStoreFaults {
         this.cluster = cluster;
         this.simulation = cluster.simulation();
         this.store = archive.store();
-        this.place = archive.place();
+        this.location = archive.location();
         this.random = simulation.split();
         this.damages = damages;
     }
@@ -46,11 +46,11 @@ public final class ObjectStoreFaults {
 
     public void stop() {
         isActive = false;
-        place.answerWronglyOnce(0);
+        location.answerWronglyOnce(0);
         if (random.nextBoolean()) {
-            place.repair();
+            location.repair();
         }
-        store.setConditions(Conditions.CALM);
+        store.setConditions(Conditions.HEALTHY);
     }
 
     public boolean hasDamaged() {
@@ -62,14 +62,14 @@ public final class ObjectStoreFaults {
                 random.nextLong(EVERY_NANOS_MAX),
                 () -> {
                     if (isActive) {
-                        strike();
+                        inject();
                         planNext();
                     }
                 });
     }
 
-    private void strike() {
-        long usualNanos = Conditions.CALM.callNanosMax();
+    private void inject() {
+        long usualNanos = Conditions.HEALTHY.callNanosMax();
         List<NodeId> nodes = cluster.nodeIds();
         switch (random.nextInt(damages ? 13 : 9)) {
             case 0 -> become("is away", new Conditions(usualNanos, 0, Set.copyOf(nodes)));
@@ -85,9 +85,9 @@ public final class ObjectStoreFaults {
                             "loses answers",
                             new Conditions(
                                     usualNanos, random.nextDouble(UNANSWERED_RATE_MAX), Set.of()));
-            case 5, 6 -> become("is calm", Conditions.CALM);
-            case 7, 8 -> place.answerWronglyOnce(random.nextDouble());
-            case 9 -> place.repair();
+            case 5, 6 -> become("is calm", Conditions.HEALTHY);
+            case 7, 8 -> location.answerWronglyOnce(random.nextDouble());
+            case 9 -> location.repair();
             default -> damage();
         }
     }
@@ -98,16 +98,16 @@ public final class ObjectStoreFaults {
     }
 
     private void damage() {
-        List<String> names = place.names();
+        List<String> names = location.names();
         if (names.isEmpty()) {
             return;
         }
         String name = names.get(random.nextInt(names.size()));
         hasDamaged = true;
         if (random.nextBoolean()) {
-            place.lose(name);
+            location.lose(name);
         } else {
-            place.alter(name);
+            location.alter(name);
         }
     }
 }

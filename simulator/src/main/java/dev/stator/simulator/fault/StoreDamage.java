@@ -37,7 +37,7 @@ final class StoreDamage {
     private final SimulatedCluster cluster;
     private final SimulatedNode victim;
     private final SplittableRandom random;
-    private final Set<SimulatedNode> struck = new LinkedHashSet<>();
+    private final Set<SimulatedNode> damagedNodes = new LinkedHashSet<>();
 
     /**
      * @param victim the one machine that may lose everything
@@ -52,7 +52,7 @@ final class StoreDamage {
     void damageVictim() {
         List<byte[]> keys = keysOf(victim, List.of(ALL_KEYS));
         if (!keys.isEmpty()) {
-            victim.keepsDamage();
+            victim.markDamaged();
             int from = random.nextInt(keys.size());
             int to = random.nextInt(from, keys.size());
             damage(
@@ -65,7 +65,7 @@ final class StoreDamage {
     /** Damages other keys of one group on two machines beside the victim; false where it cannot. */
     boolean damageTwo() {
         List<ReplicaStatus> groups = new ArrayList<>(victim.replicas());
-        if (cluster.setup().usual().snapshotLevel() < FeatureLevel.REPAIRS
+        if (cluster.setup().usual().shardLevel() < FeatureLevel.REPAIRS
                 || !cluster.versions().isInForce(FeatureLevel.REPAIRS)
                 || groups.isEmpty()
                 || hasDamage(victim)) {
@@ -114,7 +114,7 @@ final class StoreDamage {
                         .max()
                         .orElse(0);
         return node.replica(group)
-                .filter(own -> own.whole() && own.committedLsn() >= appliedLsn)
+                .filter(own -> own.hasItems() && own.committedLsn() >= appliedLsn)
                 .isPresent();
     }
 
@@ -133,7 +133,7 @@ final class StoreDamage {
     }
 
     private void damage(SimulatedNode node, byte[] key, StoreRange range) {
-        struck.add(node);
+        damagedNodes.add(node);
         MemoryPartitionStore store = node.store();
         if (random.nextBoolean() && keysOf(node, List.of(StoreRange.of(key))).size() == 1) {
             cluster.simulation().note("a bit of the store of " + node.name() + " flips");
@@ -149,8 +149,8 @@ final class StoreDamage {
 
     /** Whether any machine but the victim has damage, or would have after a crash. */
     boolean othersHaveDamage() {
-        struck.removeIf(node -> node != victim && !hasDamage(node));
-        return struck.stream().anyMatch(node -> node != victim);
+        damagedNodes.removeIf(node -> node != victim && !hasDamage(node));
+        return damagedNodes.stream().anyMatch(node -> node != victim);
     }
 
     private static boolean hasDamage(SimulatedNode node) {
@@ -162,15 +162,15 @@ final class StoreDamage {
 
     /** Lets the stores find the damage that no read has met. */
     void reveal() {
-        struck.forEach(node -> readAll(node.store()));
+        damagedNodes.forEach(node -> readAll(node.store()));
     }
 
     /** Each failed scan makes the store know of more damage, which the next one leaves out. */
     private static void readAll(MemoryPartitionStore store) {
         boolean isRead;
         do {
-            StoreRanges sound = StoreRanges.of(ALL_KEYS).without(store.damage());
-            isRead = scan(store, sound.ranges(), new ArrayList<>());
+            StoreRanges intact = StoreRanges.of(ALL_KEYS).without(store.damage());
+            isRead = scan(store, intact.ranges(), new ArrayList<>());
         } while (!isRead);
     }
 

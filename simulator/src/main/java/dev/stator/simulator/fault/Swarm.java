@@ -20,8 +20,8 @@ import java.util.SplittableRandom;
  * history tries everything, so that no fault always hides what another one would show (Groce et
  * al., "Swarm Testing", 2012).
  *
- * @param lots the kinds that come, each as often as it stands here
- * @param everyNanosMax between one fault and the next
+ * @param weightedFaults the kinds that come, each as often as it stands here
+ * @param intervalNanosMax between one fault and the next
  * @param shards of each node
  * @param widePartitions of a table that has many; zero where there is none
  * @param bulk whether large items are written, so that members which are away need snapshots
@@ -33,8 +33,8 @@ import java.util.SplittableRandom;
  */
 @Withers
 public record Swarm(
-        List<Fault> lots,
-        long everyNanosMax,
+        List<Fault> weightedFaults,
+        long intervalNanosMax,
         int shards,
         int widePartitions,
         boolean bulk,
@@ -109,7 +109,7 @@ public record Swarm(
     private static final List<Long> ITEM_CACHES = List.of(0L, 2_000L, 64L << 20);
 
     public Swarm {
-        lots = List.copyOf(lots);
+        weightedFaults = List.copyOf(weightedFaults);
     }
 
     /**
@@ -119,27 +119,27 @@ public record Swarm(
      */
     public static Swarm draw(SplittableRandom random, List<Fault> kinds, Set<Feature> features) {
         Swarm usual = drawUsual(random, kinds, features);
-        List<Fault> lots = new ArrayList<>(usual.lots);
+        List<Fault> weightedFaults = new ArrayList<>(usual.weightedFaults);
         for (Fault kind : RARE) {
             if (random.nextInt(RARE_ONE_IN) == 0 && kinds.contains(kind)) {
-                lots.addAll(List.of(kind, kind));
+                weightedFaults.addAll(List.of(kind, kind));
             }
         }
-        return usual.withLots(lots);
+        return usual.withWeightedFaults(weightedFaults);
     }
 
     /** The same without the rare kinds, which leave less room for those that show a planted bug. */
     public static Swarm drawUsual(
             SplittableRandom random, List<Fault> kinds, Set<Feature> features) {
-        List<Fault> lots = new ArrayList<>();
+        List<Fault> weightedFaults = new ArrayList<>();
         for (Fault kind : kinds) {
             int weight = weight(kind, random);
             for (int i = 0; i < weight; i++) {
-                lots.add(kind);
+                weightedFaults.add(kind);
             }
         }
-        if (lots.isEmpty()) {
-            lots.addAll(kinds);
+        if (weightedFaults.isEmpty()) {
+            weightedFaults.addAll(kinds);
         }
         boolean bulk = random.nextInt(BULK_ONE_IN) == 0;
         NodeConditions machines =
@@ -150,14 +150,14 @@ public record Swarm(
                         // A log is cut below what is flushed; only then snapshots are needed.
                         bulk ? FLUSHES.getFirst() : any(FLUSHES, random),
                         ITEM_CACHES.get(random.nextInt(ITEM_CACHES.size())));
-        NetworkConditions network = NetworkConditions.calm(any(NETWORKS, random));
+        NetworkConditions network = NetworkConditions.healthy(any(NETWORKS, random));
         boolean encoded = random.nextInt(ENCODED_ONE_IN) == 0;
-        long everyNanosMax = (400 + random.nextLong(3_000)) * MILLIS;
+        long intervalNanosMax = (400 + random.nextLong(3_000)) * MILLIS;
         int shards = 1 + random.nextInt(2);
         int partitions = random.nextInt(WIDE_ONE_IN) == 0 ? 8 + random.nextInt(WIDE_MORE_MAX) : 0;
 
         Limits limits = limits(random, features.contains(Feature.GRAY_FAILURE));
-        boolean sharesNews = random.nextBoolean();
+        boolean sharesTableChanges = random.nextBoolean();
         boolean rolling = random.nextInt(ROLLING_ONE_IN) == 0;
         long shardMillis =
                 rolling
@@ -174,13 +174,13 @@ public record Swarm(
                         network,
                         limits,
                         encoded,
-                        sharesNews,
+                        sharesTableChanges,
                         shardMillis,
                         level,
                         SplitLimits.DEFAULT);
         return new Swarm(
-                lots,
-                everyNanosMax,
+                weightedFaults,
+                intervalNanosMax,
                 shards,
                 partitions,
                 bulk,
@@ -198,11 +198,11 @@ public record Swarm(
      * @param kinds that may come
      */
     public Swarm large(List<Fault> kinds) {
-        List<Fault> all = new ArrayList<>(lots);
+        List<Fault> all = new ArrayList<>(weightedFaults);
         all.addAll(kinds);
         all.removeAll(List.of(Fault.DAMAGE, Fault.DRIFT));
         all.removeAll(RARE);
-        return withLots(all).withWidePartitions(0).withSpecialized(false);
+        return withWeightedFaults(all).withWidePartitions(0).withSpecialized(false);
     }
 
     private static UsualConditions varied(
@@ -218,10 +218,10 @@ public record Swarm(
     /**
      * Mostly those of the server; else small ones, so that everything takes many messages.
      *
-     * @param demandsService if so, messages have the server's size. With one entry at a time, a
-     *     group is overloaded without any fault
+     * @param requiresAvailability if so, messages have the server's size. With one entry at a time,
+     *     a group is overloaded without any fault
      */
-    private static Limits limits(SplittableRandom random, boolean demandsService) {
+    private static Limits limits(SplittableRandom random, boolean requiresAvailability) {
         Limits usual = Limits.DEFAULT;
         if (random.nextInt(SMALL_LIMITS_ONE_IN) != 0) {
             return usual;
@@ -230,7 +230,7 @@ public record Swarm(
         int messageBytes = anyInt(List.of(1, 300, 3_000, usual.messageBytes()), random);
         return new Limits(
                 messagesInFlight,
-                demandsService ? usual.messageBytes() : messageBytes,
+                requiresAvailability ? usual.messageBytes() : messageBytes,
                 usual.uncommittedEntries(),
                 anyInt(List.of(20_000, 200_000, (int) usual.uncommittedBytes()), random),
                 anyInt(List.of(0, 20_000, (int) usual.retainedBytes()), random),
@@ -257,12 +257,12 @@ public record Swarm(
         return latencies.get(random.nextInt(latencies.size()));
     }
 
-    public boolean brings(Fault kind) {
-        return lots.contains(kind);
+    public boolean includes(Fault kind) {
+        return weightedFaults.contains(kind);
     }
 
     /** Whether clocks stay within what leases tolerate. */
     public boolean clocksWithinBound() {
-        return !brings(Fault.DRIFT);
+        return !includes(Fault.DRIFT);
     }
 }

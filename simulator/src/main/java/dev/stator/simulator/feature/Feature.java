@@ -48,18 +48,18 @@ public enum Feature {
     RECOVERY(7);
 
     private final int oneIn;
-    private final @Nullable RareEvent sign;
+    private final @Nullable RareEvent activityEvent;
 
     Feature(int oneIn) {
         this(oneIn, null);
     }
 
     /**
-     * @param sign happens only while the feature is at work
+     * @param activityEvent happens only while the feature is at work
      */
-    Feature(int oneIn, @Nullable RareEvent sign) {
+    Feature(int oneIn, @Nullable RareEvent activityEvent) {
         this.oneIn = oneIn;
-        this.sign = sign;
+        this.activityEvent = activityEvent;
     }
 
     /** The draw depends on the name alone, so a new feature leaves the others as they are. */
@@ -70,7 +70,7 @@ public enum Feature {
     }
 
     /** Returns the feature that comes with this one. */
-    Optional<Feature> basis() {
+    Optional<Feature> prerequisite() {
         return switch (this) {
             case TRIGGERS -> Optional.of(STREAMS);
             case ROLLBACK -> Optional.of(UPGRADE);
@@ -80,8 +80,8 @@ public enum Feature {
     }
 
     /** Returns empty if the feature's pairs are not counted. */
-    Optional<RareEvent> sign() {
-        return Optional.ofNullable(sign);
+    Optional<RareEvent> activityEvent() {
+        return Optional.ofNullable(activityEvent);
     }
 
     /** As on the command line. */

@@ -28,12 +28,12 @@ public record FeatureFlags(Set<Feature> on, Set<Feature> off, boolean drawsOther
                 throw new IllegalArgumentException(
                         "A history cannot be with and without %s.".formatted(feature.optionName()));
             }
-            if (feature.basis().filter(off::contains).isPresent()) {
+            if (feature.prerequisite().filter(off::contains).isPresent()) {
                 throw new IllegalArgumentException(
                         "A history with %s has %s too."
                                 .formatted(
                                         feature.optionName(),
-                                        feature.basis().orElseThrow().optionName()));
+                                        feature.prerequisite().orElseThrow().optionName()));
             }
             if (on.contains(Feature.RECOVERY) && !OF_RECOVERY.contains(feature)) {
                 throw new IllegalArgumentException(
@@ -67,7 +67,7 @@ public record FeatureFlags(Set<Feature> on, Set<Feature> off, boolean drawsOther
         for (Feature feature : Feature.values()) {
             if (on.contains(feature) || (mayDraw(feature) && feature.isDrawnBy(seed))) {
                 features.add(feature);
-                feature.basis().ifPresent(features::add);
+                feature.prerequisite().ifPresent(features::add);
             }
         }
         if (features.contains(Feature.RECOVERY)) {
@@ -79,7 +79,7 @@ public record FeatureFlags(Set<Feature> on, Set<Feature> off, boolean drawsOther
     private boolean mayDraw(Feature feature) {
         return drawsOthers
                 && !off.contains(feature)
-                && feature.basis().filter(off::contains).isEmpty()
+                && feature.prerequisite().filter(off::contains).isEmpty()
                 && (feature != Feature.RECOVERY || OF_RECOVERY.containsAll(on));
     }
 

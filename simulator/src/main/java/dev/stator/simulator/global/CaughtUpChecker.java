@@ -44,8 +44,8 @@ final class CaughtUpChecker {
                         region.send(
                                 Region.LISTING,
                                 listing ->
-                                        Region.peersIn(listing)
-                                                .forEach(peer -> check(region, log, peer)),
+                                        Region.remotesIn(listing)
+                                                .forEach(remote -> check(region, log, remote)),
                                 _ -> {});
                         askLater(region);
                     }
@@ -55,7 +55,7 @@ final class CaughtUpChecker {
     private void noteBelievedClocks(Region region) {
         if (!region.cluster().versions().isInForce(FeatureLevel.FAILBACK)) {
             regions.forEach(
-                    peer -> believedMillis.put(List.of(region, peer), peer.aheadMillisMax()));
+                    remote -> believedMillis.put(List.of(region, remote), remote.aheadMillisMax()));
         }
     }
 
@@ -64,7 +64,7 @@ final class CaughtUpChecker {
      * before.
      */
     private void check(Region region, String log, PeerRegion claim) {
-        Region peer =
+        Region remote =
                 regions.stream()
                         .filter(it -> it.name.equals(claim.region()))
                         .findFirst()
@@ -73,17 +73,17 @@ final class CaughtUpChecker {
                 || claim.receivedUpTo().isEmpty()
                 || claim.lag().stalenessMillis().isEmpty()
                 || !region.leasesHold()
-                || !peer.leasesHold()
+                || !remote.leasesHold()
                 || region.mayHideItsRestore()
-                || !peer.replica.isMember()) {
+                || !remote.replica.isMember()) {
             return;
         }
         if (claim.lag().caughtUp()) {
             simulation.happened(RareEvent.CAUGHT_UP_CHECKED);
         }
         long aheadMillis =
-                region.aheadMillisMax() + believedMillis.getOrDefault(List.of(region, peer), 0L);
-        peer.replica.checkArrived(
+                region.aheadMillisMax() + believedMillis.getOrDefault(List.of(region, remote), 0L);
+        remote.replica.checkArrived(
                 region.replica,
                 log,
                 claim.receivedUpTo().map(Instant::toEpochMilli).orElseThrow() - aheadMillis);

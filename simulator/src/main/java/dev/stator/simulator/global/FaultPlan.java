@@ -9,10 +9,10 @@ import java.util.List;
  *
  * @param kinds the faults within a region. The link is cut by PARTITION, and unreliable by STORM
  * @param phaseNanos the length of each of the two phases with faults
- * @param strikesMax for each region, and for the link
+ * @param faultsMax for each region, and for the link
  */
-public record FaultPlan(List<Fault> kinds, long phaseNanos, long strikesMax, PlantedBug bug) {
+public record FaultPlan(List<Fault> kinds, long phaseNanos, long faultsMax, PlantedBug bug) {
     FaultPlan of(List<Fault> others) {
-        return new FaultPlan(others, phaseNanos, strikesMax, bug);
+        return new FaultPlan(others, phaseNanos, faultsMax, bug);
     }
 }

@@ -15,17 +15,17 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.items.VersionedItem;
 import dev.stator.router.operations.admin.OperatorRequest;
-import dev.stator.router.operations.globaltables.PeerRequest;
+import dev.stator.router.operations.globaltables.RemoteRequest;
 import dev.stator.router.operations.tables.UpdateTimeToLiveRequest;
+import dev.stator.simulator.check.Descriptions;
 import dev.stator.simulator.check.ProgressChecker;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.check.Violation;
 import dev.stator.simulator.check.Violations;
-import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.ClientCall;
+import dev.stator.simulator.cluster.ConsumerProcess;
 import dev.stator.simulator.cluster.RegionSetting;
 import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.simulator.cluster.TriggerProcess;
 import dev.stator.simulator.engine.Coroutine;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * JOIN      under faults, a table with items gets a replica, and perhaps another
- * INCIDENT  under faults, one of the {@link Incident}s
+ * INCIDENT  under faults, one of the {@link RegionIncident}s
  * CALM      no local request may fail any more, although a region may still be cut off
  * QUIET     items and settings converge, tombstones are purged, and the link repeats old writes
  * PLANT     a verification must find and heal a difference
@@ -68,7 +68,7 @@ public final class GlobalHistory {
     private static final long SERVING_NANOS = 3 * Script.SECOND;
 
     /** What happens to one of the regions, or to all. */
-    public enum Incident {
+    public enum RegionIncident {
         /** Tombstones are purged while clients write; a third replica is added only then. */
         LATE_REPLICA(FeatureLevel.GLOBAL_TABLES),
         /** A region is cut off for longer than the streams keep their records. */
@@ -97,7 +97,7 @@ public final class GlobalHistory {
         /** The feature level from which on the manual says that regions cope with it. */
         final int level;
 
-        Incident(int level) {
+        RegionIncident(int level) {
             this.level = level;
         }
 
@@ -109,22 +109,22 @@ public final class GlobalHistory {
     private final Simulation simulation;
     private final RegionPlan drawn;
     private final FaultPlan plan;
-    private final Incident incident;
+    private final RegionIncident incident;
     private final boolean hasVectors;
     private final SplittableRandom random;
     private final Violations violations;
     private final Script script;
     private final VersionChecker checker;
-    private final LinkTap tap;
+    private final LinkChecker tap;
     private final SimulatedLink link;
     private final List<Region> regions = new ArrayList<>();
     private final List<RemoteRegion> remotes = new ArrayList<>();
     private final HomeRegion home;
-    private final Operator operator;
+    private final RegionOperator operator;
     private long served;
-    private boolean mayStrikeHome;
-    private boolean isHomeStruck;
-    private boolean isHomeCalm;
+    private boolean mayStartHomeFaults;
+    private boolean haveHomeFaultsBegun;
+    private boolean haveHomeFaultsEnded;
     private boolean isAtRest;
 
     /** Must be created before any node of the workload's cluster starts. */
@@ -138,25 +138,25 @@ public final class GlobalHistory {
         this.violations = atHome.checkers().violations();
         this.script = new Script(simulation, new Coroutine(simulation), violations);
         this.checker = new VersionChecker(simulation, violations);
-        this.tap = new LinkTap(violations, checker, plan.bug());
+        this.tap = new LinkChecker(violations, checker, plan.bug());
         this.link = new SimulatedLink(simulation, plan, tap);
         NAMES.subList(0, drawn.regions() - 1).forEach(this::addRemote);
         String name = RegionSetting.ALONE.name();
         this.home = new HomeRegion(script, atHome, checker.replicaIn(name), leasesHoldAtHome);
-        atHome.cluster().addTriggers(replicatorOf(name));
+        atHome.cluster().addConsumer(replicatorOf(name));
         regions.addAll(remotes);
-        regions.add(drawn.homePlace(), home);
+        regions.add(drawn.homeIndex(), home);
         regions.forEach(link::connect);
         if (!regions.stream().allMatch(Region::leasesHold)) {
             tap.expectFindings(); // A leader without a valid lease may list old versions.
         }
-        this.operator = new Operator(script, tap, regions.getFirst());
-        checker.knowClocks(() -> regions.stream().anyMatch(Region::wasAClockWrong));
+        this.operator = new RegionOperator(script, tap, regions.getFirst());
+        checker.setClockCheck(() -> regions.stream().anyMatch(Region::wasAClockWrong));
     }
 
     private void addRemote(String name) {
         long retentionMillis =
-                incident == Incident.AWAY
+                incident == RegionIncident.AWAY
                         ? SHORT_RETENTION_MILLIS
                         : RegionSetting.ALONE.retentionMillis();
         remotes.add(
@@ -168,7 +168,7 @@ public final class GlobalHistory {
                         replicatorOf(name)));
     }
 
-    private TriggerProcess.Wiring replicatorOf(String region) {
+    private ConsumerProcess.Wiring replicatorOf(String region) {
         return process ->
                 new ReplicatorProcess(process, simulation, plan.bug())
                         .host(link.endOf(region, region, process));
@@ -177,16 +177,16 @@ public final class GlobalHistory {
     /** Begins the steps, and runs the simulation until the home region's faults are due. */
     public void runUntilFaultsAtHome() {
         script.steps().start(this::runSteps);
-        simulation.runUntil(() -> mayStrikeHome, STEPS_NANOS_MAX);
+        simulation.runUntil(() -> mayStartHomeFaults, STEPS_NANOS_MAX);
     }
 
     public void faultsBeginAtHome() {
-        isHomeStruck = true;
+        haveHomeFaultsBegun = true;
     }
 
     /** Runs the simulation until the last step has ended. The home region must be calm. */
     public void runToItsEnd() {
-        isHomeCalm = true;
+        haveHomeFaultsEnded = true;
         simulation.runUntil(() -> !script.steps().isRunning(), STEPS_NANOS_MAX);
         if (script.steps().isRunning() && !simulation.stopped()) {
             violations.add(Property.PROGRESS, "the steps of the regions do not end within an hour");
@@ -232,14 +232,14 @@ public final class GlobalHistory {
             awaitFaultsAtHome();
             awaitLevel(FeatureLevel.GLOBAL_TABLES);
         }
-        Clients clients = new Clients(script, createTable().key(), hasVectors);
+        GlobalClients clients = new GlobalClients(script, createTable().key(), hasVectors);
         clients.start(regions);
         CaughtUpChecker claims = new CaughtUpChecker(simulation, regions);
         claims.start();
-        script.pass(2 * Script.SECOND);
+        script.sleep(2 * Script.SECOND);
 
-        boolean waitsWithLast = incident == Incident.LATE_REPLICA && regions.size() > 2;
-        if (drawn.strikesHomeFirst()) {
+        boolean waitsWithLast = incident == RegionIncident.LATE_REPLICA && regions.size() > 2;
+        if (drawn.hasHomeFaultsFirst()) {
             awaitFaultsAtHome();
         }
         underFaults(() ->
@@ -247,13 +247,13 @@ public final class GlobalHistory {
                         .forEach(operator::add));
         awaitFaultsAtHome();
         awaitLevel(incident.level);
-        underFaults(() -> runIncident(new Failbacks(script, link, tap, clients, regions)));
+        underFaults(() -> runIncident(new FailbackIncidents(script, link, tap, clients, regions)));
 
-        remotes.forEach(region -> region.checkers().progress().calm());
-        script.pass(ProgressChecker.RECOVERY_NANOS + SERVING_NANOS);
-        script.until("the home region is calm", () -> isHomeCalm);
+        remotes.forEach(region -> region.checkers().progress().faultsStopped());
+        script.sleep(ProgressChecker.RECOVERY_NANOS + SERVING_NANOS);
+        script.until("the home region is calm", () -> haveHomeFaultsEnded);
         link.reconnect();
-        script.pass(SERVING_NANOS);
+        script.sleep(SERVING_NANOS);
         clients.stop();
         regions.forEach(region -> region.cluster().splitUpTo(0));
         script.until("the clients have their answers", clients::areIdle);
@@ -262,14 +262,14 @@ public final class GlobalHistory {
         script.untilNone(checker::difference);
         awaitSettings();
         awaitPurges();
-        link.repeatHeldWrites();
-        script.pass(SERVING_NANOS);
+        link.replayHeldWrites();
+        script.sleep(SERVING_NANOS);
         for (Region region : regions) {
             script.until(
                     region.name + " has caught up",
-                    () -> region.peers().stream().allMatch(peer -> peer.lag().caughtUp()));
+                    () -> region.remotes().stream().allMatch(remote -> remote.lag().caughtUp()));
         }
-        if (incident != Incident.SECOND_CLUSTER
+        if (incident != RegionIncident.SECOND_CLUSTER
                 && link.hasReportedAnyDuplicate()
                 && regions.stream().allMatch(it -> it.leasesHold() && !it.isRestored())) {
             violations.add(
@@ -277,18 +277,18 @@ public final class GlobalHistory {
                     "a second cluster is reported, and there is none");
         }
         claims.stop();
-        healDifference(clients);
+        checkDifferenceIsRepaired(clients);
         regions.forEach(link::isolate); // No round ends any more, so the logs come to rest.
-        regions.forEach(region -> new RegionReading(script, region).check());
-        script.pass(0);
+        regions.forEach(region -> new RegionChecker(script, region).check());
+        script.sleep(0);
         remotes.forEach(region -> region.cluster().nodes().forEach(SimulatedNode::destroy));
         isAtRest = true;
     }
 
     /** A gray failure may come first, which no other fault must meet. */
     private void awaitFaultsAtHome() {
-        mayStrikeHome = true;
-        script.until("the faults of the home region begin", () -> isHomeStruck);
+        mayStartHomeFaults = true;
+        script.until("the faults of the home region begin", () -> haveHomeFaultsBegun);
     }
 
     private void awaitLevel(int level) {
@@ -299,7 +299,7 @@ public final class GlobalHistory {
 
     private TableDescriptor createTable() {
         Region first = regions.getFirst();
-        script.pass(Script.SECOND);
+        script.sleep(Script.SECOND);
         first.change(TableCreation.expiring(Region.TABLE, true), _ -> true);
         script.until(
                 "the table is ACTIVE",
@@ -325,7 +325,7 @@ public final class GlobalHistory {
         setFaults(true);
         simulation.after(plan.phaseNanos(), () -> setFaults(false));
         steps.run();
-        script.pass(Math.max(0, endNanos - simulation.nowNanos()));
+        script.sleep(Math.max(0, endNanos - simulation.nowNanos()));
     }
 
     private void setFaults(boolean on) {
@@ -336,11 +336,11 @@ public final class GlobalHistory {
 
     // ---- Incidents
 
-    private void runIncident(Failbacks failbacks) {
+    private void runIncident(FailbackIncidents failbacks) {
         Region victim = operator.anyHolder();
         // The checkers of the home region could not follow a log that goes back.
         RemoteRegion remote = remotes.get(random.nextInt(remotes.size()));
-        script.pass(random.nextLong(1 + plan.phaseNanos() / 4));
+        script.sleep(random.nextLong(1 + plan.phaseNanos() / 4));
         switch (incident) {
             case LATE_REPLICA -> {
                 awaitPurges();
@@ -351,16 +351,16 @@ public final class GlobalHistory {
             case AWAY -> link.isolate(victim);
             case REMOVED -> {
                 link.isolate(victim);
-                script.pass(SERVING_NANOS);
+                script.sleep(SERVING_NANOS);
                 operator.remove(victim);
-                script.pass(random.nextLong(2 * SERVING_NANOS));
+                script.sleep(random.nextLong(2 * SERVING_NANOS));
                 link.reconnect();
                 operator.reconcile(victim);
                 operator.addAgain(victim);
             }
             case DELETED, DISASSOCIATED -> {
-                operator.leave(victim, incident == Incident.DELETED);
-                script.pass(random.nextLong(SERVING_NANOS));
+                operator.leave(victim, incident == RegionIncident.DELETED);
+                script.sleep(random.nextLong(SERVING_NANOS));
                 operator.addAgain(victim);
             }
             case CLOCK_JUMP -> failbacks.jumpClocks(remote);
@@ -369,12 +369,12 @@ public final class GlobalHistory {
             case ONE_WAY_COPY -> failbacks.restoreBehindOneWayLink(remote);
             case SECOND_CLUSTER -> failbacks.startSecondCluster(remote, plan.bug());
             case RECENT_COPY ->
-                    restore(remote, () -> script.pass(random.nextLong(2 * SERVING_NANOS)));
+                    restore(remote, () -> script.sleep(random.nextLong(2 * SERVING_NANOS)));
             case OLD_COPY ->
                     restore(
                             remote,
                             () -> {
-                                script.pass(SERVING_NANOS);
+                                script.sleep(SERVING_NANOS);
                                 awaitPurges();
                             });
         }
@@ -382,7 +382,7 @@ public final class GlobalHistory {
 
     /** A restored region catches up, or it is reported; then the operator adds it anew. */
     private void restore(RemoteRegion victim, Runnable meanwhile) {
-        RemoteRegion.Copy copy = victim.copy();
+        RemoteRegion.RegionCopy copy = victim.copy();
         meanwhile.run();
         long round = regions.stream().mapToLong(GlobalHistory::roundOf).max().orElseThrow();
         tap.expectFindings(); // It has lost writes, and may give a version to a second write.
@@ -395,7 +395,7 @@ public final class GlobalHistory {
             victim.replica.setMember(true);
         } else {
             simulation.happened(RareEvent.REGION_FENCED);
-            script.pass(SERVING_NANOS);
+            script.sleep(SERVING_NANOS);
             operator.remove(victim);
             operator.addAgain(victim);
         }
@@ -406,8 +406,8 @@ public final class GlobalHistory {
     }
 
     private static boolean isRefused(Region region) {
-        return region.peers().stream()
-                .anyMatch(peer -> peer.state() == ReplicationCall.State.REFUSED);
+        return region.remotes().stream()
+                .anyMatch(remote -> remote.state() == ReplicationCall.State.REFUSED);
     }
 
     // ---- At rest
@@ -417,7 +417,7 @@ public final class GlobalHistory {
         long farMicros =
                 TimeUnit.MILLISECONDS.toMicros(WallClock.trueMillis(simulation))
                         + TimeUnit.MINUTES.toMicros(1);
-        Map<Region, List<ReplicaLog.Row>> present = new HashMap<>();
+        Map<Region, List<RegionLog.Row>> present = new HashMap<>();
         operator.holders()
                 .forEach(region -> present.put(region, region.replica.log().tombstones()));
         for (Region region : operator.holders()) {
@@ -437,7 +437,7 @@ public final class GlobalHistory {
     private void awaitSettings() {
         script.untilNone(this::differentSettings);
         long units = random.nextLong(20_000, 30_000);
-        operator.anyHolder().ask(Clients.writeLimit(units), ApiResponse.class);
+        operator.anyHolder().ask(GlobalClients.writeLimit(units), ApiResponse.class);
         for (Region region : regions) {
             script.until(
                     region.name + " has the last change of a setting",
@@ -456,7 +456,7 @@ public final class GlobalHistory {
         return settings.stream().distinct().count() > 1
                 ? Optional.of(
                         "the shared settings differ: "
-                                + Words.list(settings, shared -> shared.orElse("no table")))
+                                + Descriptions.list(settings, shared -> shared.orElse("no table")))
                 : Optional.empty();
     }
 
@@ -464,7 +464,7 @@ public final class GlobalHistory {
         return "%s, expiry %s, %s write units, indexes %s"
                 .formatted(
                         table.status(),
-                        Clients.expires(table),
+                        GlobalClients.expires(table),
                         writeLimitOf(table),
                         table.schema().globalIndexes().stream()
                                 .map(index -> index.name() + " " + index.state().status())
@@ -477,7 +477,7 @@ public final class GlobalHistory {
     }
 
     /** The other regions lose a write, or one of them gets other attributes for its version. */
-    private void healDifference(Clients clients) {
+    private void checkDifferenceIsRepaired(GlobalClients clients) {
         Region origin = operator.anyHolder();
         ItemKey key = new ItemKey(Region.TABLE, "planted", "row");
         PlacementKey placement = clients.placementOf(key);
@@ -500,8 +500,8 @@ public final class GlobalHistory {
         script.until(
                 "the planted difference is reported",
                 () ->
-                        origin.peers().stream()
-                                .flatMap(peer -> peer.findings().stream())
+                        origin.remotes().stream()
+                                .flatMap(remote -> remote.findings().stream())
                                 .anyMatch(finding -> finding.key().contains(key.partition())));
         tap.lose(Optional.empty());
         script.untilNone(checker::difference);
@@ -512,7 +512,7 @@ public final class GlobalHistory {
         simulation.happened(RareEvent.DIFFERENCE_HEALED);
     }
 
-    private void alter(Region origin, ReplicaLog.Row row) {
+    private void alter(Region origin, RegionLog.Row row) {
         Region other = regions.get((regions.indexOf(origin) + 1) % regions.size());
         GlobalTable global = origin.global().orElseThrow();
         Optional<Item> wrong =
@@ -523,7 +523,7 @@ public final class GlobalHistory {
                                         WorkloadItems.image(item),
                                         -1,
                                         0));
-        checker.allow(new ReplicaLog.Row(row.key(), row.version(), wrong));
+        checker.allow(new RegionLog.Row(row.key(), row.version(), wrong));
         RemoteCall.Target target =
                 new RemoteCall.Target(
                         ClientCall.ACCOUNT,
@@ -531,7 +531,7 @@ public final class GlobalHistory {
                         global.own().id(),
                         global.replicaIn(other.name).orElseThrow().id());
         other.ask(
-                new PeerRequest(
+                new RemoteRequest(
                         origin.name,
                         new RemoteCall.ApplyWrites(
                                 target,

@@ -34,11 +34,14 @@ final class HomeRegion extends Region {
 
     /** Must be created before any node starts. */
     HomeRegion(
-            Script script, Workload workload, VersionChecker.Replica replica, boolean leasesHold) {
+            Script script,
+            Workload workload,
+            VersionChecker.RegionReplica replica,
+            boolean leasesHold) {
         super(script, RegionSetting.ALONE.name(), replica);
         this.workload = workload;
         this.leasesHold = leasesHold;
-        workload.checkers().follow(this::applied);
+        workload.checkers().addBatchListener(this::applied);
     }
 
     private void applied(StoreBatch batch) {

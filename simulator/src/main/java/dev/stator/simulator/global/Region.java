@@ -34,13 +34,13 @@ abstract sealed class Region permits HomeRegion, RemoteRegion {
                     new ReplicationCall.ListReplication(Optional.empty()));
 
     final String name;
-    final VersionChecker.Replica replica;
+    final VersionChecker.RegionReplica replica;
     final Simulation simulation;
     final SplittableRandom random;
     private final Script script;
     private boolean keepsTable;
 
-    Region(Script script, String name, VersionChecker.Replica replica) {
+    Region(Script script, String name, VersionChecker.RegionReplica replica) {
         this.script = script;
         this.simulation = script.simulation();
         this.name = name;
@@ -62,7 +62,7 @@ abstract sealed class Region permits HomeRegion, RemoteRegion {
     abstract boolean mayHideItsRestore();
 
     private Stream<WallClock> clocks() {
-        return Stream.concat(cluster().nodes().stream(), cluster().apart().stream())
+        return Stream.concat(cluster().nodes().stream(), cluster().nonMembers().stream())
                 .map(SimulatedNode::wallClock);
     }
 
@@ -178,11 +178,11 @@ abstract sealed class Region permits HomeRegion, RemoteRegion {
     }
 
     /** Returns what the replicator reports to an operator. */
-    List<ReplicationCall.PeerRegion> peers() {
-        return peersIn(ask(LISTING, ApiResponse.class));
+    List<ReplicationCall.PeerRegion> remotes() {
+        return remotesIn(ask(LISTING, ApiResponse.class));
     }
 
-    static List<ReplicationCall.PeerRegion> peersIn(ApiResponse listing) {
+    static List<ReplicationCall.PeerRegion> remotesIn(ApiResponse listing) {
         return ((ReplicationCall.Replication) ((OperatorResponse<?>) listing).answer())
                 .tables().stream().flatMap(table -> table.peers().stream()).toList();
     }

@@ -2,7 +2,7 @@ package dev.stator.simulator.global;
 
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.simulator.fault.Fault;
-import dev.stator.simulator.global.GlobalHistory.Incident;
+import dev.stator.simulator.global.GlobalHistory.RegionIncident;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,36 +12,36 @@ import java.util.SplittableRandom;
  * What a seed has drawn for its regions.
  *
  * @param homeLevel the feature level that the home region begins at
- * @param homePlace the home region's place in the order in which the regions get the table
- * @param strikesHomeFirst whether the home region's faults come while replicas are added, and not
+ * @param homeIndex the home region's place in the order in which the regions get the table
+ * @param hasHomeFaultsFirst whether the home region's faults come while replicas are added, and not
  *     during the incident
  */
 public record RegionPlan(
-        Incident incident,
+        RegionIncident incident,
         int regions,
         FaultPlan faults,
         int homeLevel,
-        int homePlace,
-        boolean strikesHomeFirst,
+        int homeIndex,
+        boolean hasHomeFaultsFirst,
         boolean hasVectors) {
 
     public static RegionPlan draw(
             SplittableRandom random,
-            Optional<Incident> given,
+            Optional<RegionIncident> given,
             FaultPlan faults,
             int homeLevel,
             boolean hasVectors) {
-        List<Incident> all = List.of(Incident.values());
-        Incident incident = given.orElse(all.get(random.nextInt(all.size())));
+        List<RegionIncident> all = List.of(RegionIncident.values());
+        RegionIncident incident = given.orElse(all.get(random.nextInt(all.size())));
         int regions = 2 + random.nextInt(2);
-        int homePlace = random.nextInt(regions);
+        int homeIndex = random.nextInt(regions);
         boolean isFirst = random.nextBoolean() || homeLevel < incident.level;
         List<Fault> kinds = new ArrayList<>(faults.kinds());
-        if (incident == Incident.CLOCK_JUMP || incident == Incident.ONE_WAY_COPY) {
+        if (incident == RegionIncident.CLOCK_JUMP || incident == RegionIncident.ONE_WAY_COPY) {
             kinds.remove(Fault.JUMP); // Their checks go by the time.
         }
         return new RegionPlan(
-                incident, regions, faults.of(kinds), homeLevel, homePlace, isFirst, hasVectors);
+                incident, regions, faults.of(kinds), homeLevel, homeIndex, isFirst, hasVectors);
     }
 
     /** A node that is lost would keep the level from rising, and the last steps need it. */
@@ -54,7 +54,7 @@ public record RegionPlan(
         return faults.of(faultsWithoutDamageIf(incident.copiesDisks()));
     }
 
-    private List<Fault> faultsWithoutDamageIf(boolean spares) {
-        return faults.kinds().stream().filter(kind -> !spares || kind != Fault.DAMAGE).toList();
+    private List<Fault> faultsWithoutDamageIf(boolean isExempt) {
+        return faults.kinds().stream().filter(kind -> !isExempt || kind != Fault.DAMAGE).toList();
     }
 }

@@ -9,11 +9,11 @@ import dev.stator.replication.Timing;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.check.Guarantees;
 import dev.stator.simulator.cluster.ClusterObserver;
+import dev.stator.simulator.cluster.ConsumerProcess;
 import dev.stator.simulator.cluster.RegionSetting;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.simulator.cluster.TriggerProcess;
 import dev.stator.simulator.cluster.UsualConditions;
 import dev.stator.simulator.fault.Fault;
 import dev.stator.simulator.fault.Nemesis;
@@ -36,8 +36,8 @@ final class RemoteRegion extends Region {
     private final Checkers checkers;
     private final RegionSetting setting;
     private final Swarm swarm;
-    private final long strikesMax;
-    private final TriggerProcess.Wiring wiring;
+    private final long faultsMax;
+    private final ConsumerProcess.Wiring wiring;
     private final List<Nemesis> nemeses = new ArrayList<>();
 
     private SimulatedCluster cluster;
@@ -48,19 +48,19 @@ final class RemoteRegion extends Region {
     private long formerAheadMillisMax;
 
     /** The disks of all nodes at one moment. */
-    record Copy(SimulatedCluster cluster, ReplicaLog log) {}
+    record RegionCopy(SimulatedCluster cluster, RegionLog log) {}
 
     RemoteRegion(
             Script script,
             RegionSetting setting,
             FaultPlan plan,
-            VersionChecker.Replica replica,
-            TriggerProcess.Wiring wiring) {
+            VersionChecker.RegionReplica replica,
+            ConsumerProcess.Wiring wiring) {
         super(script, setting.name(), replica);
         this.setting = setting;
 
         this.wiring = wiring;
-        this.strikesMax = plan.strikesMax();
+        this.faultsMax = plan.faultsMax();
 
         this.swarm = draw(plan.kinds());
         this.checkers = new Checkers(simulation, new Guarantees(simulation, leasesHold()));
@@ -86,22 +86,22 @@ final class RemoteRegion extends Region {
                         random.split(),
                         kinds,
                         random.nextBoolean() ? Set.of(Feature.SPLITS) : Set.of());
-        List<Fault> lots = new ArrayList<>(drawn.lots());
+        List<Fault> weightedFaults = new ArrayList<>(drawn.weightedFaults());
         if (random.nextInt(JUMPING_ONE_IN) == 0 && kinds.contains(Fault.JUMP)) {
-            lots.addAll(List.of(Fault.JUMP, Fault.JUMP));
+            weightedFaults.addAll(List.of(Fault.JUMP, Fault.JUMP));
         }
 
-        return drawn.withLots(lots)
-                .withEveryNanosMax(2 * drawn.everyNanosMax())
+        return drawn.withWeightedFaults(weightedFaults)
+                .withIntervalNanosMax(2 * drawn.intervalNanosMax())
                 .withUsual(drawn.usual().atHighestLevel());
     }
 
     void start() {
-        cluster.placeIn(setting);
-        cluster.addTriggers(wiring);
+        cluster.setRegion(setting);
+        cluster.addConsumer(wiring);
         cluster.splitUpTo(PARTITIONS_MAX);
         cluster.nodes().forEach(SimulatedNode::start);
-        nemeses.add(new Nemesis(cluster, swarm, strikesMax));
+        nemeses.add(new Nemesis(cluster, swarm, faultsMax));
     }
 
     @Override
@@ -118,7 +118,7 @@ final class RemoteRegion extends Region {
         hasFaults = on;
         if (on) {
             nemeses.getLast().start(List.of());
-            if (swarm.brings(Fault.DAMAGE)) {
+            if (swarm.includes(Fault.DAMAGE)) {
                 nemeses.getLast().damageChangeLogs();
             }
         } else {
@@ -150,25 +150,25 @@ final class RemoteRegion extends Region {
         return Math.max(formerAheadMillisMax, super.aheadMillisMax());
     }
 
-    Copy copy() {
-        return new Copy(cluster.copy(), replica.log().copy());
+    RegionCopy copy() {
+        return new RegionCopy(cluster.copy(), replica.log().copy());
     }
 
     /** Copies the disks for a second cluster, which no checker watches. */
-    SimulatedCluster copyAside() {
+    SimulatedCluster copyForSecondCluster() {
         return cluster.copy(new Observer(true));
     }
 
     /** Starts a second cluster under this region's name. */
-    void startAside(SimulatedCluster copy, TriggerProcess.Wiring ofCopy) {
+    void startSecondCluster(SimulatedCluster copy, ConsumerProcess.Wiring ofCopy) {
         simulation.note("a copy of " + name + " starts beside it");
-        copy.placeIn(setting);
-        copy.addTriggers(ofCopy);
+        copy.setRegion(setting);
+        copy.addConsumer(ofCopy);
         copy.nodes().forEach(SimulatedNode::start);
     }
 
     /** Replaces all machines by those of a copy. */
-    void restore(Copy copy) {
+    void restore(RegionCopy copy) {
         simulation.note(name + " is restored from a copy of its disks");
         nemeses.getLast().stop();
         cluster.nodes().forEach(SimulatedNode::destroy);
@@ -200,31 +200,31 @@ final class RemoteRegion extends Region {
      * cannot follow a log that goes back, so they get only failures after a restore.
      */
     private final class Observer implements ClusterObserver {
-        private final boolean isAside;
+        private final boolean isSecondCluster;
 
-        Observer(boolean isAside) {
-            this.isAside = isAside;
+        Observer(boolean isSecondCluster) {
+            this.isSecondCluster = isSecondCluster;
         }
 
         private boolean isFollowed() {
-            return !isRestored && !isAside;
+            return !isRestored && !isSecondCluster;
         }
 
         @Override
-        public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
-            return isFollowed() ? checkers.watchesOf(node, shard) : List.of();
+        public List<ShardMonitor> monitorsOf(SimulatedNode node, int shard) {
+            return isFollowed() ? checkers.monitorsOf(node, shard) : List.of();
         }
 
         @Override
         public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {
-            if (!isAside) {
+            if (!isSecondCluster) {
                 checkers.storageEvent(node, replicas);
             }
         }
 
         @Override
         public void sent(Envelope envelope) {
-            if (!isAside) {
+            if (!isSecondCluster) {
                 checkers.sent(envelope);
             }
         }
@@ -239,7 +239,7 @@ final class RemoteRegion extends Region {
                                         new TableId(ByteBuffer.wrap(write.key()).getLong())));
                 checkers.applied(node, batch);
             }
-            if (!isAside) {
+            if (!isSecondCluster) {
                 replica.log().applied(batch, _ -> true, replica);
             }
         }
@@ -252,15 +252,15 @@ final class RemoteRegion extends Region {
         }
 
         @Override
-        public void filled(SimulatedNode node, GroupId group) {
+        public void snapshotInstalled(SimulatedNode node, GroupId group) {
             if (isFollowed()) {
-                checkers.filled(node, group);
+                checkers.snapshotInstalled(node, group);
             }
         }
 
         @Override
         public void crashed(SimulatedNode node) {
-            if (!isAside) {
+            if (!isSecondCluster) {
                 checkers.crashed(node);
             }
         }

@@ -6,26 +6,27 @@ import dev.stator.consumers.streams.ConsumerPort;
 import dev.stator.model.error.ApiError;
 import dev.stator.router.consumertable.RequestPort;
 import dev.stator.router.operations.ApiRequest;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.router.operations.streams.GetRecordsRequest;
 import dev.stator.router.operations.streams.StreamPositions;
-import dev.stator.simulator.cluster.TriggerProcess;
+import dev.stator.simulator.cluster.ConsumerProcess;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.function.Consumer;
 
 /** The ports of one run of a replicator. Its warnings go into the trace. */
-record ReplicatorProcess(TriggerProcess process, Simulation simulation, PlantedBug bug)
+record ReplicatorProcess(ConsumerProcess process, Simulation simulation, PlantedBug bug)
         implements ConsumerPort, RequestPort {
     private static final long MEMORY_BYTES = 4 << 20;
     private static final Replicator.Timing SHORT_ROUNDS = new Replicator.Timing(1_000);
 
-    TriggerProcess.Hosted host(Peers peers) {
+    ConsumerProcess.HostedConsumer host(RemoteRegions remoteRegions) {
         String runId = process.nodeName() + "#" + simulation.nowNanos();
         Replicator replicator =
-                new Replicator(this, this, peers, runId, MEMORY_BYTES, SHORT_ROUNDS);
-        return new TriggerProcess.Hosted(replicator::start, replicator::stop, peers);
+                new Replicator(this, this, remoteRegions, runId, MEMORY_BYTES, SHORT_ROUNDS);
+        return new ConsumerProcess.HostedConsumer(
+                replicator::start, replicator::stop, remoteRegions);
     }
 
     @Override

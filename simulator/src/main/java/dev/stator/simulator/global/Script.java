@@ -16,12 +16,12 @@ record Script(Simulation simulation, Coroutine steps, Violations violations) {
     static final long MILLIS = 1_000_000;
     static final long SECOND = 1_000 * MILLIS;
 
-    private static final long LOOK_NANOS = 200 * MILLIS;
+    private static final long POLL_NANOS = 200 * MILLIS;
     private static final long WAIT_NANOS_MAX = 240 * SECOND;
     private static final long ANSWER_NANOS_MAX = 12 * SECOND;
 
-    void pass(long nanos) {
-        steps.pass(nanos);
+    void sleep(long nanos) {
+        steps.sleep(nanos);
     }
 
     void until(String what, BooleanSupplier holds) {
@@ -32,13 +32,13 @@ record Script(Simulation simulation, Coroutine steps, Violations violations) {
     }
 
     /** Waits until nothing is in the way. What still is after a bounded time is a violation. */
-    void untilNone(Supplier<Optional<String>> obstacle) {
+    void untilNone(Supplier<Optional<String>> problem) {
         long endNanos = simulation.nowNanos() + WAIT_NANOS_MAX;
-        for (Optional<String> found = obstacle.get(); found.isPresent(); found = obstacle.get()) {
+        for (Optional<String> found = problem.get(); found.isPresent(); found = problem.get()) {
             if (simulation.nowNanos() > endNanos) {
                 violations.add(Property.PROGRESS, found.get());
             }
-            pass(LOOK_NANOS);
+            sleep(POLL_NANOS);
         }
     }
 
@@ -59,7 +59,7 @@ record Script(Simulation simulation, Coroutine steps, Violations violations) {
         call.accept(answers::add);
         long endNanos = simulation.nowNanos() + ANSWER_NANOS_MAX;
         while (answers.isEmpty() && simulation.nowNanos() < endNanos) {
-            pass(2 * MILLIS);
+            sleep(2 * MILLIS);
         }
         return answers.isEmpty() ? Optional.empty() : answers.getFirst();
     }

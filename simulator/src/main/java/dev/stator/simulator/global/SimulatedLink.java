@@ -5,12 +5,12 @@ import dev.stator.protocol.globaltables.RemoteAnswer;
 import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.messages.LinkCodec;
 import dev.stator.router.admission.ThrottlingErrors;
-import dev.stator.router.operations.context.Peers;
-import dev.stator.router.operations.globaltables.PeerRequest;
-import dev.stator.router.operations.globaltables.PeerResponse;
+import dev.stator.router.operations.context.RemoteRegions;
+import dev.stator.router.operations.globaltables.RemoteRequest;
+import dev.stator.router.operations.globaltables.RemoteResponse;
+import dev.stator.simulator.check.Descriptions;
 import dev.stator.simulator.check.Property;
-import dev.stator.simulator.check.Words;
-import dev.stator.simulator.cluster.TriggerProcess;
+import dev.stator.simulator.cluster.ConsumerProcess;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  */
 final class SimulatedLink {
     private static final long TIMEOUT_NANOS = 5 * Script.SECOND;
-    private static final long STRIKE_NANOS_MAX = 8 * Script.SECOND;
+    private static final long FAULT_INTERVAL_NANOS_MAX = 8 * Script.SECOND;
     private static final long CUT_NANOS_MAX = 6 * Script.SECOND;
     private static final long LATE_MICROS_MAX = 10_000_000;
     private static final int HELD_ONE_IN = 25;
@@ -45,23 +45,23 @@ final class SimulatedLink {
     private final SplittableRandom random;
     private final FaultPlan plan;
     private final Tap tap;
-    private final Latency distance;
+    private final Latency usualLatency;
     private final SortedMap<String, Region> regions = new TreeMap<>();
-    private final List<Way> cuts = new ArrayList<>();
+    private final List<Direction> cuts = new ArrayList<>();
     private final Set<String> isolated = new HashSet<>();
-    private final Set<Way> blocked = new HashSet<>();
+    private final Set<Direction> blocked = new HashSet<>();
     private final Set<String> duplicates = new HashSet<>();
     private final List<Runnable> held = new ArrayList<>();
 
     private double stormRate;
     private int callBytesMax = Integer.MAX_VALUE;
-    private long strikesLeft;
+    private long faultsLeft;
     private long calls;
 
     /** Rises when faults begin or end. */
     private long phase;
 
-    private record Way(String from, String to) {}
+    private record Direction(String from, String to) {}
 
     /** Sees what the regions tell each other. */
     interface Tap {
@@ -80,9 +80,9 @@ final class SimulatedLink {
         this.random = simulation.split();
         this.plan = plan;
         this.tap = tap;
-        this.strikesLeft = plan.strikesMax();
+        this.faultsLeft = plan.faultsMax();
         long micros = random.nextLong(500, 60_000);
-        this.distance = Latency.micros(micros, 2 * micros);
+        this.usualLatency = Latency.micros(micros, 2 * micros);
     }
 
     void connect(Region region) {
@@ -100,22 +100,22 @@ final class SimulatedLink {
         cuts.clear();
         stormRate = 0;
         if (on) {
-            strikeLater(phase);
+            injectLater(phase);
         }
     }
 
-    private void strikeLater(long ofPhase) {
+    private void injectLater(long ofPhase) {
         simulation.after(
-                random.nextLong(STRIKE_NANOS_MAX),
+                random.nextLong(FAULT_INTERVAL_NANOS_MAX),
                 () -> {
-                    if (phase == ofPhase && strikesLeft-- > 0) {
-                        strike();
-                        strikeLater(ofPhase);
+                    if (phase == ofPhase && faultsLeft-- > 0) {
+                        inject();
+                        injectLater(ofPhase);
                     }
                 });
     }
 
-    private void strike() {
+    private void inject() {
         long nanos = random.nextLong(CUT_NANOS_MAX);
         if (random.nextBoolean() && plan.kinds().contains(Fault.STORM)) {
             stormRate = random.nextDouble() * 0.3;
@@ -125,18 +125,19 @@ final class SimulatedLink {
             simulation.after(nanos, () -> stormRate = 0);
         } else if (plan.kinds().contains(Fault.PARTITION)) {
             List<String> names = new ArrayList<>(regions.keySet());
-            Way way =
-                    new Way(
+            Direction direction =
+                    new Direction(
                             names.remove(random.nextInt(names.size())),
                             names.get(random.nextInt(names.size())));
-            List<Way> ways =
+            List<Direction> directions =
                     random.nextBoolean()
-                            ? List.of(way)
-                            : List.of(way, new Way(way.to(), way.from()));
-            simulation.note("the link is cut for %d ms: %s".formatted(nanos / Script.MILLIS, ways));
+                            ? List.of(direction)
+                            : List.of(direction, new Direction(direction.to(), direction.from()));
+            simulation.note(
+                    "the link is cut for %d ms: %s".formatted(nanos / Script.MILLIS, directions));
             simulation.happened(RareEvent.LINK_CUT);
-            cuts.addAll(ways);
-            simulation.after(nanos, () -> ways.forEach(cuts::remove));
+            cuts.addAll(directions);
+            simulation.after(nanos, () -> directions.forEach(cuts::remove));
         }
     }
 
@@ -149,7 +150,7 @@ final class SimulatedLink {
     /** Lets no call of one region reach another until {@link #reconnect}. The other way works. */
     void block(Region from, Region to) {
         simulation.note(from.name + " cannot call " + to.name);
-        blocked.add(new Way(from.name, to.name));
+        blocked.add(new Direction(from.name, to.name));
     }
 
     /** Loses the calls above a size until {@link #reconnect}. */
@@ -174,7 +175,7 @@ final class SimulatedLink {
         callBytesMax = Integer.MAX_VALUE;
     }
 
-    void repeatHeldWrites() {
+    void replayHeldWrites() {
         simulation.note("the link repeats " + held.size() + " old calls");
         held.forEach(Runnable::run);
         held.clear();
@@ -183,8 +184,8 @@ final class SimulatedLink {
     // ---- Calls
 
     /** Returns the link as one process uses it. */
-    Peers endOf(String own, String site, TriggerProcess process) {
-        return new Peers() {
+    RemoteRegions endOf(String own, String site, ConsumerProcess process) {
+        return new RemoteRegions() {
             @Override
             public String site() {
                 return site;
@@ -218,14 +219,14 @@ final class SimulatedLink {
                                         LinkCodec.deliver(call, bytes, answered, failed);
                                     }
                                 });
-                Runnable unreachable = () -> end.accept(silenceOf(region, call));
+                Runnable unreachable = () -> end.accept(timeoutAnswer(region, call));
                 process.after(TIMEOUT_NANOS, unreachable);
-                send(new Way(own, region), call, end, unreachable);
+                send(new Direction(own, region), call, end, unreachable);
             }
         };
     }
 
-    private byte[] silenceOf(String region, RemoteCall<?> call) {
+    private byte[] timeoutAnswer(String region, RemoteCall<?> call) {
         return plan.bug() == PlantedBug.SILENCE_AS_REMOVAL
                         && call instanceof RemoteCall.DescribeReplica
                 ? LinkCodec.encode(new RemoteAnswer.Removed())
@@ -234,45 +235,52 @@ final class SimulatedLink {
                                 "The region " + region + " is unreachable"));
     }
 
-    private void send(Way way, RemoteCall<?> call, Consumer<byte[]> end, Runnable reset) {
+    private void send(
+            Direction direction, RemoteCall<?> call, Consumer<byte[]> end, Runnable reset) {
         calls++;
         byte[] bytes = LinkCodec.encode(call);
-        if (blocked.contains(way)) {
-            simulation.after(distance.draw(random), reset);
+        if (blocked.contains(direction)) {
+            simulation.after(usualLatency.draw(random), reset);
             return;
         }
         if (bytes.length > callBytesMax) {
             simulation.happened(RareEvent.LARGE_CALL_LOST);
             return;
         }
-        Way back = new Way(way.to(), way.from());
+        Direction back = new Direction(direction.to(), direction.from());
         carry(
-                way,
-                () -> serve(way, bytes, answer -> carry(back, () -> end.accept(answer), reset)),
+                direction,
+                () ->
+                        serve(
+                                direction,
+                                bytes,
+                                answer -> carry(back, () -> end.accept(answer), reset)),
                 reset);
         if (call instanceof RemoteCall.ApplyWrites && random.nextInt(HELD_ONE_IN) == 0) {
-            held.add(() -> serve(way, bytes, _ -> {}));
+            held.add(() -> serve(direction, bytes, _ -> {}));
         }
     }
 
-    private void carry(Way way, Runnable arrive, Runnable reset) {
-        Latency latency = distance.withTail(stormRate, LATE_MICROS_MAX);
+    private void carry(Direction direction, Runnable arrive, Runnable reset) {
+        Latency latency = usualLatency.withTail(stormRate, LATE_MICROS_MAX);
         boolean isCut =
-                cuts.contains(way) || isolated.contains(way.from()) || isolated.contains(way.to());
+                cuts.contains(direction)
+                        || isolated.contains(direction.from())
+                        || isolated.contains(direction.to());
         if (isCut || random.nextDouble() < stormRate) {
             if (random.nextInt(SILENT_ONE_IN) != 0) {
-                simulation.after(distance.draw(random), reset);
+                simulation.after(usualLatency.draw(random), reset);
             }
             return;
         }
         simulation.after(latency.draw(random), arrive);
         if (random.nextDouble() < stormRate) {
-            simulation.after(distance.withTail(1, LATE_MICROS_MAX).draw(random), arrive);
+            simulation.after(usualLatency.withTail(1, LATE_MICROS_MAX).draw(random), arrive);
         }
     }
 
-    private void serve(Way way, byte[] bytes, Consumer<byte[]> answer) {
-        Region region = Objects.requireNonNull(regions.get(way.to()));
+    private void serve(Direction direction, byte[] bytes, Consumer<byte[]> answer) {
+        Region region = Objects.requireNonNull(regions.get(direction.to()));
         RemoteCall<?> call;
         try {
             call = tap.arriving(region, LinkCodec.decodeCall(bytes));
@@ -280,10 +288,10 @@ final class SimulatedLink {
             throw new IllegalStateException("the link's codec cannot read its own call", e);
         }
         region.send(
-                new PeerRequest(way.from(), call),
+                new RemoteRequest(direction.from(), call),
                 response -> {
                     RemoteAnswer given =
-                            tap.answered(region, call, ((PeerResponse) response).answer());
+                            tap.answered(region, call, ((RemoteResponse) response).answer());
                     if (given
                                     instanceof
                                     RemoteAnswer.Admission(RemoteAnswer.Verdict verdict, long _)
@@ -302,7 +310,7 @@ final class SimulatedLink {
                                 .add(
                                         Property.THROTTLING,
                                         "replicated writes are never throttled, but %s answers %s"
-                                                .formatted(region.name, Words.of(error)));
+                                                .formatted(region.name, Descriptions.of(error)));
                     }
                     if (error.equals(RemoteCall.ApplyWrites.OUTDATED_ROUND)) {
                         simulation.happened(RareEvent.LATE_WRITES_FENCED);

@@ -9,7 +9,7 @@ import dev.stator.simulator.check.Violations;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
-import dev.stator.simulator.global.ReplicaLog.Row;
+import dev.stator.simulator.global.RegionLog.Row;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,7 +41,7 @@ final class VersionChecker {
 
     private final Simulation simulation;
     private final Violations violations;
-    private final SortedMap<String, Replica> replicas = new TreeMap<>();
+    private final SortedMap<String, RegionReplica> replicas = new TreeMap<>();
     private final Set<Row> known = new HashSet<>();
 
     /**
@@ -57,7 +57,7 @@ final class VersionChecker {
     /**
      * @param writeId zero for a delete
      */
-    record Write(PlacementKey key, long writeId) {
+    record ClientWrite(PlacementKey key, long writeId) {
         @Override
         public String toString() {
             return (writeId == 0 ? "the delete" : "write " + writeId) + " of key " + key;
@@ -66,27 +66,27 @@ final class VersionChecker {
 
     /**
      * @param seen the version that its key had when it was sent, if the region was a member
-     * @param madeBefore how many versions the region had made by then
+     * @param createdBefore how many versions the region had made by then
      */
-    record Sent(
-            Write write,
-            ReplicaLog log,
+    record SentWrite(
+            ClientWrite write,
+            RegionLog log,
             Optional<Version> seen,
             boolean isOfMember,
-            int madeBefore) {}
+            int createdBefore) {}
 
-    private record Acknowledged(Sent sent, long millis) {}
+    private record AcknowledgedWrite(SentWrite sent, long millis) {}
 
     VersionChecker(Simulation simulation, Violations violations) {
         this.simulation = simulation;
         this.violations = violations;
     }
 
-    Replica replicaIn(String region) {
-        return replicas.computeIfAbsent(region, Replica::new);
+    RegionReplica replicaIn(String region) {
+        return replicas.computeIfAbsent(region, RegionReplica::new);
     }
 
-    void knowClocks(BooleanSupplier wasAnyWrong) {
+    void setClockCheck(BooleanSupplier wasAnyWrong) {
         wasAnyClockWrong = wasAnyWrong;
     }
 
@@ -107,14 +107,14 @@ final class VersionChecker {
         known.add(row);
     }
 
-    private List<Replica> members() {
+    private List<RegionReplica> members() {
         return replicas.values().stream().filter(replica -> replica.isMember).toList();
     }
 
     /** Returns the first member that lacks the highest version of a key. */
     Optional<String> difference() {
         SortedMap<PlacementKey, Row> highest = new TreeMap<>();
-        for (Replica member : members()) {
+        for (RegionReplica member : members()) {
             member.log.rows.forEach((key, row) -> {
                 if (!(undercut.contains(key) && member.log.purged.contains(key))) {
                     highest.merge(
@@ -125,7 +125,7 @@ final class VersionChecker {
             });
         }
         for (Row row : highest.values()) {
-            for (Replica member : members()) {
+            for (RegionReplica member : members()) {
                 Row there = member.log.rows.get(row.key());
                 boolean hasNothing = there == null || member.log.purged.contains(row.key());
                 if (!row.equals(there) && !(hasNothing && row.item().isEmpty())) {
@@ -138,13 +138,13 @@ final class VersionChecker {
     }
 
     /** The table in one region. */
-    final class Replica implements ReplicaLog.Listener {
+    final class RegionReplica implements RegionLog.Listener {
         private final String region;
-        private final List<Row> made = new ArrayList<>();
-        private final List<Acknowledged> acknowledged = new ArrayList<>();
+        private final List<Row> created = new ArrayList<>();
+        private final List<AcknowledgedWrite> acknowledged = new ArrayList<>();
 
         /** How many versions each write may still get. */
-        private final Map<Write, Integer> open = new HashMap<>();
+        private final Map<ClientWrite, Integer> open = new HashMap<>();
 
         /** How many versions had been made when each key was last forgotten. */
         private final Map<PlacementKey, Integer> forgotten = new HashMap<>();
@@ -155,16 +155,16 @@ final class VersionChecker {
         /** By the id of a peer's replica, how many acknowledged writes are known to be there. */
         private final Map<String, Integer> arrived = new HashMap<>();
 
-        private ReplicaLog log;
+        private RegionLog log;
         private int logs;
         private boolean isMember;
 
-        private Replica(String region) {
+        private RegionReplica(String region) {
             this.region = region;
-            this.log = new ReplicaLog(region, 0);
+            this.log = new RegionLog(region, 0);
         }
 
-        ReplicaLog log() {
+        RegionLog log() {
             return log;
         }
 
@@ -178,7 +178,7 @@ final class VersionChecker {
         }
 
         /** The table has been deleted, or restored from a copy. */
-        void replaceLog(ReplicaLog next) {
+        void replaceLog(RegionLog next) {
             log = next;
             logs++;
             isMember = false;
@@ -210,23 +210,23 @@ final class VersionChecker {
                     .findFirst();
         }
 
-        Sent sending(Write write) {
+        SentWrite sending(ClientWrite write) {
             open.merge(write, 1, Integer::sum);
             Optional<Version> seen =
                     Optional.ofNullable(log.rows.get(write.key()))
                             .filter(_ -> isMember)
                             .map(Row::version);
-            return new Sent(write, log, seen, isMember, made.size());
+            return new SentWrite(write, log, seen, isMember, created.size());
         }
 
-        void refused(Sent sent) {
+        void refused(SentWrite sent) {
             open.merge(sent.write(), -1, Integer::sum);
         }
 
-        void acknowledged(Sent sent) {
+        void acknowledged(SentWrite sent) {
             boolean getsVersion = sent.isOfMember() ? isMember : sent.write().writeId() != 0;
             if (getsVersion && log.equals(sent.log())) {
-                acknowledged.add(new Acknowledged(sent, WallClock.trueMillis(simulation)));
+                acknowledged.add(new AcknowledgedWrite(sent, WallClock.trueMillis(simulation)));
             }
         }
 
@@ -253,7 +253,7 @@ final class VersionChecker {
                         && before != null
                         && row.version().isAbove(before.version())
                         && !row.equals(expiryOf(before))) {
-                    made.add(row);
+                    created.add(row);
                 }
                 return;
             }
@@ -263,10 +263,11 @@ final class VersionChecker {
             if (before != null && isKept(before, row)) {
                 return;
             }
-            made.add(row);
+            created.add(row);
             int left =
                     isGlobal
-                            ? open.merge(new Write(row.key(), row.writeId()), -1, Integer::sum)
+                            ? open.merge(
+                                    new ClientWrite(row.key(), row.writeId()), -1, Integer::sum)
                             : 0;
             if (left < 0
                     || row.version().timesKept() > 0
@@ -295,7 +296,7 @@ final class VersionChecker {
         @Override
         public void purged(Row tombstone) {
             simulation.happened(RareEvent.TOMBSTONE_PURGED);
-            for (Replica member : members()) {
+            for (RegionReplica member : members()) {
                 Row there = member.log.rows.get(tombstone.key());
                 if (isMember
                         && !undercut.contains(tombstone.key())
@@ -312,7 +313,7 @@ final class VersionChecker {
 
         @Override
         public void forgotten(PlacementKey key) {
-            forgotten.put(key, made.size());
+            forgotten.put(key, created.size());
         }
 
         @Override
@@ -325,13 +326,13 @@ final class VersionChecker {
         }
 
         /** Returns the place of a write's version among those that this region has made. */
-        private OptionalInt placeOf(Sent sent) {
-            for (int place = sent.madeBefore(); place < made.size(); place++) {
-                Row row = made.get(place);
-                if (sent.write().equals(new Write(row.key(), row.writeId()))
+        private OptionalInt indexOf(SentWrite sent) {
+            for (int index = sent.createdBefore(); index < created.size(); index++) {
+                Row row = created.get(index);
+                if (sent.write().equals(new ClientWrite(row.key(), row.writeId()))
                         && (undercut.contains(row.key())
                                 || sent.seen().map(row.version()::isAbove).orElse(true))) {
-                    return OptionalInt.of(place);
+                    return OptionalInt.of(index);
                 }
             }
             return OptionalInt.empty();
@@ -339,8 +340,8 @@ final class VersionChecker {
 
         /** Checks the acknowledged writes, once no transaction is under way. */
         void checkAcknowledged() {
-            for (Acknowledged each : acknowledged) {
-                if (placeOf(each.sent()).isEmpty()) {
+            for (AcknowledgedWrite each : acknowledged) {
+                if (indexOf(each.sent()).isEmpty()) {
                     violations.add(
                             Property.VERSIONS,
                             "%s has acknowledged %s, and has given it no version above %s"
@@ -360,35 +361,35 @@ final class VersionChecker {
         }
 
         /** Checks that a peer has the writes that were acknowledged here before a true time. */
-        void checkArrived(Replica peer, String peerId, long beforeMillis) {
-            int done = arrived.getOrDefault(peerId, 0);
+        void checkArrived(RegionReplica remote, String remoteId, long beforeMillis) {
+            int done = arrived.getOrDefault(remoteId, 0);
             for (;
                     done < acknowledged.size() && acknowledged.get(done).millis() < beforeMillis;
                     done++) {
-                Acknowledged each = acknowledged.get(done);
-                if (!hasReached(peer, each.sent())) {
+                AcknowledgedWrite each = acknowledged.get(done);
+                if (!hasReached(remote, each.sent())) {
                     violations.add(
                             Property.ARRIVALS,
                             "%s lacks %s, which %s acknowledged at %d, before %d"
                                     .formatted(
-                                            peer.region,
+                                            remote.region,
                                             each.sent().write(),
                                             region,
                                             each.millis(),
                                             beforeMillis));
                 }
             }
-            arrived.put(peerId, done);
+            arrived.put(remoteId, done);
         }
 
-        private boolean hasReached(Replica peer, Sent sent) {
-            OptionalInt place = placeOf(sent);
-            if (place.isEmpty()) {
+        private boolean hasReached(RegionReplica remote, SentWrite sent) {
+            OptionalInt index = indexOf(sent);
+            if (index.isEmpty()) {
                 return false;
             }
-            Row row = made.get(place.getAsInt());
-            Version there = peer.reached.get(row.key());
-            return place.getAsInt() < forgotten.getOrDefault(row.key(), 0)
+            Row row = created.get(index.getAsInt());
+            Version there = remote.reached.get(row.key());
+            return index.getAsInt() < forgotten.getOrDefault(row.key(), 0)
                     || (there != null && !row.version().isAbove(there))
                     || undercut.contains(row.key());
         }

@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
  * A leader answers that a condition failed as soon as it knows, from the image of a write that is
  * not committed and may never be.
  */
-final class AnswersUncommitted implements ShardPlant {
-    private final ShardGate gate;
-    private final Map<Place, Image> uncommitted = new HashMap<>();
+final class AnswersUncommitted implements ShardInterceptor {
+    private final ShardAccess shardAccess;
+    private final Map<GroupKey, UncommittedImage> uncommitted = new HashMap<>();
 
-    private record Place(GroupId group, PlacementKey key) {}
+    private record GroupKey(GroupId group, PlacementKey key) {}
 
-    private record Image(long lsn, @Nullable Item item) {}
+    private record UncommittedImage(long lsn, @Nullable Item item) {}
 
-    AnswersUncommitted(ShardGate gate) {
-        this.gate = gate;
+    AnswersUncommitted(ShardAccess shardAccess) {
+        this.shardAccess = shardAccess;
     }
 
     @Override
@@ -40,7 +40,7 @@ final class AnswersUncommitted implements ShardPlant {
         if (ReplicaRecordCodec.decode(record)
                 instanceof ReplicaRecord.Progress(GroupRecord.Appended(List<LogEntry> entries))) {
             for (LogEntry entry : entries) {
-                boolean proposedHere = entry.ballot().owner().equals(gate.self());
+                boolean proposedHere = entry.ballot().owner().equals(shardAccess.self());
                 if (entry.kind() == LogEntry.Kind.COMMAND && proposedHere) {
                     note(group, entry);
                 }
@@ -59,7 +59,8 @@ final class AnswersUncommitted implements ShardPlant {
                         case Command.Change.Put put -> put.item().item();
                         case Command.Change.Delete _ -> null;
                     };
-            uncommitted.put(new Place(group, change.key()), new Image(entry.lsn(), item));
+            uncommitted.put(
+                    new GroupKey(group, change.key()), new UncommittedImage(entry.lsn(), item));
         }
     }
 
@@ -71,7 +72,7 @@ final class AnswersUncommitted implements ShardPlant {
             case Command.TrackedChange tracked -> changes(CommandCodec.decode(tracked.change()));
             case Command.TransactionFinished finished ->
                     finished.change()
-                            .map(made -> changes(CommandCodec.decode(made)))
+                            .map(encoded -> changes(CommandCodec.decode(encoded)))
                             .orElse(List.of());
             case Command.Prepared _,
                     Command.IndexChanges _,
@@ -105,7 +106,7 @@ final class AnswersUncommitted implements ShardPlant {
                         GroupId group,
                         PartitionRequest.Write write,
                         var _)) {
-            Image image = uncommitted.get(new Place(group, write.key()));
+            UncommittedImage image = uncommitted.get(new GroupKey(group, write.key()));
             boolean fails =
                     image != null
                             && write.condition().isPresent()
@@ -113,7 +114,7 @@ final class AnswersUncommitted implements ShardPlant {
             if (fails) {
                 PartitionResponse failed =
                         new PartitionResponse.ConditionFailed(Optional.empty(), 0);
-                gate.send(
+                shardAccess.send(
                         new Envelope(
                                 envelope.to(),
                                 envelope.from(),

@@ -22,11 +22,11 @@ import java.util.TreeMap;
  * A leader counts its lease in the configuration that it has replaced: a member that has left
  * grants it in the place of the one that came.
  */
-final class CountsFormerMembers implements ShardPlant {
+final class CountsFormerMembers implements ShardInterceptor {
     /** Of the answers that are made here; real ones begin with one. */
-    private static final long MADE_HERE = 0;
+    private static final long FORGED_NUMBER = 0;
 
-    private final ShardGate gate;
+    private final ShardAccess shardAccess;
 
     /** Who came, with the one that left for it. */
     private final TreeMap<NodeId, NodeId> formerBySuccessor = new TreeMap<>();
@@ -34,10 +34,10 @@ final class CountsFormerMembers implements ShardPlant {
     /** The last heartbeat to each node, and the run that was last heard of it. */
     private final TreeMap<NodeId, Long> lastSequence = new TreeMap<>();
 
-    private final TreeMap<NodeId, Long> lastRun = new TreeMap<>();
+    private final TreeMap<NodeId, Long> lastIncarnation = new TreeMap<>();
 
-    CountsFormerMembers(ShardGate gate) {
-        this.gate = gate;
+    CountsFormerMembers(ShardAccess shardAccess) {
+        this.shardAccess = shardAccess;
     }
 
     @Override
@@ -81,9 +81,9 @@ final class CountsFormerMembers implements ShardPlant {
         if (envelope.message() instanceof Message.BetweenNodes(NodeMessage message)) {
             NodeId from = envelope.from().node();
             switch (message) {
-                case Heartbeat heartbeat -> lastRun.put(from, heartbeat.incarnation());
+                case Heartbeat heartbeat -> lastIncarnation.put(from, heartbeat.incarnation());
                 case HeartbeatAnswer answer -> {
-                    if (answer.number() != MADE_HERE) {
+                    if (answer.number() != FORGED_NUMBER) {
                         countForSuccessors(from, answer, envelope);
                     }
                 }
@@ -94,8 +94,8 @@ final class CountsFormerMembers implements ShardPlant {
 
     private void countForSuccessors(NodeId from, HeartbeatAnswer answer, Envelope envelope) {
         formerBySuccessor.forEach((successor, former) -> {
-            if (former.equals(from) && lastRun.containsKey(successor)) {
-                gate.deliver(inTheNameOf(successor, answer, envelope));
+            if (former.equals(from) && lastIncarnation.containsKey(successor)) {
+                shardAccess.deliver(inTheNameOf(successor, answer, envelope));
             }
         });
     }
@@ -106,10 +106,10 @@ final class CountsFormerMembers implements ShardPlant {
                 envelope.to(),
                 new Message.BetweenNodes(
                         new HeartbeatAnswer(
-                                lastRun.getOrDefault(successor, 0L),
+                                lastIncarnation.getOrDefault(successor, 0L),
                                 answer.leaderIncarnation(),
                                 lastSequence.getOrDefault(successor, 0L),
-                                MADE_HERE,
+                                FORGED_NUMBER,
                                 true,
                                 List.of())));
     }

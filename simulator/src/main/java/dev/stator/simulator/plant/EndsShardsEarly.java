@@ -11,7 +11,7 @@ import java.util.Set;
  * A partition that has ended a shard tells auto-admin that the next one begins some entries before
  * its place in the log.
  */
-final class EndsShardsEarly implements ShardPlant {
+final class EndsShardsEarly implements ShardInterceptor {
     private static final int ENTRIES = 10;
 
     /** Calls that ask for the end of a shard. */
@@ -27,19 +27,19 @@ final class EndsShardsEarly implements ShardPlant {
 
     @Override
     public Envelope leaving(Envelope envelope) {
-        return envelope.message() instanceof IndexMessage.TableDefined told
-                        && asked.remove(told.callId())
-                ? new Envelope(envelope.from(), envelope.to(), early(told))
+        return envelope.message() instanceof IndexMessage.TableDefined answer
+                        && asked.remove(answer.callId())
+                ? new Envelope(envelope.from(), envelope.to(), early(answer))
                 : envelope;
     }
 
-    private static IndexMessage early(IndexMessage.TableDefined told) {
+    private static IndexMessage early(IndexMessage.TableDefined answer) {
         return new IndexMessage.TableDefined(
-                told.callId(),
-                told.group(),
-                told.version(),
-                told.backfilled(),
-                told.stream()
+                answer.callId(),
+                answer.group(),
+                answer.version(),
+                answer.backfilled(),
+                answer.stream()
                         .map(shard ->
                                 new StreamBounds(
                                         shard.label(),

@@ -19,41 +19,41 @@ import org.jspecify.annotations.Nullable;
  * other one was evaluated on: it is held back until that one is answered and applied, and then
  * reads what the store held when it came.
  */
-final class EvaluatesOnOldImage implements ShardPlant {
+final class EvaluatesOnOldImage implements ShardInterceptor {
     /** From the answer until the store has it, mostly. */
     private static final long APPLIED_AFTER_NANOS = 20_000_000;
 
-    private final ShardGate gate;
-    private final Map<Place, InFlight> inFlight = new HashMap<>();
+    private final ShardAccess shardAccess;
+    private final Map<GroupKey, InFlight> inFlight = new HashMap<>();
 
     /** Whose write the shard was given last; it may read its item now. */
     private @Nullable InFlight reader;
 
-    private record Place(GroupId group, PlacementKey key) {}
+    private record GroupKey(GroupId group, PlacementKey key) {}
 
-    private record Caller(Address address, long callId) {}
+    private record CallKey(Address address, long callId) {}
 
-    private record Held(Envelope envelope, Caller caller, byte @Nullable [] image) {}
+    private record HeldWrite(Envelope envelope, CallKey caller, byte @Nullable [] image) {}
 
     /** The write to a key that is under way, and those behind it. */
     private static final class InFlight {
-        private final Place place;
-        private Caller caller;
+        private final GroupKey groupKey;
+        private CallKey caller;
         private byte @Nullable [] storeKey;
 
         /** The write itself, where it was held back. */
-        private @Nullable Held late;
+        private @Nullable HeldWrite late;
 
-        private final ArrayDeque<Held> held = new ArrayDeque<>();
+        private final ArrayDeque<HeldWrite> held = new ArrayDeque<>();
 
-        InFlight(Place place, Caller caller) {
-            this.place = place;
+        InFlight(GroupKey groupKey, CallKey caller) {
+            this.groupKey = groupKey;
             this.caller = caller;
         }
     }
 
-    EvaluatesOnOldImage(ShardGate gate) {
-        this.gate = gate;
+    EvaluatesOnOldImage(ShardAccess shardAccess) {
+        this.shardAccess = shardAccess;
     }
 
     @Override
@@ -68,20 +68,20 @@ final class EvaluatesOnOldImage implements ShardPlant {
                         var _))) {
             return Optional.of(envelope);
         }
-        Place place = new Place(group, write.key());
-        Caller caller = new Caller(envelope.from(), callId);
-        InFlight other = inFlight.get(place);
+        GroupKey groupKey = new GroupKey(group, write.key());
+        CallKey caller = new CallKey(envelope.from(), callId);
+        InFlight other = inFlight.get(groupKey);
         if (other != null && other.late != null && other.caller.equals(caller)) {
             reader = other;
             return Optional.of(envelope);
         }
         if (other != null && other.storeKey != null) {
-            other.held.add(new Held(envelope, caller, gate.read(other.storeKey)));
+            other.held.add(new HeldWrite(envelope, caller, shardAccess.read(other.storeKey)));
             return Optional.empty();
         }
         if (other == null) {
-            reader = new InFlight(place, caller);
-            inFlight.put(place, reader);
+            reader = new InFlight(groupKey, caller);
+            inFlight.put(groupKey, reader);
         }
         return Optional.of(envelope);
     }
@@ -89,19 +89,19 @@ final class EvaluatesOnOldImage implements ShardPlant {
     @Override
     public @Nullable Supplier<byte @Nullable []> reading(byte[] storeKey) {
         InFlight write = reader;
-        if (write == null || !StoreKey.placementKey(storeKey).equals(write.place.key())) {
+        if (write == null || !StoreKey.placementKey(storeKey).equals(write.groupKey.key())) {
             return null;
         }
         reader = null;
         write.storeKey = storeKey;
-        Held late = write.late;
+        HeldWrite late = write.late;
         return late == null ? null : late::image;
     }
 
     @Override
     public Envelope leaving(Envelope envelope) {
         if (envelope.message() instanceof Message.PartitionAnswer(long callId, var _)) {
-            Caller answered = new Caller(envelope.to(), callId);
+            CallKey answered = new CallKey(envelope.to(), callId);
             for (InFlight write : inFlight.values()) {
                 if (write.caller.equals(answered)) {
                     next(write);
@@ -113,13 +113,13 @@ final class EvaluatesOnOldImage implements ShardPlant {
     }
 
     private void next(InFlight write) {
-        Held next = write.held.poll();
+        HeldWrite next = write.held.poll();
         if (next == null) {
-            inFlight.remove(write.place);
+            inFlight.remove(write.groupKey);
             return;
         }
         write.caller = next.caller();
         write.late = next;
-        gate.deliverAfter(APPLIED_AFTER_NANOS, next.envelope());
+        shardAccess.deliverAfter(APPLIED_AFTER_NANOS, next.envelope());
     }
 }

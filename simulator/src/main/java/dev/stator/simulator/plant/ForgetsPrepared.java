@@ -14,19 +14,19 @@ import java.util.Optional;
  * What one transaction has prepared does not keep another one away: it is given up as soon as the
  * other one comes.
  */
-final class ForgetsPrepared implements ShardPlant {
+final class ForgetsPrepared implements ShardInterceptor {
     private static final long AFTERWARDS_NANOS = 1_000_000;
 
-    private final ShardGate gate;
-    private final Map<Place, TransactionId> prepared = new HashMap<>();
+    private final ShardAccess shardAccess;
+    private final Map<GroupKey, TransactionId> prepared = new HashMap<>();
 
     /** Of calls that nobody waits for. */
     private long callId = Long.MAX_VALUE;
 
-    private record Place(GroupId group, PlacementKey key) {}
+    private record GroupKey(GroupId group, PlacementKey key) {}
 
-    ForgetsPrepared(ShardGate gate) {
-        this.gate = gate;
+    ForgetsPrepared(ShardAccess shardAccess) {
+        this.shardAccess = shardAccess;
     }
 
     @Override
@@ -40,12 +40,12 @@ final class ForgetsPrepared implements ShardPlant {
                         var _))) {
             return Optional.of(envelope);
         }
-        Place place = new Place(group, prepare.key());
-        TransactionId other = prepared.put(place, prepare.intent().id());
+        GroupKey groupKey = new GroupKey(group, prepare.key());
+        TransactionId other = prepared.put(groupKey, prepare.intent().id());
         if (other == null || other.equals(prepare.intent().id())) {
             return Optional.of(envelope);
         }
-        gate.deliverAfter(AFTERWARDS_NANOS, envelope);
+        shardAccess.deliverAfter(AFTERWARDS_NANOS, envelope);
         return Optional.of(
                 new Envelope(
                         envelope.from(),

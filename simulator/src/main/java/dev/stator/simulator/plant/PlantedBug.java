@@ -167,44 +167,44 @@ public enum PlantedBug {
     }
 
     /** What sits at the ports of a shard that makes this mistake. */
-    public ShardPlant plantAt(ShardGate gate) {
+    public ShardInterceptor interceptor(ShardAccess shardAccess) {
         return switch (this) {
-            case READ_WITHOUT_LEASE -> new Rewriting.ReadsWithoutLease();
-            case FORGET_PROMISES -> new Rewriting.ForgetsPromises();
+            case READ_WITHOUT_LEASE -> new StatelessBugs.ReadsWithoutLease();
+            case FORGET_PROMISES -> new StatelessBugs.ForgetsPromises();
             case VOTE_TWICE -> new VotesTwice();
-            case FORGET_ACCEPTED -> new Rewriting.ForgetsAccepted();
+            case FORGET_ACCEPTED -> new StatelessBugs.ForgetsAccepted();
             case RECOVER_SLOT_BY_SLOT -> new RecoversSlotBySlot();
-            case RENEW_WITHDRAWN_LEASE -> new Rewriting.RenewsAllLeases();
-            case GRANT_TO_DEAF_LEADER -> new WrongElections.GrantsToDeafLeader();
-            case DENY_HEARD_LEADER -> new WrongElections.DeniesHeardLeader();
-            case EVALUATE_ON_OLD_IMAGE -> new EvaluatesOnOldImage(gate);
-            case ANSWER_UNCOMMITTED -> new AnswersUncommitted(gate);
-            case FORGET_PREPARED -> new ForgetsPrepared(gate);
-            case READ_IN_ONE_ROUND -> new ReadsInOneRound(gate);
-            case SWAP_IN_ONE_STEP -> new SwapsInOneStep(gate);
-            case VOTE_THOUGH_REMOVED -> new VotesThoughRemoved(gate);
-            case COUNT_FORMER_MEMBERS -> new CountsFormerMembers(gate);
+            case RENEW_WITHDRAWN_LEASE -> new StatelessBugs.RenewsAllLeases();
+            case GRANT_TO_DEAF_LEADER -> new ElectionBugs.GrantsOverOneWayLink();
+            case DENY_HEARD_LEADER -> new ElectionBugs.DeniesReachableLeader();
+            case EVALUATE_ON_OLD_IMAGE -> new EvaluatesOnOldImage(shardAccess);
+            case ANSWER_UNCOMMITTED -> new AnswersUncommitted(shardAccess);
+            case FORGET_PREPARED -> new ForgetsPrepared(shardAccess);
+            case READ_IN_ONE_ROUND -> new ReadsInOneRound(shardAccess);
+            case SWAP_IN_ONE_STEP -> new SwapsInOneStep(shardAccess);
+            case VOTE_THOUGH_REMOVED -> new VotesThoughRemoved(shardAccess);
+            case COUNT_FORMER_MEMBERS -> new CountsFormerMembers(shardAccess);
             case RESUME_ANOTHER_SNAPSHOT -> new ResumesAnotherSnapshot();
-            case KEEP_ENTRY_WITHOUT_CONTENT -> new Rewriting.EmptiesKeptEntries();
-            case SKIP_INDEX_CHANGE -> new Rewriting.SkipsIndexChanges();
-            case SKIP_HEALED_RECORD -> new Rewriting.SkipsHealedRecords();
-            case TRUST_SHORT_CHANGE_LOG -> new WrongChangeLogs.TrustsShortLog();
-            case END_UNKNOWN_SHARD -> new WrongChangeLogs.EndsUnknownShard();
-            case SKIP_SWEEP -> new Rewriting.ListsNoEntries();
+            case KEEP_ENTRY_WITHOUT_CONTENT -> new StatelessBugs.EmptiesKeptEntries();
+            case SKIP_INDEX_CHANGE -> new StatelessBugs.SkipsIndexChanges();
+            case SKIP_HEALED_RECORD -> new StatelessBugs.SkipsRepairedRecords();
+            case TRUST_SHORT_CHANGE_LOG -> new ChangeLogBugs.TrustsShortLog();
+            case END_UNKNOWN_SHARD -> new ChangeLogBugs.EndsUnknownShard();
+            case SKIP_SWEEP -> new StatelessBugs.ListsNoEntries();
             case END_SHARDS_EARLY -> new EndsShardsEarly();
-            case APPLY_OUT_OF_RANGE -> new WrongSplits.AppliesOutOfRange();
-            case SERVE_FROM_BOTH_HALVES -> new WrongSplits.ServesFromBoth();
-            case SKIP_RECORDS_AT_SPLIT -> new WrongSplits.SkipsRecords();
-            case REPEAT_RECORDS_AT_SPLIT -> new WrongSplits.RepeatsRecords();
-            case EXPIRE_RENEWED_ITEM -> new WrongExpiries.DeletesRenewed(gate);
-            case FORGET_FOUND_EXPIRIES -> new WrongExpiries.ForgetsFound();
-            case KEEP_OLD_EXPIRIES -> new WrongExpiries.KeepsOldTimes();
-            default -> ShardPlant.NOTHING;
+            case APPLY_OUT_OF_RANGE -> new SplitBugs.AppliesOutOfRange();
+            case SERVE_FROM_BOTH_HALVES -> new SplitBugs.ServesFromBoth();
+            case SKIP_RECORDS_AT_SPLIT -> new SplitBugs.SkipsRecords();
+            case REPEAT_RECORDS_AT_SPLIT -> new SplitBugs.RepeatsRecords();
+            case EXPIRE_RENEWED_ITEM -> new ExpiryBugs.DeletesRenewed(shardAccess);
+            case FORGET_FOUND_EXPIRIES -> new ExpiryBugs.ForgetsFound();
+            case KEEP_OLD_EXPIRIES -> new ExpiryBugs.KeepsOldTimes();
+            default -> ShardInterceptor.NOTHING;
         };
     }
 
     /** Whether peers let a node in whatever they have heard of its runs. */
-    public boolean admitsAnyRun() {
+    public boolean admitsAnyIncarnation() {
         return this == WIPED_DISK_VOTES || this == RESTORED_DISK_VOTES;
     }
 

@@ -13,21 +13,21 @@ import java.util.Set;
  * The versions of items that are read for a transaction are all told to be the same, so that the
  * second round of reads finds no change. Some reads take long, so that there are changes to find.
  */
-final class ReadsInOneRound implements ShardPlant {
+final class ReadsInOneRound implements ShardInterceptor {
     private static final long STEP_NANOS = 37_000_000;
     private static final long DELAY_NANOS_MAX = 150_000_000;
 
-    private final ShardGate gate;
+    private final ShardAccess shardAccess;
 
     /** Never iterated. */
-    private final Set<Caller> delayed = new HashSet<>();
+    private final Set<CallKey> delayed = new HashSet<>();
 
     private long delayNanos;
 
-    private record Caller(Address address, long callId) {}
+    private record CallKey(Address address, long callId) {}
 
-    ReadsInOneRound(ShardGate gate) {
-        this.gate = gate;
+    ReadsInOneRound(ShardAccess shardAccess) {
+        this.shardAccess = shardAccess;
     }
 
     @Override
@@ -40,12 +40,12 @@ final class ReadsInOneRound implements ShardPlant {
                                         var _,
                                         PartitionRequest.ReadVersion _,
                                         var _)
-                        && delayed.add(new Caller(envelope.from(), callId));
+                        && delayed.add(new CallKey(envelope.from(), callId));
         if (!first) {
             return Optional.of(envelope);
         }
         delayNanos = (delayNanos + STEP_NANOS) % DELAY_NANOS_MAX;
-        gate.deliverAfter(delayNanos, envelope);
+        shardAccess.deliverAfter(delayNanos, envelope);
         return Optional.empty();
     }
 

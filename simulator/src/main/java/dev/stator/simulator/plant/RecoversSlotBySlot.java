@@ -14,7 +14,7 @@ import java.util.Optional;
  * log it keeps the entries that its own log has there, and proposes them again in its own ballot,
  * though they were evaluated on another prefix.
  */
-final class RecoversSlotBySlot implements ShardPlant {
+final class RecoversSlotBySlot implements ShardInterceptor {
     private final ReplicaLogs logs = new ReplicaLogs();
 
     @Override

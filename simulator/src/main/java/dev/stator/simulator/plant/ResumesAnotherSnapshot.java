@@ -11,7 +11,7 @@ import java.util.Set;
  * A transfer that goes on from an earlier one sends the rest of its own, newer rows, and nothing of
  * what has changed in those of the earlier one.
  */
-final class ResumesAnotherSnapshot implements ShardPlant {
+final class ResumesAnotherSnapshot implements ShardInterceptor {
     private final Set<Long> resumed = new HashSet<>();
 
     @Override

@@ -21,14 +21,14 @@ import java.util.Optional;
  * A leader that exchanges members needs a majority of the new ones alone: what one of them confirms
  * counts for those that leave, too.
  */
-final class SwapsInOneStep implements ShardPlant {
-    private final ShardGate gate;
+final class SwapsInOneStep implements ShardInterceptor {
+    private final ShardAccess shardAccess;
 
     /** The last configuration that this node has written. */
     private final Map<GroupId, Configuration> configurations = new HashMap<>();
 
-    SwapsInOneStep(ShardGate gate) {
-        this.gate = gate;
+    SwapsInOneStep(ShardAccess shardAccess) {
+        this.shardAccess = shardAccess;
     }
 
     @Override
@@ -52,7 +52,7 @@ final class SwapsInOneStep implements ShardPlant {
             if (present != null && isNew(envelope.from().node(), present)) {
                 for (Member member : present.members()) {
                     if (!isAmong(present.successors(), member.node())) {
-                        gate.deliver(confirmation(envelope, member.node(), group, accepted));
+                        shardAccess.deliver(confirmation(envelope, member.node(), group, accepted));
                     }
                 }
             }

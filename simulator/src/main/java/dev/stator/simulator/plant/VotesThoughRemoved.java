@@ -15,14 +15,14 @@ import java.util.Set;
  * A node whose replica was removed from its group, and has forgotten its log, goes on answering
  * candidates: it hears no leader, and promises.
  */
-final class VotesThoughRemoved implements ShardPlant {
-    private final ShardGate gate;
+final class VotesThoughRemoved implements ShardInterceptor {
+    private final ShardAccess shardAccess;
 
     /** Groups that had a replica here. Never iterated. */
     private final Set<GroupId> removed = new HashSet<>();
 
-    VotesThoughRemoved(ShardGate gate) {
-        this.gate = gate;
+    VotesThoughRemoved(ShardAccess shardAccess) {
+        this.shardAccess = shardAccess;
     }
 
     @Override
@@ -66,8 +66,8 @@ final class VotesThoughRemoved implements ShardPlant {
         return Optional.of(envelope);
     }
 
-    private void answer(Envelope question, GroupId group, GroupMessage vote) {
-        gate.send(
-                new Envelope(question.to(), question.from(), new Message.Replication(group, vote)));
+    private void answer(Envelope request, GroupId group, GroupMessage vote) {
+        shardAccess.send(
+                new Envelope(request.to(), request.from(), new Message.Replication(group, vote)));
     }
 }

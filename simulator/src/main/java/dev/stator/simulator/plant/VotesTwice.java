@@ -14,7 +14,7 @@ import java.util.Optional;
  * An acceptor that has promised a higher ballot goes on voting in a lower one as well: where it
  * would refuse, it promises or confirms.
  */
-final class VotesTwice implements ShardPlant {
+final class VotesTwice implements ShardInterceptor {
     private final ReplicaLogs logs = new ReplicaLogs();
 
     /** Up to where the leader of a ballot has been sent entries by, to confirm them. */

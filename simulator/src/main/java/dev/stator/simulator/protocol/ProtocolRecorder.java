@@ -12,7 +12,7 @@ import dev.stator.replication.GroupRecord;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.simulator.cluster.ClusterObserver;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ public final class ProtocolRecorder implements ClusterObserver {
     private final List<ProtocolStep> steps = new ArrayList<>();
 
     /** Whether a replica that serves is to say so again: another one has promised something. */
-    private final Map<Integer, Boolean> saysAgain = new HashMap<>();
+    private final Map<Integer, Boolean> recordsAgain = new HashMap<>();
 
     private List<NodeId> members = List.of();
     private boolean ended;
@@ -80,13 +80,13 @@ public final class ProtocolRecorder implements ClusterObserver {
     }
 
     @Override
-    public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
+    public List<ShardMonitor> monitorsOf(SimulatedNode node, int shard) {
         members = node.cluster().nodeIds();
-        return List.of(new Watch(members.indexOf(node.id()) + 1));
+        return List.of(new Monitor(members.indexOf(node.id()) + 1));
     }
 
     /** One run of one shard; of its records and messages those of the group count. */
-    private final class Watch implements ShardWatch {
+    private final class Monitor implements ShardMonitor {
         private final int replica;
         private Ballot promised = Ballot.NONE;
         private long lastLsn;
@@ -98,7 +98,7 @@ public final class ProtocolRecorder implements ClusterObserver {
         private final List<ProtocolStep> beforeStart = new ArrayList<>();
         private ProtocolStep.@Nullable Settled settled;
 
-        Watch(int replica) {
+        Monitor(int replica) {
             this.replica = replica;
         }
 
@@ -109,7 +109,7 @@ public final class ProtocolRecorder implements ClusterObserver {
             return switch (record) {
                 case GroupRecord.Promised(Ballot ballot) -> {
                     promised = ballot;
-                    saysAgain.replaceAll((_, _) -> true);
+                    recordsAgain.replaceAll((_, _) -> true);
                     yield List.of();
                 }
                 case GroupRecord.Appended(List<LogEntry> entries) -> {
@@ -145,8 +145,8 @@ public final class ProtocolRecorder implements ClusterObserver {
         }
 
         @Override
-        public void recovered(GroupId recovered, ReplicaRecord whole) {
-            GroupRecord record = ofGroup(recovered, whole);
+        public void recovered(GroupId recovered, ReplicaRecord logged) {
+            GroupRecord record = ofGroup(recovered, logged);
             if (record != null) {
                 take(record);
             }
@@ -175,9 +175,9 @@ public final class ProtocolRecorder implements ClusterObserver {
         }
 
         @Override
-        public void written(GroupId written, ReplicaRecord whole) {
+        public void written(GroupId written, ReplicaRecord logged) {
             recordsWritten++;
-            GroupRecord record = ofGroup(written, whole);
+            GroupRecord record = ofGroup(written, logged);
             if (record instanceof GroupRecord.Appended(var added)
                     && added.stream().anyMatch(ProtocolRecorder::changesMembers)) {
                 end(); // Whose members stay the specification explains.
@@ -217,7 +217,7 @@ public final class ProtocolRecorder implements ClusterObserver {
                     if (to.equals(group) && started && hosted) {
                         add(
                                 new ProtocolStep.Received(
-                                        replica, said(accept), accept.entries().size()));
+                                        replica, headerOf(accept), accept.entries().size()));
                     }
                 }
                 case SnapshotMessage.SnapshotChunk chunk -> {
@@ -229,7 +229,7 @@ public final class ProtocolRecorder implements ClusterObserver {
             }
         }
 
-        private static ProtocolStep.Accept said(GroupMessage.Accept accept) {
+        private static ProtocolStep.Accept headerOf(GroupMessage.Accept accept) {
             return new ProtocolStep.Accept(
                     accept.ballot(),
                     accept.previousLsn(),
@@ -261,7 +261,7 @@ public final class ProtocolRecorder implements ClusterObserver {
                         add(
                                 new ProtocolStep.SentAccept(
                                         replica,
-                                        said(accept),
+                                        headerOf(accept),
                                         accept.previousBallot(),
                                         ballots(accept.entries())));
                 case GroupMessage.Accepted accepted ->
@@ -286,7 +286,7 @@ public final class ProtocolRecorder implements ClusterObserver {
         }
 
         @Override
-        public void settled(Supplier<List<ReplicaStatus>> replicas) {
+        public void eventEnded(Supplier<List<ReplicaStatus>> replicas) {
             if (!started) {
                 started(replicas);
             }
@@ -295,12 +295,12 @@ public final class ProtocolRecorder implements ClusterObserver {
             }
             for (ReplicaStatus status : replicas.get()) {
                 if (status.group().equals(group)) {
-                    say(status);
+                    recordStatus(status);
                 }
             }
         }
 
-        private void say(ReplicaStatus status) {
+        private void recordStatus(ReplicaStatus status) {
             ProtocolStep.Settled now =
                     new ProtocolStep.Settled(
                             replica,
@@ -308,10 +308,10 @@ public final class ProtocolRecorder implements ClusterObserver {
                             status.committedLsn(),
                             status.lastLsn(),
                             status.serves());
-            boolean again = status.serves() && saysAgain.getOrDefault(replica, false);
+            boolean again = status.serves() && recordsAgain.getOrDefault(replica, false);
             if (!now.equals(settled) || again) {
                 settled = now;
-                saysAgain.put(replica, false);
+                recordsAgain.put(replica, false);
                 add(now);
             }
         }

@@ -39,7 +39,8 @@ public sealed interface ProtocolStep {
     record SentPrepare(int replica, Ballot ballot) implements ProtocolStep {}
 
     /** A Promise leaves. */
-    record SentPromise(int replica, Ballot ballot, long lastLsn, Ballot lastBallot, long trimmedLsn)
+    record SentPromise(
+            int replica, Ballot ballot, long lastLsn, Ballot lastBallot, long truncatedLsn)
             implements ProtocolStep {}
 
     /** An Accept leaves; of its entries the ballots. */
@@ -54,7 +55,7 @@ public sealed interface ProtocolStep {
     record Received(int replica, Accept accept, int count) implements ProtocolStep {}
 
     /** What an Accept says besides its entries. */
-    record Accept(Ballot ballot, long previousLsn, long committedLsn, long trimLsn) {}
+    record Accept(Ballot ballot, long previousLsn, long committedLsn, long truncateLsn) {}
 
     /** An Accepted leaves. */
     record SentAccepted(int replica, Ballot ballot, long lsn) implements ProtocolStep {}

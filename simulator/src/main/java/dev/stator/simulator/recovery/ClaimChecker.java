@@ -9,9 +9,9 @@ import dev.stator.protocol.archive.RestorableSpans;
 import dev.stator.protocol.format.TimeRecord;
 import dev.stator.simulator.check.Property;
 import dev.stator.simulator.engine.RareEvent;
-import dev.stator.simulator.recovery.Promises.Moment;
-import dev.stator.simulator.recovery.Promises.Saved;
-import dev.stator.simulator.recovery.Promises.Table;
+import dev.stator.simulator.recovery.Expectations.ExpectedBackup;
+import dev.stator.simulator.recovery.Expectations.PointInTime;
+import dev.stator.simulator.recovery.Expectations.RecoverableTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,20 +27,20 @@ import java.util.stream.Stream;
  */
 final class ClaimChecker {
     /** Auto-admin takes this long to bring the result of a check into its records. */
-    private static final Duration REVIEW = Duration.ofSeconds(3);
+    private static final Duration RECORD_DELAY = Duration.ofSeconds(3);
 
-    private static final int MOMENTS_MAX = 4;
+    private static final int POINTS_MAX = 4;
 
     private final Site site;
-    private final Api api;
-    private final Promises promises;
-    private final Restores restores;
+    private final BlockingApi api;
+    private final Expectations expected;
+    private final RestoreRunner restores;
 
     ClaimChecker(Site site) {
         this.site = site;
         this.api = site.api;
-        this.promises = site.promises;
-        this.restores = new Restores(site);
+        this.expected = site.expected;
+        this.restores = new RestoreRunner(site);
     }
 
     /** Does what {@code scrub --now} does to the archive. */
@@ -48,20 +48,20 @@ final class ClaimChecker {
         api.until(
                 "a check of all objects",
                 () -> {
-                    Optional<Long> tenure = tenureOf(api.archive(true));
+                    Optional<Long> term = termOf(api.archive(true));
                     ArchiveListing after =
                             api.await(
                                     "the check's end",
                                     () ->
                                             Optional.of(api.archive())
-                                                    .filter(told -> !told.isChecking()));
-                    api.pass(REVIEW);
-                    return tenure.isPresent() && tenure.equals(tenureOf(after));
+                                                    .filter(reply -> !reply.isChecking()));
+                    api.sleep(RECORD_DELAY);
+                    return term.isPresent() && term.equals(termOf(after));
                 });
         site.note("has checked its objects");
     }
 
-    private static Optional<Long> tenureOf(ArchiveListing listing) {
+    private static Optional<Long> termOf(ArchiveListing listing) {
         return listing.status()
                 .filter(status -> status.state() == ArchiveStatus.State.OPEN)
                 .map(ArchiveStatus::token);
@@ -70,16 +70,17 @@ final class ClaimChecker {
     /**
      * No object is damaged, so all that was promised must be restored, and no loss may be reported.
      */
-    void checkWhole() {
+    void checkIntact() {
         List<String> lost = check();
         if (!lost.isEmpty()) {
-            throw new BrokenPromise(
+            throw new ViolationException(
                     Property.DURABILITY, "no object is missing or damaged, but " + lost.getFirst());
         }
         acceptUncoveredLosses();
         List<Loss> losses = api.losses();
         if (!losses.isEmpty()) {
-            throw new BrokenPromise(Property.LOSSES, "a false alarm: " + Api.describe(losses));
+            throw new ViolationException(
+                    Property.LOSSES, "a false alarm: " + BlockingApi.describe(losses));
         }
     }
 
@@ -97,22 +98,22 @@ final class ClaimChecker {
     /** Checks all claims, and returns the promises that the cluster rightly reports as lost. */
     List<String> check() {
         checkObjects();
-        promises.expire(api.nowMillis());
+        expected.expire(api.nowMillis());
         // All claims are read first, since a restore that fails may correct them.
         Map<String, Status> statuses = statuses();
         ArchiveListing listing = api.archive();
         List<Loss> losses = api.losses();
         losses.forEach(loss -> site.note("reports " + loss.detail()));
         List<String> lost = new ArrayList<>();
-        for (Saved backup : promises.backups) {
+        for (ExpectedBackup backup : expected.backups) {
             Status status = statuses.getOrDefault(backup.arn(), Status.DELETED);
             if (status == Status.DELETED) {
-                throw new BrokenPromise(
+                throw new ViolationException(
                         Property.DURABILITY, backup + " is gone, and nobody has deleted it");
             }
             Optional<String> failure = restores.failureOf(backup);
             if (status == Status.AVAILABLE) {
-                demand(backup + " is AVAILABLE", failure);
+                requireRestored(backup + " is AVAILABLE", failure);
             } else {
                 site.simulation.happened(RareEvent.BACKUP_LOST);
                 lost.add(
@@ -124,51 +125,51 @@ final class ClaimChecker {
                                 backup.isAmong(losses)));
             }
         }
-        for (Moment moment : List.copyOf(promises.moments)) {
-            Optional<String> failure = restores.failureOf(moment);
-            if (failure.isPresent() && !tenureOf(api.archive()).equals(tenureOf(listing))) {
+        for (PointInTime point : List.copyOf(expected.points)) {
+            Optional<String> failure = restores.failureOf(point);
+            if (failure.isPresent() && !termOf(api.archive()).equals(termOf(listing))) {
                 // A new tenure withholds a damaged earlier epoch until its own check has ended.
                 listing = api.archive();
                 losses = api.losses();
-                failure = restores.failureOf(moment);
+                failure = restores.failureOf(point);
             }
-            if (isInWindow(moment, listing)) {
-                demand(moment + " is in its window", failure);
+            if (isInWindow(point, listing)) {
+                requireRestored(point + " is in its window", failure);
             }
-            if (mayLateWatermarkTake(moment) && releaseIfClockRefuses(moment, failure)) {
+            if (mayLateWatermarkTake(point) && releaseIfClockRefuses(point, failure)) {
                 continue;
             }
-            boolean isReported = moment.isAmong(losses);
-            failure.ifPresent(why -> lost.add(reported(moment + " is lost: " + why, isReported)));
+            boolean isReported = point.isAmong(losses);
+            failure.ifPresent(why -> lost.add(reported(point + " is lost: " + why, isReported)));
         }
-        for (Table table : promises.tables) {
+        for (RecoverableTable table : expected.tables) {
             checkWindow(table, listing);
         }
         return lost;
     }
 
     /** After a restart, a slow clock's gap may grow by an hour, as docs/adr/clocks.md says. */
-    private boolean mayLateWatermarkTake(Moment moment) {
+    private boolean mayLateWatermarkTake(PointInTime point) {
         long hourMillis = TimeUnit.MICROSECONDS.toMillis(TimeRecord.AHEAD_BEFORE_MICROS);
         return site.corrections.stream()
                 .filter(correction -> correction.starts() < site.starts())
-                .map(Site.Correction::atMillis)
-                .anyMatch(at -> at - hourMillis <= moment.millis() && moment.millis() <= at);
+                .map(Site.ClockCorrection::atMillis)
+                .anyMatch(at -> at - hourMillis <= point.millis() && point.millis() <= at);
     }
 
     /**
      * Gives up the promise of a moment that is refused for a wrong clock, which must be reported.
      */
-    boolean releaseIfClockRefuses(Moment moment, Optional<String> failure) {
+    boolean releaseIfClockRefuses(PointInTime point, Optional<String> failure) {
         if (failure.filter(why -> why.contains(RestorableSpans.WRONG_CLOCK)).isEmpty()) {
             return false;
         }
-        checkWrongClockIsReported(moment);
-        promises.moments.remove(moment);
+        checkWrongClockIsReported(point);
+        expected.points.remove(point);
         return true;
     }
 
-    private void checkWrongClockIsReported(Moment lost) {
+    private void checkWrongClockIsReported(PointInTime lost) {
         boolean isFound =
                 api
                         .await("the archive's findings", () -> api.archive().status())
@@ -181,14 +182,14 @@ final class ClaimChecker {
 
     private static String reported(String loss, boolean isReported) {
         if (!isReported) {
-            throw new BrokenPromise(Property.LOSSES, "health does not report that " + loss);
+            throw new ViolationException(Property.LOSSES, "health does not report that " + loss);
         }
         return loss;
     }
 
-    static void demand(String claim, Optional<String> failure) {
+    static void requireRestored(String claim, Optional<String> failure) {
         if (failure.isPresent()) {
-            throw new BrokenPromise(
+            throw new ViolationException(
                     Property.CLAIMS, "%s, but is not restored: %s".formatted(claim, failure.get()));
         }
     }
@@ -196,13 +197,13 @@ final class ClaimChecker {
     /** Returns the status of each listed backup, by ARN. */
     Map<String, Status> statuses() {
         Map<String, Status> statuses = new TreeMap<>();
-        api.backups().forEach(told -> statuses.put(told.arn(), told.status()));
+        api.backups().forEach(reply -> statuses.put(reply.arn(), reply.status()));
         return statuses;
     }
 
-    static boolean isInWindow(Moment moment, ArchiveListing listing) {
-        return Site.windowOf(moment.table(), listing)
-                .filter(window -> Site.has(window, moment.millis()))
+    static boolean isInWindow(PointInTime point, ArchiveListing listing) {
+        return Site.windowOf(point.table(), listing)
+                .filter(window -> Site.has(window, point.millis()))
                 .isPresent();
     }
 
@@ -210,8 +211,9 @@ final class ClaimChecker {
      * Restores the latest moment, and another that is likely to lie at an edge. Two equal times
      * show an empty window.
      */
-    private void checkWindow(Table table, ArchiveListing listing) {
-        demand(table.name() + " shows a latest restorable time", restores.failureOfLatest(table));
+    private void checkWindow(RecoverableTable table, ArchiveListing listing) {
+        requireRestored(
+                table.name() + " shows a latest restorable time", restores.failureOfLatest(table));
         List<Long> micros = new ArrayList<>();
         Site.windowOf(table, listing)
                 .filter(window -> window.earliestMicros() < window.latestMicros())
@@ -224,66 +226,66 @@ final class ClaimChecker {
                             .forEach(gap ->
                                     micros.addAll(List.of(gap.fromMicros(), gap.toMicros())));
                 });
-        long earliestMillis = Promises.earliestMillis(table, api.nowMillis());
-        List<Moment> moments =
+        long earliestMillis = Expectations.earliestMillis(table, api.nowMillis());
+        List<PointInTime> points =
                 micros.stream()
                         .map(TimeUnit.MICROSECONDS::toMillis)
                         .flatMap(millis -> Stream.of(millis - 1, millis))
-                        .map(millis -> new Moment(table, Math.max(millis, earliestMillis)))
-                        .filter(moment -> isInWindow(moment, listing))
+                        .map(millis -> new PointInTime(table, Math.max(millis, earliestMillis)))
+                        .filter(point -> isInWindow(point, listing))
                         .toList();
-        if (!moments.isEmpty()) {
-            check(site.any(moments));
+        if (!points.isEmpty()) {
+            check(site.any(points));
         }
     }
 
     /** Restores a moment. That may fail only if the window lacks it. */
-    void check(Moment moment) {
-        boolean isClaimed = isInWindow(moment, api.archive());
-        Optional<String> failure = restores.failureOf(moment);
+    void check(PointInTime point) {
+        boolean isClaimed = isInWindow(point, api.archive());
+        Optional<String> failure = restores.failureOf(point);
         // A leader may tell of its clock's jump only after the moment was offered.
         boolean isTakenBack =
                 failure.filter(why -> why.contains(RestorableSpans.WRONG_CLOCK)).isPresent()
                         && isClaimed
-                        && !isInWindow(moment, api.archive());
-        if (isClaimed && !isTakenBack && !site.hasBoundTaken(moment)) {
-            demand(moment + " is in its window", failure);
+                        && !isInWindow(point, api.archive());
+        if (isClaimed && !isTakenBack && !site.isLostToSizeBound(point)) {
+            requireRestored(point + " is in its window", failure);
         }
     }
 
     /** Demands a new moment and a new backup, which the cluster owes from now on. */
-    void renew() {
+    void addPointAndBackup() {
         if (site.random.nextBoolean()) {
-            addMoment();
+            addPoint();
             addBackup();
         } else {
             addBackup();
-            addMoment();
+            addPoint();
         }
     }
 
     /** Deletes a table, awaits its system backup, and creates another. */
     void replaceTable(Runnable afterDeletion) {
-        Table table = site.any(promises.tables);
+        RecoverableTable table = site.any(expected.tables);
         long deletedMillis = api.nowMillis();
         site.delete(table);
         afterDeletion.run();
         site.awaitSystemBackup(table, deletedMillis);
         site.createTable();
-        site.writer.burst(Writer.BURST);
-        renew();
-        promises.expire(api.nowMillis());
+        site.writer.burst(BackgroundWriter.BURST);
+        addPointAndBackup();
+        expected.expire(api.nowMillis());
     }
 
-    private void addMoment() {
-        promises.moments.add(new Moment(site.any(promises.tables), site.awaitWindows()));
-        if (promises.moments.size() > MOMENTS_MAX) {
-            promises.moments.remove(site.any(promises.moments));
+    private void addPoint() {
+        expected.points.add(new PointInTime(site.any(expected.tables), site.awaitWindows()));
+        if (expected.points.size() > POINTS_MAX) {
+            expected.points.remove(site.any(expected.points));
         }
     }
 
     private void addBackup() {
-        Table table = site.any(promises.tables);
+        RecoverableTable table = site.any(expected.tables);
         api.until("a new backup of " + table.name(), () -> site.backUp(table));
     }
 }

@@ -7,11 +7,11 @@ import dev.stator.protocol.clock.ClockComparison;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.TimeRecord;
 import dev.stator.router.operations.admin.OperatorRequest;
-import dev.stator.simulator.cluster.SimulatedArchive.Keeping;
+import dev.stator.simulator.cluster.SimulatedArchive.StorageOptions;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
-import dev.stator.simulator.recovery.Promises.Moment;
-import dev.stator.simulator.recovery.Promises.Table;
+import dev.stator.simulator.recovery.Expectations.PointInTime;
+import dev.stator.simulator.recovery.Expectations.RecoverableTable;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -43,17 +43,17 @@ final class ClockIncidents {
     private static final long NOTICED_MILLIS = 2 * ClockComparison.SEND_EVERY_MILLIS;
 
     private final Site site;
-    private final Api api;
+    private final BlockingApi api;
     private final SplittableRandom random;
     private final ClaimChecker claims;
-    private final Restores restores;
+    private final RestoreRunner restores;
 
     ClockIncidents(Site site) {
         this.site = site;
         this.api = site.api;
         this.random = site.random;
         this.claims = new ClaimChecker(site);
-        this.restores = new Restores(site);
+        this.restores = new RestoreRunner(site);
     }
 
     /** One clock or all are wrong for some seconds. */
@@ -61,10 +61,11 @@ final class ClockIncidents {
         Duration size = site.any(ERRORS);
         Duration error = isAhead ? size : size.negated();
         boolean isAll = random.nextBoolean();
-        boolean followsMost = random.nextBoolean();
+        boolean followsMajority = random.nextBoolean();
         List<SimulatedNode> nodes =
                 isAll ? site.cluster.nodes() : List.of(site.any(site.cluster.nodes()));
-        site.cluster.dateAsAt(followsMost ? FeatureLevel.HIGHEST : FeatureLevel.TIME_RECORDS);
+        site.cluster.setLeadersLevel(
+                followsMajority ? FeatureLevel.HIGHEST : FeatureLevel.TIME_RECORDS);
         site.simulation.happened(
                 isAhead ? RareEvent.WALL_CLOCK_HOURS_AHEAD : RareEvent.WALL_CLOCK_HOURS_BEHIND);
         long beganMillis = api.nowMillis();
@@ -73,7 +74,7 @@ final class ClockIncidents {
         if (restarts) {
             site.restart();
         }
-        site.writer.burst(Writer.BURST);
+        site.writer.burst(BackgroundWriter.BURST);
         List<Long> times = new ArrayList<>(List.of(api.nowMillis()));
         Duration wrongFor = Duration.ofSeconds(20).dividedBy(1L << random.nextInt(6));
         long rightMillis = api.nowMillis() + wrongFor.toMillis();
@@ -81,39 +82,39 @@ final class ClockIncidents {
                 wrongFor.toNanos(),
                 () -> {
                     setClocks(nodes, Duration.ZERO);
-                    if (!isAhead && (isAll || !followsMost)) {
+                    if (!isAhead && (isAll || !followsMajority)) {
                         noteCorrection(size);
                     }
                 });
-        Operator operator = new Operator(isAll && isAhead, rightMillis);
-        List<Table> older = List.copyOf(site.promises.tables);
+        ClockConfirmer confirmer = new ClockConfirmer(isAll && isAhead, rightMillis);
+        List<RecoverableTable> older = List.copyOf(site.expected.tables);
         switch (random.nextInt(4)) {
-            case 0 -> site.backUp(site.any(site.promises.tables));
-            case 1 -> claims.replaceTable(() -> api.pass(wrongFor));
+            case 0 -> site.backUp(site.any(site.expected.tables));
+            case 1 -> claims.replaceTable(() -> api.sleep(wrongFor));
             default -> {}
         }
         if (isAll && !isAhead) {
             // A new table has no earlier time that the slow clocks could contradict.
-            site.promises.tables.stream()
+            site.expected.tables.stream()
                     .filter(table -> !older.contains(table))
                     .forEach(table -> table.writes().excuse(0, rightMillis + NOTICED_MILLIS));
         }
         api.until("right clocks", () -> api.nowMillis() > rightMillis);
-        site.writer.burst(Writer.BURST);
+        site.writer.burst(BackgroundWriter.BURST);
         times.add(api.nowMillis());
-        api.pass(Duration.ofSeconds(random.nextInt(5)));
+        api.sleep(Duration.ofSeconds(random.nextInt(5)));
         if (!(isAll && restarts)) {
-            restores.failureOf(new Moment(site.any(site.promises.tables), site.any(times)));
+            restores.failureOf(new PointInTime(site.any(site.expected.tables), site.any(times)));
         }
-        resume(operator, times);
-        site.cluster.dateAsAt(FeatureLevel.HIGHEST);
-        if (!isAll && followsMost) {
+        resume(confirmer, times);
+        site.cluster.setLeadersLevel(FeatureLevel.HIGHEST);
+        if (!isAll && followsMajority) {
             times.forEach(millis ->
-                    site.promises.moments.add(
-                            new Moment(
+                    site.expected.points.add(
+                            new PointInTime(
                                     site.any(
                                             older.stream()
-                                                    .filter(site.promises.tables::contains)
+                                                    .filter(site.expected.tables::contains)
                                                     .toList()),
                                     millis)));
         } else if (size.compareTo(SET_BACK_MAX) <= 0) {
@@ -133,22 +134,22 @@ final class ClockIncidents {
         if (random.nextInt(3) == 0) {
             // Downtime leaves the time of retention behind.
             site.stop();
-            api.pass(Duration.ofMinutes(20));
+            api.sleep(Duration.ofMinutes(20));
             site.start();
-            api.pass(Duration.ofMinutes(random.nextInt(2) * 3L));
+            api.sleep(Duration.ofMinutes(random.nextInt(2) * 3L));
         }
-        Keeping right = site.archive().keeping();
+        StorageOptions right = site.archive().storage();
         Duration error = site.any(ERRORS);
         List<Long> times = new ArrayList<>(List.of(site.awaitWindows()));
         site.stop();
         setClocks(site.cluster.nodes(), error.negated());
-        boolean keepsPlace = random.nextInt(3) == 0;
-        site.restart(keepsPlace ? right : right.at(site.newName("place")));
+        boolean keepsLocation = random.nextInt(3) == 0;
+        site.restart(keepsLocation ? right : right.at(site.newName("place")));
         site.createTable();
         for (int i = 0; i < 2; i++) {
             times.add(api.nowMillis());
-            site.writer.burst(2 * Writer.BURST);
-            api.pass(Duration.ofSeconds(random.nextInt(8)));
+            site.writer.burst(2 * BackgroundWriter.BURST);
+            api.sleep(Duration.ofSeconds(random.nextInt(8)));
         }
         boolean stops = random.nextInt(3) > 0;
         if (stops) {
@@ -160,14 +161,14 @@ final class ClockIncidents {
         }
         boolean movesOn = stops && random.nextInt(3) == 0;
         // A new table or epoch has no earlier time that the slow clocks could contradict.
-        List<Table> tables = site.promises.tables;
-        (keepsPlace && !movesOn ? List.of(tables.getLast()) : tables)
+        List<RecoverableTable> tables = site.expected.tables;
+        (keepsLocation && !movesOn ? List.of(tables.getLast()) : tables)
                 .forEach(table -> table.writes().excuse(0, api.nowMillis() + NOTICED_MILLIS));
         if (stops) {
             site.restart(movesOn ? right.at(site.newName("place")) : right);
         }
-        resume(new Operator(false, 0), times);
-        if (keepsPlace && site.archive().keeping().equals(right)) {
+        resume(new ClockConfirmer(false, 0), times);
+        if (keepsLocation && site.archive().storage().equals(right)) {
             release(
                     times.getFirst()
                             - (error.compareTo(SET_BACK_MAX) <= 0
@@ -175,8 +176,8 @@ final class ClockIncidents {
                                             : lostByLongSetBack(error, SET_BACK_MAX))
                                     .toMillis());
         } else {
-            site.hasMovedWhileBehind |= !keepsPlace;
-            site.promises.moments.clear();
+            site.hasMovedWhileBehind |= !keepsLocation;
+            site.expected.points.clear();
             api.losses().stream()
                     .filter(loss -> loss.kind() == LossKind.WINDOW)
                     .forEach(site::accept);
@@ -189,24 +190,24 @@ final class ClockIncidents {
         long beganMillis = api.nowMillis();
         site.stop(site.any(List.of(SimulatedNode.Crash.values())));
         setClocks(site.cluster.nodes(), error);
-        api.pass(Duration.ofSeconds(1));
+        api.sleep(Duration.ofSeconds(1));
         site.start();
         List<Long> times = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
-            site.writer.burst(Writer.BURST);
+            site.writer.burst(BackgroundWriter.BURST);
             times.add(api.nowMillis());
-            api.pass(Duration.ofSeconds(2 + 70L * random.nextInt(2)));
+            api.sleep(Duration.ofSeconds(2 + 70L * random.nextInt(2)));
         }
         site.stop(SimulatedNode.Crash.PROCESS);
         setClocks(site.cluster.nodes(), Duration.ZERO);
         // Nothing shows a clock that was ahead once its timestamps have passed.
         if (error.compareTo(MARGIN) < 0 || random.nextBoolean()) {
-            api.pass(error.plusSeconds(random.nextInt(300)));
-            site.promises.tables.forEach(
+            api.sleep(error.plusSeconds(random.nextInt(300)));
+            site.expected.tables.forEach(
                     table -> table.writes().excuse(beganMillis, api.nowMillis()));
         }
         site.start();
-        resume(new Operator(true, api.nowMillis()), times);
+        resume(new ClockConfirmer(true, api.nowMillis()), times);
         release(error.compareTo(SET_BACK_MAX) <= 0 ? beganMillis - AHEAD_BEFORE.toMillis() : 0);
     }
 
@@ -219,15 +220,15 @@ final class ClockIncidents {
 
     private void noteCorrection(Duration behind) {
         if (behind.compareTo(SET_BACK_MAX) > 0) {
-            site.corrections.add(new Site.Correction(api.nowMillis(), site.starts()));
+            site.corrections.add(new Site.ClockCorrection(api.nowMillis(), site.starts()));
         }
     }
 
     /** Confirms the clock again and again, from some seconds after its correction on. */
-    private final class Operator {
+    private final class ClockConfirmer {
         private boolean isNeeded;
 
-        Operator(boolean isNeeded, long rightMillis) {
+        ClockConfirmer(boolean isNeeded, long rightMillis) {
             this.isNeeded = isNeeded;
             confirmAfter(
                     Duration.ofMillis(Math.max(0, rightMillis - api.nowMillis()))
@@ -249,12 +250,12 @@ final class ClockIncidents {
     }
 
     /** Waits for new points in time, and restores those of the incident unless they are refused. */
-    private void resume(Operator operator, List<Long> times) {
+    private void resume(ClockConfirmer confirmer, List<Long> times) {
         claims.checkObjects();
         site.awaitWindows();
-        operator.isNeeded = false;
-        for (Table table : site.promises.tables) {
-            times.forEach(millis -> claims.check(new Moment(table, millis)));
+        confirmer.isNeeded = false;
+        for (RecoverableTable table : site.expected.tables) {
+            times.forEach(millis -> claims.check(new PointInTime(table, millis)));
         }
     }
 
@@ -266,9 +267,9 @@ final class ClockIncidents {
     /** The moments from one on may be refused for the clock, if health tells of that. */
     private void release(long fromMillis) {
         site.mayHaveClockGap = true;
-        for (Moment moment : List.copyOf(site.promises.moments)) {
-            if (moment.millis() >= fromMillis - MARGIN.toMillis()) {
-                claims.releaseIfClockRefuses(moment, restores.failureOf(moment));
+        for (PointInTime point : List.copyOf(site.expected.points)) {
+            if (point.millis() >= fromMillis - MARGIN.toMillis()) {
+                claims.releaseIfClockRefuses(point, restores.failureOf(point));
             }
         }
         claims.acceptUncoveredLosses();

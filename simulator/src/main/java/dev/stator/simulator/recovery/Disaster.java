@@ -10,12 +10,12 @@ import dev.stator.protocol.archive.ClusterRestore.Page;
 import dev.stator.protocol.archive.ClusterRestore.Query;
 import dev.stator.protocol.archive.ClusterRestore.State;
 import dev.stator.router.operations.ApiRequest;
+import dev.stator.simulator.check.Descriptions;
 import dev.stator.simulator.check.Property;
-import dev.stator.simulator.check.Words;
 import dev.stator.simulator.engine.RareEvent;
-import dev.stator.simulator.recovery.Promises.Moment;
-import dev.stator.simulator.recovery.Promises.Saved;
-import dev.stator.simulator.recovery.Promises.Table;
+import dev.stator.simulator.recovery.Expectations.ExpectedBackup;
+import dev.stator.simulator.recovery.Expectations.PointInTime;
+import dev.stator.simulator.recovery.Expectations.RecoverableTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ final class Disaster {
     private final long epoch;
 
     /** All windows have shown this moment. */
-    private final long promisedMillis;
+    private final long restorableMillis;
 
     private final boolean wasCopied;
 
@@ -35,10 +35,10 @@ final class Disaster {
     Disaster(Site lost, boolean wasCopied) {
         this.lost = lost;
         this.wasCopied = wasCopied;
-        promisedMillis = lost.awaitWindows();
+        restorableMillis = lost.awaitWindows();
         epoch = lost.api.archive().epoch().orElseThrow().id();
         if (lost.random.nextBoolean()) {
-            lost.backUp(lost.any(lost.promises.tables));
+            lost.backUp(lost.any(lost.expected.tables));
         }
         lost.writer.burst(lost.random.nextInt(30));
         lost.stop();
@@ -60,11 +60,11 @@ final class Disaster {
         Page plan = page(site, query, List.of());
         site.note("plans " + plan);
         long atMillis = plan.summary().atMillis();
-        if (!isDamaged && atMillis < promisedMillis) {
-            throw new BrokenPromise(
+        if (!isDamaged && atMillis < restorableMillis) {
+            throw new ViolationException(
                     Property.DURABILITY,
                     "the windows had %d, but the plan %s"
-                            .formatted(promisedMillis, describe(plan)));
+                            .formatted(restorableMillis, describe(plan)));
         }
         run(
                 site,
@@ -73,29 +73,30 @@ final class Disaster {
                         Optional.of(plan.summary().old().epoch()),
                         Optional.of(atMillis)),
                 plan);
-        lost.promises.expire(site.api.nowMillis());
-        for (Table table : lost.promises.tables) {
+        lost.expected.expire(site.api.nowMillis());
+        for (RecoverableTable table : lost.expected.tables) {
             if (isReady(plan, table.name(), isDamaged)) {
                 Map<String, Item> items = site.api.scan(table.name());
-                Restores.judge(new Moment(table, atMillis), items, site.api.nowMillis());
+                RestoreRunner.verify(new PointInTime(table, atMillis), items, site.api.nowMillis());
                 site.use(table.name(), items);
             }
         }
-        site.promises.restored.putAll(lost.promises.restored);
-        for (Saved backup : lost.promises.backups) {
+        site.expected.restored.putAll(lost.expected.restored);
+        for (ExpectedBackup backup : lost.expected.backups) {
             if (isReady(plan, backup.path(), isDamaged)) {
-                ClaimChecker.demand(backup + " is ready", new Restores(site).failureOf(backup));
-                site.promises.backups.add(backup);
+                ClaimChecker.requireRestored(
+                        backup + " is ready", new RestoreRunner(site).failureOf(backup));
+                site.expected.backups.add(backup);
             }
         }
         site.simulation.happened(RareEvent.CLUSTER_RESTORED);
         return site;
     }
 
-    private Query query(long run, Optional<Long> chosen, Optional<Long> atMillis) {
+    private Query query(long invocation, Optional<Long> chosen, Optional<Long> atMillis) {
         return new Query(
-                run,
-                lost.archive().keeping().place(),
+                invocation,
+                lost.archive().storage().location(),
                 Optional.of(lost.archive().cluster().toString()),
                 chosen,
                 atMillis,
@@ -110,12 +111,12 @@ final class Disaster {
                         .map(Entry::state)
                         .findFirst();
         if (state.isEmpty() || (state.get() != State.READY && !isDamaged)) {
-            throw new BrokenPromise(
+            throw new ViolationException(
                     Property.DURABILITY,
                     "the plan lacks %s: it %s".formatted(name, describe(plan)));
         }
         if (state.get() == State.LEFT_OUT && plan.summary().damage().isEmpty()) {
-            throw new BrokenPromise(
+            throw new ViolationException(
                     Property.LOSSES,
                     "the plan leaves %s out, and names no damage: it %s"
                             .formatted(name, describe(plan)));
@@ -134,7 +135,7 @@ final class Disaster {
                         if (ready.contains(entry.key())
                                 && !List.of(State.READY, State.RUNNING, State.DONE)
                                         .contains(entry.state())) {
-                            throw new BrokenPromise(
+                            throw new ViolationException(
                                     Property.CLAIMS,
                                     "it was ready, but is not restored: " + describe(entry));
                         }
@@ -153,11 +154,11 @@ final class Disaster {
     }
 
     private static Page page(Site site, Query query, List<String> begin) {
-        Api.Answer answer = ask(site, query, begin);
+        BlockingApi.Answer answer = ask(site, query, begin);
         return (Page)
                 planOf(answer)
                         .orElseThrow(() ->
-                                new BrokenPromise(
+                                new ViolationException(
                                         Property.DURABILITY, "there is no plan: " + answer));
     }
 
@@ -165,23 +166,23 @@ final class Disaster {
         return "restores the moment %d. Its entries: %s. Its damage: %s"
                 .formatted(
                         plan.summary().atMillis(),
-                        Words.list(plan.entries(), Disaster::describe),
-                        Words.list(plan.summary().damage(), damage -> damage));
+                        Descriptions.list(plan.entries(), Disaster::describe),
+                        Descriptions.list(plan.summary().damage(), damage -> damage));
     }
 
     private static String describe(Entry entry) {
         String detail = entry.detail().isEmpty() ? "" : " (" + entry.detail() + ")";
-        return entry.key() + " is " + Words.of(entry.state()) + detail;
+        return entry.key() + " is " + Descriptions.of(entry.state()) + detail;
     }
 
-    private static Optional<ClusterRestore.Answer> planOf(Api.Answer answer) {
-        return answer.as(Inquiry.Told.class)
-                .map(told -> ((AdminResponse.ClusterPlan) told.response()).answer());
+    private static Optional<ClusterRestore.Answer> planOf(BlockingApi.Answer answer) {
+        return answer.as(RawAdminRequest.Response.class)
+                .map(reply -> ((AdminResponse.ClusterPlan) reply.response()).answer());
     }
 
-    private static Api.Answer ask(Site site, Query query, List<String> begin) {
+    private static BlockingApi.Answer ask(Site site, Query query, List<String> begin) {
         ApiRequest request =
-                new Inquiry(
+                new RawAdminRequest(
                         Operation.RESTORE_CLUSTER,
                         new AdminRequest.RestoreCluster(query, 0, begin));
         return site.api.await(

@@ -25,9 +25,9 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** The history of a small cluster over days or weeks, with a few {@link Incident}s. */
+/** The history of a small cluster over days or weeks, with a few {@link RecoveryIncident}s. */
 public final class RecoveryHistory {
-    private static final List<Incident> KINDS = List.of(Incident.values());
+    private static final List<RecoveryIncident> KINDS = List.of(RecoveryIncident.values());
     private static final int INCIDENTS = 3;
     private static final int NODES = 3;
     private static final int TABLES = 2;
@@ -35,17 +35,18 @@ public final class RecoveryHistory {
     /** The writes of an outage overflow it. */
     private static final long SMALL_SPOOL_BYTES = 200_000;
 
-    private final Optional<Incident> first;
+    private final Optional<RecoveryIncident> first;
     private final boolean splits;
     private final Simulation simulation;
     private final SplittableRandom random;
     private final Violations violations;
-    private final List<Incident> begun = new ArrayList<>();
+    private final List<RecoveryIncident> begun = new ArrayList<>();
 
     /**
      * @param first empty where the seed decides
      */
-    public RecoveryHistory(Simulation simulation, Optional<Incident> first, boolean splits) {
+    public RecoveryHistory(
+            Simulation simulation, Optional<RecoveryIncident> first, boolean splits) {
         this.first = first;
         this.splits = splits;
         this.simulation = simulation;
@@ -54,14 +55,14 @@ public final class RecoveryHistory {
     }
 
     /** Returns the incidents that have begun. */
-    public List<Incident> incidents() {
+    public List<RecoveryIncident> incidents() {
         return List.copyOf(begun);
     }
 
     /** Runs the history to its end or its first violation. */
     public List<Violation> run(PlantedBug bug, long incidentsMax) {
-        UsualConditions calm = UsualConditions.CALM.withBacklogs();
-        UsualConditions usual = splits ? calm.withSplits(TimeUnit.SECONDS.toNanos(5)) : calm;
+        UsualConditions plain = UsualConditions.DEFAULT.withBacklogs();
+        UsualConditions usual = splits ? plain.withSplits(TimeUnit.SECONDS.toNanos(5)) : plain;
         SimulatedCluster.Setup setup =
                 new SimulatedCluster.Setup(NODES, 0, false, 1, Timing.DEFAULT, usual, bug);
         Site site =
@@ -75,13 +76,13 @@ public final class RecoveryHistory {
             for (int i = 0; i < TABLES; i++) {
                 site.createTable();
             }
-            Incidents incidents = new Incidents(site);
+            IncidentRunner incidents = new IncidentRunner(site);
             while (begun.size() < Math.min(INCIDENTS, incidentsMax)) {
-                Incident drawn = KINDS.get(random.nextInt(KINDS.size()));
+                RecoveryIncident drawn = KINDS.get(random.nextInt(KINDS.size()));
                 begun.add(begun.isEmpty() ? first.orElse(drawn) : drawn);
                 incidents = incidents.run(begun.getLast());
             }
-        } catch (BrokenPromise e) {
+        } catch (ViolationException e) {
             if (violations.isEmpty()) {
                 violations.add(e.property(), "after %s, %s".formatted(begun, e.getMessage()));
             }
@@ -92,7 +93,7 @@ public final class RecoveryHistory {
     private SimulatedArchive drawArchive() {
         byte[] secret = new byte[ArchiveKey.BYTES];
         random.nextBytes(secret);
-        SimulatedArchive.Keeping usual = SimulatedArchive.Keeping.USUAL;
+        SimulatedArchive.StorageOptions usual = SimulatedArchive.StorageOptions.USUAL;
         // In a third of the histories, manifests have sections and pauses.
         int sectionGroups = secret[0] % 3 == 0 ? 2 : usual.sectionGroups();
         return new SimulatedArchive(
@@ -105,8 +106,8 @@ public final class RecoveryHistory {
                 1_000 + random.nextLong(2_000),
                 random.nextInt(3) * 500L,
                 random.nextBoolean() ? SMALL_SPOOL_BYTES : Long.MAX_VALUE / 4,
-                new SimulatedArchive.Keeping(
-                        usual.place(),
+                new SimulatedArchive.StorageOptions(
+                        usual.location(),
                         0,
                         random.nextBoolean() ? usual.periodMicros() : TimeUnit.DAYS.toMicros(1),
                         sectionGroups));

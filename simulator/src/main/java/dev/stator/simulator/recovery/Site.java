@@ -22,8 +22,8 @@ import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
-import dev.stator.simulator.recovery.Promises.Saved;
-import dev.stator.simulator.recovery.Promises.Table;
+import dev.stator.simulator.recovery.Expectations.ExpectedBackup;
+import dev.stator.simulator.recovery.Expectations.RecoverableTable;
 import dev.stator.simulator.workload.TableCreation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,17 +45,17 @@ final class Site {
     final SimulatedCluster cluster;
     final Simulation simulation;
     final SplittableRandom random;
-    final Api api;
-    final Promises promises = new Promises();
-    final Writer writer;
+    final BlockingApi api;
+    final Expectations expected = new Expectations();
+    final BackgroundWriter writer;
 
     /** Whether an epoch was begun and left while all clocks were behind. */
     boolean hasMovedWhileBehind;
 
     /** Clocks that were far behind were set right, after so many starts of nodes. */
-    record Correction(long atMillis, long starts) {}
+    record ClockCorrection(long atMillis, long starts) {}
 
-    final List<Correction> corrections = new ArrayList<>();
+    final List<ClockCorrection> corrections = new ArrayList<>();
 
     /** Whether wrong clocks may have left a gap in a recovery window. */
     boolean mayHaveClockGap;
@@ -71,9 +71,9 @@ final class Site {
         this.archive = archive;
         this.simulation = cluster.simulation();
         this.random = simulation.split();
-        this.api = new Api(cluster);
-        this.writer = new Writer(simulation, api, promises.tables);
-        cluster.putAtEase();
+        this.api = new BlockingApi(cluster);
+        this.writer = new BackgroundWriter(simulation, api, expected.tables);
+        cluster.setLowUsage();
         cluster.splitUpTo(PARTITIONS_MAX + 1);
     }
 
@@ -96,7 +96,7 @@ final class Site {
     // ---- Machines
 
     void start() {
-        note("starts with " + archive.keeping());
+        note("starts with " + archive.storage());
         isUp = true;
         cluster.addArchive(archive);
         cluster.nodes().forEach(SimulatedNode::start);
@@ -116,13 +116,13 @@ final class Site {
     }
 
     void restart() {
-        restart(archive.keeping());
+        restart(archive.storage());
     }
 
-    void restart(SimulatedArchive.Keeping keeping) {
+    void restart(SimulatedArchive.StorageOptions storage) {
         stop();
-        archive = archive.withKeeping(keeping);
-        api.pass(Duration.ofSeconds(1));
+        archive = archive.withStorage(storage);
+        api.sleep(Duration.ofSeconds(1));
         start();
     }
 
@@ -141,10 +141,10 @@ final class Site {
     }
 
     /** Lets a long time pass at no cost: the processes stand still, and all clocks go on. */
-    static void sleep(Duration time, List<Site> running) {
+    static void fastForward(Duration time, List<Site> running) {
         Site first = running.getFirst();
         running.forEach(site -> site.writer.stop());
-        first.api.pass(Duration.ofMillis(100));
+        first.api.sleep(Duration.ofMillis(100));
         first.api.until(
                 "all nodes",
                 () ->
@@ -153,19 +153,20 @@ final class Site {
                                 .allMatch(SimulatedNode::isRunning));
         first.note(time.toHours() + " hours pass");
         running.forEach(site -> site.cluster.nodes().forEach(node -> node.pause(time.toNanos())));
-        first.api.pass(time);
+        first.api.sleep(time);
         running.forEach(site -> site.writer.start());
-        first.api.pass(Duration.ofSeconds(8));
+        first.api.sleep(Duration.ofSeconds(8));
     }
 
     /** Returns a cluster with copies of the directories of this one, which must be stopped. */
     Site copy() {
         Site copy = new Site(newName("copy"), cluster.copy(), archive);
-        promises.tables.forEach(table ->
-                copy.promises.tables.add(
-                        new Table(table.name(), table.periodDays(), table.writes().copy())));
-        copy.promises.backups.addAll(promises.backups);
-        copy.promises.restored.putAll(promises.restored);
+        expected.tables.forEach(table ->
+                copy.expected.tables.add(
+                        new RecoverableTable(
+                                table.name(), table.periodDays(), table.writes().copy())));
+        copy.expected.backups.addAll(expected.backups);
+        copy.expected.restored.putAll(expected.restored);
         return copy;
     }
 
@@ -193,19 +194,20 @@ final class Site {
         int days = any(PERIODS_DAYS);
         api.get(new UpdateContinuousBackupsRequest(table, days), ApiResponse.class);
         note("%s has a period of %d days".formatted(table, days));
-        promises.tables.add(new Table(table, days, new WriteLog(items)));
+        expected.tables.add(new RecoverableTable(table, days, new WriteLog(items)));
     }
 
     void shortenPeriods() {
-        promises.tables.replaceAll(table -> new Table(table.name(), 1, table.writes()));
-        promises.tables.forEach(table ->
+        expected.tables.replaceAll(table -> new RecoverableTable(table.name(), 1, table.writes()));
+        expected.tables.forEach(table ->
                 api.get(new UpdateContinuousBackupsRequest(table.name(), 1), ApiResponse.class));
     }
 
     /** Returns whether the backup has become available. */
-    boolean backUp(Table table) {
+    boolean backUp(RecoverableTable table) {
         long calledMillis = api.nowMillis();
-        Api.Answer answer = api.ask(new BackupRequest.Create(table.name(), newName("backup")));
+        BlockingApi.Answer answer =
+                api.ask(new BackupRequest.Create(table.name(), newName("backup")));
         String arn =
                 answer.as(CreateBackupResponse.class)
                         .map(created -> created.backup().arn())
@@ -213,31 +215,33 @@ final class Site {
         if (arn == null) {
             return false;
         }
-        api.until(arn, () -> api.backup(arn).filter(told -> told.backup().isCreating()).isEmpty());
-        if (api.backup(arn).filter(told -> told.status() == Status.AVAILABLE).isEmpty()) {
+        api.until(
+                arn, () -> api.backup(arn).filter(reply -> reply.backup().isCreating()).isEmpty());
+        if (api.backup(arn).filter(reply -> reply.status() == Status.AVAILABLE).isEmpty()) {
             return false;
         }
         note("has created " + arn);
-        promises.backups.add(
-                new Saved(arn, table.writes(), calledMillis, api.nowMillis(), Long.MAX_VALUE));
-        if (promises.backups.size() > BACKUPS_MAX) {
-            delete(any(promises.backups));
+        expected.backups.add(
+                new ExpectedBackup(
+                        arn, table.writes(), calledMillis, api.nowMillis(), Long.MAX_VALUE));
+        if (expected.backups.size() > BACKUPS_MAX) {
+            delete(any(expected.backups));
         }
         return true;
     }
 
     /** A system backup refuses that, and stays. */
-    void delete(Saved backup) {
-        Api.Answer answer = api.ask(new BackupRequest.Delete(backup.arn()));
+    void delete(ExpectedBackup backup) {
+        BlockingApi.Answer answer = api.ask(new BackupRequest.Delete(backup.arn()));
         if (answer.response().isPresent() || answer.is(ApiError.BackupNotFound.class)) {
             note("has deleted " + backup);
-            promises.backups.remove(backup);
+            expected.backups.remove(backup);
         }
     }
 
-    void delete(Table table) {
+    void delete(RecoverableTable table) {
         note("deletes " + table.name());
-        promises.tables.remove(table);
+        expected.tables.remove(table);
         api.ask(new DeleteTableRequest(table.name()));
     }
 
@@ -245,8 +249,8 @@ final class Site {
      * Waits for the system backup of a deleted table. It has all writes, unless it says that it is
      * short.
      */
-    void awaitSystemBackup(Table table, long deletedMillis) {
-        BackupResponse told =
+    void awaitSystemBackup(RecoverableTable table, long deletedMillis) {
+        BackupResponse reply =
                 api.await(
                         "the system backup of " + table.name(),
                         () ->
@@ -259,16 +263,16 @@ final class Site {
                                                                 .name()
                                                                 .equals(table.name()))
                                         .findFirst());
-        boolean isShort = told.backup().isShort();
-        note("has " + told.arn() + (isShort ? ", which is short" : ""));
+        boolean isShort = reply.backup().isShort();
+        note("has " + reply.arn() + (isShort ? ", which is short" : ""));
         long fromMillis =
                 isShort
                         ? TimeUnit.MICROSECONDS.toMillis(
-                                told.backup().restorePoint().orElseThrow().atMicros())
+                                reply.backup().restorePoint().orElseThrow().atMicros())
                         : api.nowMillis();
-        promises.backups.add(
-                new Saved(
-                        told.arn(),
+        expected.backups.add(
+                new ExpectedBackup(
+                        reply.arn(),
                         table.writes(),
                         fromMillis,
                         api.nowMillis(),
@@ -288,7 +292,7 @@ final class Site {
     }
 
     /** Returns the window that operators are shown. */
-    static Optional<ArchiveStatus.Window> windowOf(Table table, ArchiveListing listing) {
+    static Optional<ArchiveStatus.Window> windowOf(RecoverableTable table, ArchiveListing listing) {
         return listing.tables().stream()
                 .filter(each -> each.name().equals(table.name()))
                 .findFirst()
@@ -298,10 +302,10 @@ final class Site {
     /**
      * A bound of size shortens windows at any time, also before a restore has pinned its moment.
      */
-    boolean hasBoundTaken(Promises.Moment moment) {
-        return archive.keeping().sizeBoundBytes() > 0
-                && windowOf(moment.table(), api.archive())
-                        .filter(window -> has(window, moment.millis()))
+    boolean isLostToSizeBound(Expectations.PointInTime point) {
+        return archive.storage().sizeBoundBytes() > 0
+                && windowOf(point.table(), api.archive())
+                        .filter(window -> has(window, point.millis()))
                         .isEmpty();
     }
 
@@ -317,14 +321,14 @@ final class Site {
                             listing.tables().stream()
                                     .filter(each ->
                                             each.name().isEmpty()
-                                                    || promises.tables.stream()
+                                                    || expected.tables.stream()
                                                             .anyMatch(table ->
                                                                     table.name()
                                                                             .equals(each.name())))
                                     .toList();
                     return candidates.stream()
                             .filter(millis ->
-                                    wanted.size() > promises.tables.size()
+                                    wanted.size() > expected.tables.size()
                                             && wanted.stream()
                                                     .allMatch(each ->
                                                             each.window()

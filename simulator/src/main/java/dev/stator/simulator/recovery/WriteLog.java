@@ -23,12 +23,12 @@ final class WriteLog {
     private static final long NEVER = Long.MAX_VALUE;
 
     /** A put or a delete. Without an acknowledgement it may take effect at any later time. */
-    static final class Write {
+    static final class LoggedWrite {
         private final Optional<Item> item;
         private final long calledMillis;
         private long acknowledgedMillis = NEVER;
 
-        private Write(Optional<Item> item, long calledMillis) {
+        private LoggedWrite(Optional<Item> item, long calledMillis) {
             this.item = item;
             this.calledMillis = calledMillis;
         }
@@ -43,7 +43,7 @@ final class WriteLog {
         }
     }
 
-    private final SortedMap<String, List<Write>> writes = new TreeMap<>();
+    private final SortedMap<String, List<LoggedWrite>> writes = new TreeMap<>();
 
     /** The ends of the times in which all clocks were wrong unnoticed, by their beginnings. */
     private final NavigableMap<Long, Long> unnoticed = new TreeMap<>();
@@ -74,13 +74,13 @@ final class WriteLog {
     /**
      * @param item empty for a delete
      */
-    Write called(String key, Optional<Item> item, long millis) {
-        Write write = new Write(item, millis);
+    LoggedWrite called(String key, Optional<Item> item, long millis) {
+        LoggedWrite write = new LoggedWrite(item, millis);
         writes.computeIfAbsent(key, _ -> new ArrayList<>()).add(write);
         return write;
     }
 
-    void refused(String key, Write write) {
+    void refused(String key, LoggedWrite write) {
         Objects.requireNonNull(writes.get(key)).remove(write);
     }
 
@@ -93,8 +93,8 @@ final class WriteLog {
         keys.addAll(copy.keySet());
         for (String key : keys) {
             Optional<Item> found = Optional.ofNullable(copy.get(key));
-            List<Write> calls = writes.getOrDefault(key, List.of());
-            Optional<Write> due =
+            List<LoggedWrite> calls = writes.getOrDefault(key, List.of());
+            Optional<LoggedWrite> due =
                     calls.reversed().stream()
                             .filter(write ->
                                     write.acknowledgedMillis < fromMillis - PRECISION_MILLIS)
@@ -114,7 +114,7 @@ final class WriteLog {
                                         key,
                                         describe(found),
                                         fromMillis,
-                                        due.map(Write::toString).orElse("no item")));
+                                        due.map(LoggedWrite::toString).orElse("no item")));
             }
         }
         return Optional.empty();

@@ -24,7 +24,7 @@ final class Accounts {
     private static final int UNKNOWN_OUTCOMES_MAX = 8;
 
     private final List<ItemKey> used = new ArrayList<>();
-    private final Map<ItemKey, Seen> lastSeen = new HashMap<>();
+    private final Map<ItemKey, SeenVersion> lastSeen = new HashMap<>();
     private List<ItemKey> current = List.of();
     private int generation;
     private int calls;
@@ -35,9 +35,9 @@ final class Accounts {
      *
      * @param version the identifier of the write that made it
      */
-    record Seen(Guard guard, long version) {}
+    record SeenVersion(Guard guard, long version) {}
 
-    private static final Seen NEVER = new Seen(Guard.ABSENT, Transaction.ABSENT);
+    private static final SeenVersion NEVER = new SeenVersion(Guard.ABSENT, Transaction.ABSENT);
 
     /** Those of now. */
     List<ItemKey> current() {
@@ -81,10 +81,10 @@ final class Accounts {
 
     /** A client saw the item, or made it, with this value. */
     void saw(ItemKey key, long token, long version) {
-        lastSeen.put(key, new Seen(new Guard.TokenIs(token), version));
+        lastSeen.put(key, new SeenVersion(new Guard.TokenIs(token), version));
     }
 
-    Seen lastSeen(ItemKey key) {
+    SeenVersion lastSeen(ItemKey key) {
         return lastSeen.getOrDefault(key, NEVER);
     }
 }

@@ -117,15 +117,15 @@ public final class ApiCalls {
     }
 
     /** What an item must be like, though nothing is done to it. */
-    public record Check(ItemKey key, Guard guard) {}
+    public record ItemCheck(ItemKey key, Guard guard) {}
 
     public static ApiRequest transaction(
-            List<Write> writes, List<Check> checks, Optional<String> clientRequestToken) {
+            List<Write> writes, List<ItemCheck> checks, Optional<String> clientRequestToken) {
         List<TransactWriteItem> items = new ArrayList<>();
         for (Write write : writes) {
             items.add(transacted(write));
         }
-        for (Check check : checks) {
+        for (ItemCheck check : checks) {
             SequencedMap<String, AttributeValue> values = new LinkedHashMap<>();
             WriteCondition condition = condition(check.guard(), values);
             items.add(

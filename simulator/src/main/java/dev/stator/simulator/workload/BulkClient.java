@@ -59,8 +59,8 @@ final class BulkClient {
         connection.send(
                 "bulk put",
                 ApiCalls.write(write, ReturnValue.NONE, ITEM_BYTES),
-                end -> {
-                    if (end instanceof Connection.End.Served) {
+                result -> {
+                    if (result instanceof Connection.Result.Served) {
                         workload.written(write);
                         if (left > 1) {
                             write(left - 1);

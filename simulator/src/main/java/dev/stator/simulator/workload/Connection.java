@@ -31,21 +31,21 @@ final class Connection {
     private int home;
 
     /** How a request ended. */
-    sealed interface End {
-        record Served(ApiResponse response) implements End {}
+    sealed interface Result {
+        record Served(ApiResponse response) implements Result {}
 
-        record ConditionFailed() implements End {}
+        record ConditionFailed() implements Result {}
 
         /** A transaction did nothing. One reason for each action. */
-        record Canceled(List<CancellationReason> reasons) implements End {}
+        record Canceled(List<CancellationReason> reasons) implements Result {}
 
         /** Certainly nothing was done. */
-        record NothingDone() implements End {}
+        record NothingDone() implements Result {}
 
-        record Unknown() implements End {}
+        record Unknown() implements Result {}
 
         /** Nothing was done, for a reason that lies in the request or the table. */
-        record Refused(ApiError error) implements End {}
+        record Refused(ApiError error) implements Result {}
     }
 
     /** For requests that nothing is wrong with, about tables that are always there. */
@@ -81,26 +81,30 @@ final class Connection {
     }
 
     /** Uses another router only while that of its node is down. */
-    static Connection staying(Workload workload, SplittableRandom random, int home) {
+    static Connection pinned(Workload workload, SplittableRandom random, int home) {
         return new Connection(workload, random, home, false, 0);
     }
 
     /**
      * @param kind of the request, for the tally
      */
-    void send(String kind, ApiRequest request, Consumer<End> then) {
+    void send(String kind, ApiRequest request, Consumer<Result> then) {
         send(kind, request, Optional.empty(), then);
     }
 
     /**
      * @param signed empty for the internal key
      */
-    void send(String kind, ApiRequest request, Optional<SignedRequest> signed, Consumer<End> then) {
+    void send(
+            String kind,
+            ApiRequest request,
+            Optional<SignedRequest> signed,
+            Consumer<Result> then) {
         List<SimulatedNode> nodes = workload.cluster().nodes();
         if (random.nextDouble() < moveRate) {
             home = random.nextInt(nodes.size());
         }
-        Call call = new Call(kind, request, signed, then);
+        PendingRequest call = new PendingRequest(kind, request, signed, then);
         for (int i = 0; i < nodes.size(); i++) {
             call.router = nodes.get((home + i) % nodes.size());
             if (call.router.request(call, request)) {
@@ -109,18 +113,27 @@ final class Connection {
         }
         workload.cluster()
                 .simulation()
-                .after(RETRY_NANOS, () -> call.end(Tally.End.NOTHING_DONE, new End.NothingDone()));
+                .after(
+                        RETRY_NANOS,
+                        () ->
+                                call.end(
+                                        RequestCounts.ResultKind.NOTHING_DONE,
+                                        new Result.NothingDone()));
     }
 
-    private final class Call implements ClientCall {
+    private final class PendingRequest implements ClientCall {
         private final String kind;
         private final ApiRequest request;
         private final long calledNanos = workload.cluster().simulation().nowNanos();
         private final Optional<SignedRequest> signed;
-        private final Consumer<End> then;
+        private final Consumer<Result> then;
         private SimulatedNode router = workload.cluster().nodes().getFirst();
 
-        Call(String kind, ApiRequest request, Optional<SignedRequest> signed, Consumer<End> then) {
+        PendingRequest(
+                String kind,
+                ApiRequest request,
+                Optional<SignedRequest> signed,
+                Consumer<Result> then) {
             this.kind = kind;
             this.request = request;
             this.signed = signed;
@@ -136,63 +149,65 @@ final class Connection {
             workload.cluster().simulation().happened(event);
         }
 
-        void end(Tally.End counted, End end) {
-            if (counted == Tally.End.NOTHING_DONE) {
+        void end(RequestCounts.ResultKind counted, Result result) {
+            if (counted == RequestCounts.ResultKind.NOTHING_DONE) {
                 happened(RareEvent.REQUEST_NOT_DONE);
             }
-            workload.tally().count(kind, counted);
-            then.accept(end);
+            workload.requestCounts().count(kind, counted);
+            then.accept(result);
         }
 
         @Override
         public void answered(ApiResponse response) {
-            end(Tally.End.SERVED, new End.Served(response));
+            end(RequestCounts.ResultKind.SERVED, new Result.Served(response));
         }
 
         @Override
         public void failed(ApiError error) {
             switch (error) {
                 case ApiError.ConditionalCheckFailed _ ->
-                        end(Tally.End.CONDITION_FAILED, new End.ConditionFailed());
+                        end(
+                                RequestCounts.ResultKind.CONDITION_FAILED,
+                                new Result.ConditionFailed());
                 case ApiError.TransactionCanceled(var _, List<CancellationReason> reasons) -> {
                     happened(RareEvent.TRANSACTION_CANCELED);
-                    end(Tally.End.CANCELED, new End.Canceled(reasons));
+                    end(RequestCounts.ResultKind.CANCELED, new Result.Canceled(reasons));
                 }
                 // Auto-admin turns away a change that has waited too long for its turn.
                 case ApiError.Throttling _
                         when mayBeRefused && ThrottlingErrors.reasonsOf(error).isEmpty() ->
-                        end(Tally.End.NOTHING_DONE, new End.NothingDone());
+                        end(RequestCounts.ResultKind.NOTHING_DONE, new Result.NothingDone());
                 case ApiError.TransactionConflict _ -> {
                     happened(RareEvent.WRITE_MET_TRANSACTION);
-                    end(Tally.End.NOTHING_DONE, new End.NothingDone());
+                    end(RequestCounts.ResultKind.NOTHING_DONE, new Result.NothingDone());
                 }
                 case ApiError.TransactionInProgress _ -> {
                     happened(RareEvent.TRANSACTION_IN_PROGRESS);
-                    end(Tally.End.UNKNOWN, new End.Unknown());
+                    end(RequestCounts.ResultKind.UNKNOWN, new Result.Unknown());
                 }
                 case ApiError.ServiceUnavailable(String message)
                         when message.contains(Messages.AHEAD_OF_THE_CLOCK)
                                 && workload.aWallClockWasAhead() -> {
                     happened(RareEvent.PARTITION_AHEAD);
-                    end(Tally.End.NOTHING_DONE, new End.NothingDone());
+                    end(RequestCounts.ResultKind.NOTHING_DONE, new Result.NothingDone());
                 }
 
                 case ApiError.ServiceUnavailable _ -> {
                     workload.checkers()
                             .requestFailed(router, request.operation(), calledNanos, error);
-                    end(Tally.End.NOTHING_DONE, new End.NothingDone());
+                    end(RequestCounts.ResultKind.NOTHING_DONE, new Result.NothingDone());
                 }
                 case ApiError.InternalServerError _ -> {
                     workload.checkers()
                             .requestFailed(router, request.operation(), calledNanos, error);
-                    end(Tally.End.UNKNOWN, new End.Unknown());
+                    end(RequestCounts.ResultKind.UNKNOWN, new Result.Unknown());
                 }
                 default -> {
                     if (workload.checkers().throttling().isOn()
                             && !ThrottlingErrors.reasonsOf(error).isEmpty()) {
                         throttled();
                     } else if (mayBeRefused) {
-                        end(Tally.End.REFUSED, new End.Refused(error));
+                        end(RequestCounts.ResultKind.REFUSED, new Result.Refused(error));
                     } else {
                         workload.checkers().unexpectedAnswer(kind, error);
                     }
@@ -209,13 +224,13 @@ final class Connection {
                         .simulation()
                         .after(RETRY_NANOS, () -> send(kind, request, signed, then));
             } else {
-                end(Tally.End.THROTTLED, new End.NothingDone());
+                end(RequestCounts.ResultKind.THROTTLED, new Result.NothingDone());
             }
         }
 
         @Override
         public void lost() {
-            end(Tally.End.UNKNOWN, new End.Unknown());
+            end(RequestCounts.ResultKind.UNKNOWN, new Result.Unknown());
         }
     }
 }

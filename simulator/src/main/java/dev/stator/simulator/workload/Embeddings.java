@@ -17,7 +17,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.items.PutItemRequest;
 import dev.stator.router.operations.tables.UpdateTableRequest;
-import dev.stator.simulator.check.Search;
+import dev.stator.simulator.check.ReferenceSearch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,9 +37,9 @@ public final class Embeddings {
     private static final int PRICES = 4;
     private static final int TOP_K_MAX = 100;
     private static final AttributeDefinition TENANT =
-            new AttributeDefinition(Search.TENANT, ScalarType.S);
+            new AttributeDefinition(ReferenceSearch.TENANT, ScalarType.S);
     private static final AttributeDefinition PRICE =
-            new AttributeDefinition(Search.PRICE, ScalarType.N);
+            new AttributeDefinition(ReferenceSearch.PRICE, ScalarType.N);
 
     private Embeddings() {}
 
@@ -93,11 +93,13 @@ public final class Embeddings {
     }
 
     private static VectorIndex index(int number) {
-        var hash = new VectorIndex.Element(Search.TENANT, VectorIndex.ElementType.HASH);
-        var filter = new VectorIndex.Element(Search.PRICE, VectorIndex.ElementType.INLINE_FILTER);
+        var hash = new VectorIndex.Element(ReferenceSearch.TENANT, VectorIndex.ElementType.HASH);
+        var filter =
+                new VectorIndex.Element(
+                        ReferenceSearch.PRICE, VectorIndex.ElementType.INLINE_FILTER);
         return new VectorIndex(
                 "near-" + number,
-                Search.VECTOR,
+                ReferenceSearch.VECTOR,
                 DIMENSIONS,
                 DISTANCES.get(number % DISTANCES.size()),
                 hasHash(number) ? List.of(hash, filter) : List.of(filter),
@@ -115,9 +117,9 @@ public final class Embeddings {
         }
         SplittableRandom random = new SplittableRandom(WorkloadItems.writeId(put.item()));
         SequencedMap<String, AttributeValue> item = new LinkedHashMap<>();
-        item.put(Search.VECTOR, new AttributeValue.L(anyVector(random)));
-        item.put(Search.TENANT, WorkloadItems.token(random.nextInt(TENANTS)));
-        item.put(Search.PRICE, WorkloadItems.number(random.nextInt(PRICES)));
+        item.put(ReferenceSearch.VECTOR, new AttributeValue.L(anyVector(random)));
+        item.put(ReferenceSearch.TENANT, WorkloadItems.token(random.nextInt(TENANTS)));
+        item.put(ReferenceSearch.PRICE, WorkloadItems.number(random.nextInt(PRICES)));
         item.keySet().removeIf(_ -> random.nextInt(6) == 0);
         item.putAll(put.item().attributes());
         return new PutItemRequest(
@@ -136,8 +138,8 @@ public final class Embeddings {
                 .toList();
     }
 
-    static Search anySearch(SecondaryIndex.Global index, SplittableRandom random) {
-        return new Search(
+    static ReferenceSearch anySearch(SecondaryIndex.Global index, SplittableRandom random) {
+        return new ReferenceSearch(
                 index,
                 anyVector(random),
                 1 + random.nextInt(random.nextBoolean() ? 4 : TOP_K_MAX),
@@ -148,15 +150,15 @@ public final class Embeddings {
     }
 
     /** Returns wide and narrow searches of each index. Each comes twice, to meet cached blocks. */
-    public static List<Search> searchesOf(TableDescriptor table) {
+    public static List<ReferenceSearch> searchesOf(TableDescriptor table) {
         SplittableRandom random = new SplittableRandom(table.id().value());
-        List<Search> searches = new ArrayList<>();
+        List<ReferenceSearch> searches = new ArrayList<>();
         for (SecondaryIndex.Global index : table.schema().vectorIndexes()) {
             for (int tenant = 0; tenant < TENANTS; tenant++) {
-                Search wide =
-                        new Search(
+                ReferenceSearch wide =
+                        new ReferenceSearch(
                                 index, anyVector(random), TOP_K_MAX, tenant, OptionalInt.empty());
-                Search any = anySearch(index, random);
+                ReferenceSearch any = anySearch(index, random);
                 searches.addAll(List.of(wide, wide, any, any));
             }
         }

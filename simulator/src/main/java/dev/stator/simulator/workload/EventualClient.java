@@ -21,7 +21,7 @@ final class EventualClient {
     EventualClient(Workload workload, int home) {
         this.workload = workload;
         this.random = workload.cluster().simulation().split();
-        this.connection = Connection.staying(workload, random, home);
+        this.connection = Connection.pinned(workload, random, home);
     }
 
     boolean isBusy() {
@@ -49,8 +49,8 @@ final class EventualClient {
         connection.send(
                 "eventual read",
                 ApiCalls.get(key, false),
-                end -> {
-                    if (end instanceof Connection.End.Served(GetItemResponse response)) {
+                result -> {
+                    if (result instanceof Connection.Result.Served(GetItemResponse response)) {
                         response.item()
                                 .ifPresent(item -> workload.checkers().origin().seen(key, item));
                         ObservedItem seen = ObservedItem.of(response.item());

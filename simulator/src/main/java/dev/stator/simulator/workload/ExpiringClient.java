@@ -30,9 +30,9 @@ final class ExpiringClient {
     private static final long SIX_YEARS_SECONDS = TimeUnit.DAYS.toSeconds(6 * 365);
 
     /** More than a partition deletes at a time. */
-    private static final int CROWD_ITEMS = 150;
+    private static final int BURST_ITEMS = 150;
 
-    private static final int CROWD_ONE_IN = 1_000;
+    private static final int BURST_ONE_IN = 1_000;
 
     private final Workload workload;
     private final ExpiringTable table;
@@ -65,8 +65,8 @@ final class ExpiringClient {
         if (!busy) {
             return;
         }
-        if (random.nextInt(CROWD_ONE_IN) == 0) {
-            putCrowd(CROWD_ITEMS, OptionalLong.of(nowSeconds() + random.nextInt(5)));
+        if (random.nextInt(BURST_ONE_IN) == 0) {
+            putBurst(BURST_ITEMS, OptionalLong.of(nowSeconds() + random.nextInt(5)));
             return;
         }
         ItemKey key = contended(random.nextInt(CONTENDED_ITEMS));
@@ -112,11 +112,11 @@ final class ExpiringClient {
         return new ItemCall.Update(OptionalLong.of(workload.newToken()), seconds, guard);
     }
 
-    private void putCrowd(int left, OptionalLong seconds) {
+    private void putBurst(int left, OptionalLong seconds) {
         if (left == 0 || !workload.isRunning()) {
             start();
         } else {
-            write(fresh(0), put(seconds), () -> putCrowd(left - 1, seconds));
+            write(fresh(0), put(seconds), () -> putBurst(left - 1, seconds));
         }
     }
 
@@ -125,8 +125,8 @@ final class ExpiringClient {
         connection.send(
                 "write expiring",
                 ApiCalls.write(write, ReturnValue.NONE, 0),
-                end -> {
-                    if (end instanceof Connection.End.Served) {
+                result -> {
+                    if (result instanceof Connection.Result.Served) {
                         workload.written(write);
                         if (call instanceof ItemCall.Delete(Guard.TokenIs(long token))) {
                             checker.deleted(token);
@@ -141,8 +141,8 @@ final class ExpiringClient {
         connection.send(
                 "read expiring",
                 ApiCalls.get(key, workload.consistencyAsked()),
-                end -> {
-                    if (end instanceof Connection.End.Served(GetItemResponse response)) {
+                result -> {
+                    if (result instanceof Connection.Result.Served(GetItemResponse response)) {
                         workload.sawConsistently(key, response, calledNanos)
                                 .image()
                                 .token()
@@ -176,8 +176,8 @@ final class ExpiringClient {
         connection.send(
                 "transact expiring",
                 ApiCalls.transaction(writes, List.of(), Optional.empty()),
-                end -> {
-                    if (end instanceof Connection.End.Served) {
+                result -> {
+                    if (result instanceof Connection.Result.Served) {
                         writes.forEach(workload::written);
                     }
                     start();

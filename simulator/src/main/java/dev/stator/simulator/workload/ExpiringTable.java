@@ -58,7 +58,7 @@ public final class ExpiringTable {
     private final SequencedSet<ItemKey> used = new TreeSet<>();
 
     /** Whether a request to change the setting may still be on its way. */
-    private boolean inDoubt;
+    private boolean mayChangeLate;
 
     private boolean enabledForGood;
     private boolean readAtRest;
@@ -74,8 +74,8 @@ public final class ExpiringTable {
     void start(SimulatedTable table) {
         SimulatedCluster cluster = workload.cluster();
         List<SimulatedNode> nodes =
-                Stream.concat(cluster.nodes().stream(), cluster.apart().stream()).toList();
-        checker.watch(
+                Stream.concat(cluster.nodes().stream(), cluster.nonMembers().stream()).toList();
+        checker.monitor(
                 NAME,
                 table.descriptor().id().value(),
                 nodes.stream().map(SimulatedNode::wallClock).toList(),
@@ -124,10 +124,10 @@ public final class ExpiringTable {
         connection.send(
                 "update time to live",
                 new UpdateTimeToLiveRequest(NAME, enables, WorkloadItems.COUNT),
-                end -> {
-                    inDoubt |= end instanceof Connection.End.Unknown;
-                    boolean served = end instanceof Connection.End.Served;
-                    if (!served && !saysAlreadySo(end)) {
+                result -> {
+                    mayChangeLate |= result instanceof Connection.Result.Unknown;
+                    boolean served = result instanceof Connection.Result.Served;
+                    if (!served && !isAlreadySet(result)) {
                         simulation.after(RETRY_NANOS, () -> change(left));
                     } else if (enables) {
                         enabled(left, served);
@@ -138,8 +138,8 @@ public final class ExpiringTable {
                 });
     }
 
-    private static boolean saysAlreadySo(Connection.End end) {
-        return end instanceof Connection.End.Refused(ApiError error)
+    private static boolean isAlreadySet(Connection.Result result) {
+        return result instanceof Connection.Result.Refused(ApiError error)
                 && error.message().startsWith(Messages.TIME_TO_LIVE_ALREADY);
     }
 
@@ -152,7 +152,7 @@ public final class ExpiringTable {
         enabledForGood = left == 1;
         if (left > 1) {
             changeLater(left - 1);
-        } else if (inDoubt && workload.isRunning()) {
+        } else if (mayChangeLate && workload.isRunning()) {
             changeLater(1);
         }
     }
@@ -161,7 +161,7 @@ public final class ExpiringTable {
         boolean early =
                 simulation.nowNanos() - calledNanos < EARLY_ANSWER_NANOS
                         && workload.checkers().guarantees().leasesHold(calledNanos);
-        if (served && early && !inDoubt) {
+        if (served && early && !mayChangeLate) {
             simulation.happened(RareEvent.EXPIRY_DISABLED);
             checker.disabled();
         }
@@ -174,7 +174,7 @@ public final class ExpiringTable {
         checker.released();
         simulation.runUntil(checker::areAllGone, EXPIRING_NANOS_MAX);
         if (!simulation.stopped() && !checker.areAllGone()) {
-            checker.unsettled("items that have expired stay");
+            checker.violated("items that have expired stay");
         }
         simulation.runUntil(
                 () -> orderDifference().isEmpty(),
@@ -182,13 +182,13 @@ public final class ExpiringTable {
         if (simulation.stopped()) {
             return;
         }
-        orderDifference().ifPresent(checker::unsettled);
+        orderDifference().ifPresent(checker::violated);
         readUntilRight(
                 Optional.empty(),
                 () -> readUntilRight(Optional.of(GLOBAL_INDEX), () -> readAtRest = true));
         simulation.runUntil(() -> readAtRest, READING_NANOS_MAX);
         if (!readAtRest && !simulation.stopped()) {
-            checker.unsettled(
+            checker.violated(
                     "the table or its index does not come to hold the items that are left");
         }
     }
@@ -204,7 +204,7 @@ public final class ExpiringTable {
                                         SimulatedCluster.groupsOf(table).stream()
                                                 .filter(group ->
                                                         group.tableId() == table.id().value())
-                                                .map(cluster::present)
+                                                .map(cluster::withCurrentMembers)
                                                 .toList()))
                 .orElse(Optional.of("nobody knows the table"));
     }
@@ -223,8 +223,8 @@ public final class ExpiringTable {
         connection.send(
                 "scan expiring",
                 scan,
-                end -> {
-                    if (end instanceof Connection.End.Served(ScanResponse page)) {
+                result -> {
+                    if (result instanceof Connection.Result.Served(ScanResponse page)) {
                         page.items().ifPresent(items::addAll);
                         if (page.lastEvaluatedKey().isPresent()) {
                             read(index, page.lastEvaluatedKey(), items, then);

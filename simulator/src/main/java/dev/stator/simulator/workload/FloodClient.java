@@ -21,12 +21,12 @@ final class FloodClient {
     private static final int WRITES_MAX = 40;
     private static final int DELTA_MAX = 1_000;
     private static final int PAUSE_MILLIS_MAX = 600;
-    private static final int EASED_PAUSE_MILLIS_MAX = 6_000;
+    private static final int SLOW_PAUSE_MILLIS_MAX = 6_000;
 
     private final Workload workload;
     private final SplittableRandom random;
     private final int home;
-    private int underWay;
+    private int inFlight;
     private int pauseMillisMax = PAUSE_MILLIS_MAX;
 
     FloodClient(Workload workload, int home) {
@@ -36,11 +36,11 @@ final class FloodClient {
     }
 
     boolean isBusy() {
-        return underWay > 0;
+        return inFlight > 0;
     }
 
-    void ease() {
-        pauseMillisMax = EASED_PAUSE_MILLIS_MAX;
+    void slowDown() {
+        pauseMillisMax = SLOW_PAUSE_MILLIS_MAX;
     }
 
     void start() {
@@ -54,10 +54,10 @@ final class FloodClient {
             return;
         }
         ItemKey key = new ItemKey(TABLE, "all-count" + random.nextInt(COUNTERS), "");
-        workload.floods(key);
+        workload.addFlooded(key);
         int writes = 2 + random.nextInt(WRITES_MAX);
         Connection connection = new Connection(workload, random, home);
-        underWay += writes;
+        inFlight += writes;
         for (int i = 0; i < writes; i++) {
             add(connection, key);
         }
@@ -72,20 +72,20 @@ final class FloodClient {
         connection.send(
                 "add of many",
                 ApiCalls.write(write, ReturnValue.NONE, 0),
-                end -> {
-                    switch (end) {
-                        case Connection.End.Served _ -> {
+                result -> {
+                    switch (result) {
+                        case Connection.Result.Served _ -> {
                             workload.written(write);
                             workload.checkers().acknowledged().added(key, delta);
                         }
-                        case Connection.End.NothingDone(),
-                                Connection.End.ConditionFailed(),
-                                Connection.End.Canceled _,
-                                Connection.End.Refused _ ->
+                        case Connection.Result.NothingDone(),
+                                Connection.Result.ConditionFailed(),
+                                Connection.Result.Canceled _,
+                                Connection.Result.Refused _ ->
                                 workload.checkers().acknowledged().notAdded(key, delta);
-                        case Connection.End.Unknown() -> {}
+                        case Connection.Result.Unknown() -> {}
                     }
-                    if (--underWay == 0) {
+                    if (--inFlight == 0) {
                         start();
                     }
                 });

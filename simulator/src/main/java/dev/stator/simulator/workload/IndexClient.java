@@ -63,8 +63,8 @@ public final class IndexClient {
     private static final int PAUSE_MILLIS_MAX = 150;
     private static final int PAGE_ITEMS_MAX = 30;
     private static final int CHANGE_ONE_IN = 15;
-    private static final int LOOK_MILLIS_MAX = 30;
-    private static final int ACTIVE_LOOKS_MAX = 200;
+    private static final int POLL_MILLIS_MAX = 30;
+    private static final int ACTIVE_POLLS_MAX = 200;
     private static final long SETTLE_NANOS_MAX = 20_000 * MILLIS;
 
     private final Workload workload;
@@ -78,7 +78,7 @@ public final class IndexClient {
     private boolean done;
 
     /** A request to drop the index is somewhere, and may yet drop the next one. */
-    private boolean droppedLate;
+    private boolean mayDropLate;
 
     IndexClient(Workload workload) {
         this.workload = workload;
@@ -189,52 +189,54 @@ public final class IndexClient {
             List<SecondaryIndex> indexes = indexesOf(table.get());
             SecondaryIndex index = indexes.get(random.nextInt(indexes.size()));
             boolean local = index instanceof SecondaryIndex.Local;
-            Form form =
-                    new Form(
+            ScanOptions options =
+                    new ScanOptions(
                             1 + random.nextInt(PAGE_ITEMS_MAX),
                             local && random.nextBoolean(),
                             local && random.nextBoolean());
-            new Walk(Optional.of(index), table.get(), form, _ -> start()).start();
+            new FullScan(Optional.of(index), table.get(), options, _ -> start()).start();
         }
     }
 
     private void changeIndexes(TableDescriptor table) {
-        boolean there = table.schema().index(BY_SORT_KEY).isPresent();
+        boolean exists = table.schema().index(BY_SORT_KEY).isPresent();
         connection.send(
                 "change indexes",
-                change(TABLE, there),
-                end -> {
-                    if (end instanceof Connection.End.Served) {
-                        happened(there ? RareEvent.INDEX_DELETED : RareEvent.INDEX_CREATED);
-                    } else if (end instanceof Connection.End.Unknown) {
+                change(TABLE, exists),
+                result -> {
+                    if (result instanceof Connection.Result.Served) {
+                        happened(exists ? RareEvent.INDEX_DELETED : RareEvent.INDEX_CREATED);
+                    } else if (result instanceof Connection.Result.Unknown) {
                         happened(RareEvent.INDEX_CHANGE_UNKNOWN);
-                        droppedLate |= there;
+                        mayDropLate |= exists;
                     }
-                    if (there || end instanceof Connection.End.Refused) {
+                    if (exists || result instanceof Connection.Result.Refused) {
                         start();
                     } else {
-                        awaitActive(ACTIVE_LOOKS_MAX);
+                        awaitActive(ACTIVE_POLLS_MAX);
                     }
                 });
     }
 
     /** Asks any router until one says that the new index is ACTIVE, and then another one for it. */
-    private void awaitActive(int looksLeft) {
-        if (looksLeft == 0 || !workload.isRunning()) {
+    private void awaitActive(int pollsLeft) {
+        if (pollsLeft == 0 || !workload.isRunning()) {
             start();
             return;
         }
         anywhere.send(
                 "describe table",
                 new DescribeTableRequest(TABLE),
-                end -> {
-                    if (end instanceof Connection.End.Served(DescribeTableRequest.Response response)
+                result -> {
+                    if (result
+                                    instanceof
+                                    Connection.Result.Served(DescribeTableRequest.Response response)
                             && isActive(response)) {
                         useNewIndex();
                     } else {
                         after(
-                                1 + random.nextInt(LOOK_MILLIS_MAX),
-                                () -> awaitActive(looksLeft - 1));
+                                1 + random.nextInt(POLL_MILLIS_MAX),
+                                () -> awaitActive(pollsLeft - 1));
                     }
                 });
     }
@@ -249,14 +251,14 @@ public final class IndexClient {
     /** An index that was said to be ACTIVE takes requests, wherever one asks. */
     private void useNewIndex() {
         long nowNanos = workload.cluster().simulation().nowNanos();
-        boolean known = !droppedLate && workload.checkers().guarantees().tablesAreKnown(nowNanos);
+        boolean known = !mayDropLate && workload.checkers().guarantees().tablesAreKnown(nowNanos);
         happened(RareEvent.INDEX_USED_AT_ONCE);
         RangeRead read = new RangeRead.Builder().limit(1).indexName(BY_SORT_KEY).build();
         anywhere.send(
                 "index page",
                 new ScanRequest(TABLE, OptionalInt.empty(), OptionalInt.empty(), read),
-                end -> {
-                    if (known && end instanceof Connection.End.Refused(ApiError error)) {
+                result -> {
+                    if (known && result instanceof Connection.Result.Refused(ApiError error)) {
                         workload.checkers()
                                 .unexpectedAnswer("scan of an index that is ACTIVE", error);
                     }
@@ -269,9 +271,9 @@ public final class IndexClient {
     }
 
     /** Returns the request that creates the index by sort key, or deletes it if it is there. */
-    public static ApiRequest change(String table, boolean there) {
+    public static ApiRequest change(String table, boolean exists) {
         Optional<GlobalSecondaryIndex> create =
-                there
+                exists
                         ? Optional.empty()
                         : Optional.of(
                                 index(
@@ -279,14 +281,14 @@ public final class IndexClient {
                                         ProjectionType.KEYS_ONLY,
                                         WorkloadItems.SORT_KEY,
                                         WorkloadItems.VALUE));
-        Optional<String> delete = there ? Optional.of(BY_SORT_KEY) : Optional.empty();
+        Optional<String> delete = exists ? Optional.of(BY_SORT_KEY) : Optional.empty();
         List<AttributeDefinition> definitions =
                 List.of(
                         new AttributeDefinition(WorkloadItems.SORT_KEY, ScalarType.S),
                         new AttributeDefinition(WorkloadItems.VALUE, ScalarType.S));
         return new UpdateTableRequest(
                 table,
-                there ? Optional.empty() : Optional.of(definitions),
+                exists ? Optional.empty() : Optional.of(definitions),
                 Optional.empty(),
                 ThroughputSettings.NONE,
                 Optional.of(
@@ -331,10 +333,10 @@ public final class IndexClient {
         IndexEntries entries = new IndexEntries(table.key(), index);
         Consumer<Optional<List<Item>>> compare =
                 items ->
-                        new Walk(
+                        new FullScan(
                                         Optional.of(index),
                                         table,
-                                        new Form(
+                                        new ScanOptions(
                                                 PAGE_ITEMS_MAX,
                                                 index instanceof SecondaryIndex.Local,
                                                 false),
@@ -349,7 +351,8 @@ public final class IndexClient {
                                             compared(table, number, untilNanos, agrees);
                                         })
                                 .start();
-        new Walk(Optional.empty(), table, new Form(PAGE_ITEMS_MAX, true, false), compare).start();
+        new FullScan(Optional.empty(), table, new ScanOptions(PAGE_ITEMS_MAX, true, false), compare)
+                .start();
     }
 
     private void compared(TableDescriptor table, int number, long untilNanos, boolean agrees) {
@@ -369,27 +372,27 @@ public final class IndexClient {
      *
      * @param fetch whether whole items are asked for, whatever the index projects
      */
-    private record Form(int limit, boolean consistent, boolean fetch) {}
+    private record ScanOptions(int limit, boolean consistent, boolean fetch) {}
 
     /** Reads all pages of an index, or of the table. */
-    private final class Walk {
+    private final class FullScan {
         private final Optional<SecondaryIndex> index;
         private final TableDescriptor table;
-        private final Form form;
+        private final ScanOptions options;
         private final Consumer<Optional<List<Item>>> then;
         private final List<Item> items = new ArrayList<>();
 
         /**
          * @param then given all items, or nothing where a page could not be read
          */
-        Walk(
+        FullScan(
                 Optional<SecondaryIndex> index,
                 TableDescriptor table,
-                Form form,
+                ScanOptions options,
                 Consumer<Optional<List<Item>>> then) {
             this.index = index;
             this.table = table;
-            this.form = form;
+            this.options = options;
             this.then = then;
         }
 
@@ -398,10 +401,10 @@ public final class IndexClient {
         }
 
         private void page(Optional<Item> startKey) {
-            boolean asked = form.consistent() && workload.consistencyAsked();
+            boolean asked = options.consistent() && workload.consistencyAsked();
             RangeRead.Builder read =
-                    new RangeRead.Builder().limit(form.limit()).consistentRead(asked);
-            if (form.fetch()) {
+                    new RangeRead.Builder().limit(options.limit()).consistentRead(asked);
+            if (options.fetch()) {
                 read.select(Select.ALL_ATTRIBUTES);
             }
             long calledNanos = workload.cluster().simulation().nowNanos();
@@ -410,8 +413,8 @@ public final class IndexClient {
             connection.send(
                     "index page",
                     new ScanRequest(TABLE, OptionalInt.empty(), OptionalInt.empty(), read.build()),
-                    end -> {
-                        if (end instanceof Connection.End.Served(ScanResponse response)) {
+                    result -> {
+                        if (result instanceof Connection.Result.Served(ScanResponse response)) {
                             take(response, calledNanos);
                         } else {
                             then.accept(Optional.empty());
@@ -424,8 +427,8 @@ public final class IndexClient {
             items.addAll(page);
             if (index.isPresent()) {
                 IndexEntries entries = new IndexEntries(table.key(), index.get());
-                boolean whole = form.fetch() || entries.projectsAll();
-                if (!form.fetch()) {
+                boolean whole = options.fetch() || entries.projectsAll();
+                if (!options.fetch()) {
                     workload.checkers().indexes().seen(index.get().name(), entries, page);
                 }
                 if (whole && index.get() instanceof SecondaryIndex.Local) {
@@ -444,7 +447,7 @@ public final class IndexClient {
             for (Item item : page) {
                 ItemKey key = WorkloadItems.key(TABLE, item);
                 workload.checkers().origin().seen(key, item);
-                if (form.consistent()) {
+                if (options.consistent()) {
                     workload.sawConsistently(key, ObservedItem.of(Optional.of(item)), calledNanos);
                 }
             }

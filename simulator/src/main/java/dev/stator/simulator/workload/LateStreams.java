@@ -49,8 +49,8 @@ final class LateStreams {
         connection.send(
                 "enable stream",
                 TableCreation.withStream(table),
-                end -> {
-                    if (end instanceof Connection.End.Refused(ApiError error)) {
+                result -> {
+                    if (result instanceof Connection.Result.Refused(ApiError error)) {
                         refused(error);
                     }
                     describe(table);
@@ -71,8 +71,10 @@ final class LateStreams {
         connection.send(
                 "describe table",
                 new DescribeTableRequest(table),
-                end -> {
-                    if (end instanceof Connection.End.Served(DescribeTableRequest.Response response)
+                result -> {
+                    if (result
+                                    instanceof
+                                    Connection.Result.Served(DescribeTableRequest.Response response)
                             && response.table().tableStatus() == TableStatus.ACTIVE
                             && response.table().latestStreamArn().isPresent()) {
                         enabled();

@@ -28,9 +28,9 @@ import dev.stator.router.operations.streams.GetShardIteratorRequest;
 import dev.stator.router.operations.streams.StreamPositions;
 import dev.stator.router.operations.tables.DeleteTableRequest;
 import dev.stator.router.operations.tables.DescribeTableRequest;
-import dev.stator.simulator.check.HealedRecordsChecker;
+import dev.stator.simulator.check.Descriptions;
+import dev.stator.simulator.check.StreamRepairChecker;
 import dev.stator.simulator.check.TriggerChecker;
-import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -57,7 +57,7 @@ public final class LostRecords {
     private static final String TABLE = "letters";
     private static final long SECOND = 1_000_000_000L;
     private static final long STEP_NANOS_MAX = 90 * SECOND;
-    private static final long LOOK_NANOS = SECOND / 4;
+    private static final long POLL_NANOS = SECOND / 4;
     private static final int ROUNDS = 3;
     private static final int WRITES_A_ROUND = 12;
     private static final int PADDING_BYTES = 1_500;
@@ -78,7 +78,7 @@ public final class LostRecords {
     private int written;
 
     private int read;
-    private boolean isReaderTold;
+    private boolean hasReaderGotError;
 
     LostRecords(Workload workload, MappingStore store, BooleanSupplier isHealthy) {
         this.workload = workload;
@@ -92,14 +92,14 @@ public final class LostRecords {
     }
 
     /** Ends this part, because the history has a violation. */
-    private static final class Ended extends RuntimeException {
+    private static final class EndedException extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
     void run() {
         try {
             play();
-        } catch (Ended _) {
+        } catch (EndedException _) {
             simulation.note("the records of " + TABLE + " are not checked further");
         }
     }
@@ -108,15 +108,15 @@ public final class LostRecords {
         workload.createOwn(TABLE, TableCreation.request(TABLE, false, true));
         await(workload::tablesReady, "the table does not come into being");
         TableDescriptor table = cluster.findTable(TABLE).orElseThrow();
-        checker.watch(TABLE, table.id());
-        checker.owesFromNow(TABLE);
+        checker.monitor(TABLE, table.id());
+        checker.requireFromNow(TABLE);
         String arn =
                 ask(new DescribeTableRequest(TABLE), DescribeTableRequest.Response.class)
                         .orElseThrow()
                         .table()
                         .latestStreamArn()
                         .orElseThrow();
-        map(table, false);
+        putMapping(table, false);
         SortedMap<String, Optional<String>> early = iterators(arn, ShardIteratorType.TRIM_HORIZON);
         write();
         await(isHealthy, "the replicas do not catch up");
@@ -131,19 +131,21 @@ public final class LostRecords {
                     "the table's replicas stay");
         }
         boolean mayLose = lose();
-        map(table, true);
+        putMapping(table, true);
         iterators(arn, ShardIteratorType.AT_SEQUENCE_NUMBER)
                 .forEach((shard, late) -> read(early.getOrDefault(shard, late)));
-        if (read < written && !(mayLose && isReaderTold)) {
+        if (read < written && !(mayLose && hasReaderGotError)) {
             checker.violated(
                     "a reader gets %d of %d records, %s"
                             .formatted(
                                     read,
                                     written,
-                                    isReaderTold ? "although a replica has all" : "and no error"));
+                                    hasReaderGotError
+                                            ? "although a replica has all"
+                                            : "and no error"));
         }
         checkCounted(deletes, mayLose);
-        await(() -> HealedRecordsChecker.isHealed(cluster), "health does not pass again");
+        await(() -> StreamRepairChecker.isRepaired(cluster), "health does not pass again");
     }
 
     private static boolean isOf(TableDescriptor table, GroupId group) {
@@ -160,7 +162,7 @@ public final class LostRecords {
                                     OptionalLong.of(workload.newToken()), OptionalLong.empty()),
                             Guard.NONE);
             if (send(ApiCalls.write(workload.newWrite(key, put), ReturnValue.NONE, PADDING_BYTES))
-                    instanceof Connection.End.Served) {
+                    instanceof Connection.Result.Served) {
                 written++;
             }
             if (i % WRITES_A_ROUND == 0) {
@@ -181,7 +183,7 @@ public final class LostRecords {
                 node.changeFiles().trim(ageMillis);
             } else {
                 node.crash(SimulatedNode.Crash.PROCESS);
-                node.changeFiles().strike(random);
+                node.changeFiles().inject(random);
                 node.start();
                 await(node::isRunning, node.name() + " does not start");
                 node.changeFiles().reveal();
@@ -191,7 +193,7 @@ public final class LostRecords {
     }
 
     /** Creates or updates the mapping, and waits until it is in force. */
-    private void map(TableDescriptor table, boolean isEnabled) {
+    private void putMapping(TableDescriptor table, boolean isEnabled) {
         MappingSettings settings =
                 new MappingSettings(
                         SimulatedFunctions.NAMES.getFirst(),
@@ -244,14 +246,16 @@ public final class LostRecords {
                         if (!mayLose) {
                             checker.violated(
                                     "records count as trimmed although a replica has all: "
-                                            + Words.of(progress));
+                                            + Descriptions.of(progress));
                         }
                     }
-                    boolean isCounted = checker.owedBy(TABLE) <= progress.trimmed();
+                    boolean isCounted = checker.pendingCount(TABLE) <= progress.trimmed();
                     if (progress.stopReason().isPresent() && !isCounted) {
                         checker.violated(
                                 "%d records are not delivered: %s"
-                                        .formatted(checker.owedBy(TABLE), Words.of(progress)));
+                                        .formatted(
+                                                checker.pendingCount(TABLE),
+                                                Descriptions.of(progress)));
                     }
                     return hasEnded ? progress.stopReason().isPresent() : isCounted;
                 },
@@ -269,7 +273,7 @@ public final class LostRecords {
                     found -> answers.add(holds.test(found)),
                     _ -> answers.add(false));
             await(() -> !answers.isEmpty(), otherwise);
-            simulation.runFor(LOOK_NANOS);
+            simulation.runFor(POLL_NANOS);
             require(simulation.nowNanos() < untilNanos, otherwise);
         }
     }
@@ -303,7 +307,7 @@ public final class LostRecords {
 
     /** Reads a shard to its end, or to the first records that are gone. */
     private void read(Optional<String> first) {
-        isReaderTold |= first.isEmpty();
+        hasReaderGotError |= first.isEmpty();
         Optional<String> iterator = first;
         for (int empty = 0; iterator.isPresent() && empty < EMPTY_PAGES; ) {
             Optional<Long> before = iterator.map(StreamPositions::ofIterator);
@@ -311,12 +315,12 @@ public final class LostRecords {
                     ask(
                             new GetRecordsRequest(iterator.get(), WRITES_A_ROUND),
                             GetRecordsResponse.class);
-            isReaderTold |= page.isEmpty();
+            hasReaderGotError |= page.isEmpty();
             read += page.map(found -> found.records().size()).orElse(0);
             iterator = page.flatMap(GetRecordsResponse::nextShardIterator);
             if (iterator.map(StreamPositions::ofIterator).equals(before)) {
                 empty++;
-                simulation.runFor(LOOK_NANOS);
+                simulation.runFor(POLL_NANOS);
             }
         }
     }
@@ -326,10 +330,10 @@ public final class LostRecords {
         long untilNanos = simulation.nowNanos() + STEP_NANOS_MAX;
         while (true) {
             switch (send(request)) {
-                case Connection.End.Served(ApiResponse response) -> {
+                case Connection.Result.Served(ApiResponse response) -> {
                     return Optional.of(type.cast(response));
                 }
-                case Connection.End.Refused(ApiError.TrimmedDataAccess _) -> {
+                case Connection.Result.Refused(ApiError.TrimmedDataAccess _) -> {
                     return Optional.empty();
                 }
                 default -> require(simulation.nowNanos() < untilNanos, "the stream cannot be read");
@@ -337,8 +341,8 @@ public final class LostRecords {
         }
     }
 
-    private Connection.End send(ApiRequest request) {
-        List<Connection.End> ends = new ArrayList<>();
+    private Connection.Result send(ApiRequest request) {
+        List<Connection.Result> ends = new ArrayList<>();
         connection.send("lose records", request, ends::add);
         await(() -> !ends.isEmpty(), request.operation().wireName() + " has no answer");
         return ends.getFirst();
@@ -354,7 +358,7 @@ public final class LostRecords {
             checker.violated(otherwise);
         }
         if (!holds || simulation.stopped()) {
-            throw new Ended();
+            throw new EndedException();
         }
     }
 }

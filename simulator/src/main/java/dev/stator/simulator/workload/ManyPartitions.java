@@ -73,8 +73,8 @@ public final class ManyPartitions {
         List<PartitionDescriptor> empty = new ArrayList<>(table.descriptor().partitions());
         while (!empty.isEmpty()) {
             ItemKey key = workload.keys().fresh(table);
-            PlacementKey place = table.placementKey(key);
-            if (empty.removeIf(partition -> partition.range().contains(place))) {
+            PlacementKey placement = table.placementKey(key);
+            if (empty.removeIf(partition -> partition.range().contains(placement))) {
                 unwritten.add(key);
             }
         }
@@ -95,8 +95,8 @@ public final class ManyPartitions {
         connection.send(
                 "fill",
                 ApiCalls.write(write, ReturnValue.NONE, 0),
-                end -> {
-                    if (end instanceof Connection.End.Served) {
+                result -> {
+                    if (result instanceof Connection.Result.Served) {
                         workload.written(write);
                         workload.checkers().acknowledged().inserted(key, nowNanos());
                         itemsLeft--;

@@ -40,10 +40,10 @@ final class OperatorClient {
         if (!workload.isRunning()) {
             return;
         }
-        List<SimulatedNode> apart =
-                workload.cluster().apart().stream().filter(node -> !node.lost()).toList();
-        if (!apart.isEmpty() && random.nextInt(3) != 0) {
-            add(apart.get(random.nextInt(apart.size())));
+        List<SimulatedNode> nonMembers =
+                workload.cluster().nonMembers().stream().filter(node -> !node.lost()).toList();
+        if (!nonMembers.isEmpty() && random.nextInt(3) != 0) {
+            add(nonMembers.get(random.nextInt(nonMembers.size())));
         } else if (!drained.isEmpty() && !workload.streamed() && random.nextInt(3) == 0) {
             ask(new ForwardedWrite(new RemoveNode(drained.first())), _ -> {});
         } else {

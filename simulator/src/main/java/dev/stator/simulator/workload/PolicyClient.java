@@ -13,16 +13,16 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.router.operations.statements.BatchExecuteStatementRequest;
 import dev.stator.router.operations.tables.DescribeTableRequest;
 import dev.stator.router.routing.Router;
-import dev.stator.simulator.check.Access;
-import dev.stator.simulator.check.PlainPolicy.User;
+import dev.stator.simulator.check.Descriptions;
+import dev.stator.simulator.check.Permission;
 import dev.stator.simulator.check.PolicyChecker;
-import dev.stator.simulator.check.Words;
+import dev.stator.simulator.check.ReferencePolicy.User;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SignedRequest;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
-import dev.stator.simulator.workload.GuardedRequests.Drawn;
-import dev.stator.simulator.workload.GuardedRequests.Part;
+import dev.stator.simulator.workload.UserRequests.DrawnRequest;
+import dev.stator.simulator.workload.UserRequests.RequestPart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,7 @@ import java.util.function.Predicate;
 public final class PolicyClient {
     private static final long MILLIS = 1_000_000;
     private static final long PAUSE_NANOS_MAX = 100 * MILLIS;
-    private static final long LOOK_NANOS = 300 * MILLIS;
+    private static final long POLL_NANOS = 300 * MILLIS;
     private static final long READING_NANOS_MAX = 20_000 * MILLIS;
     private static final int DRY_RUN_ONE_IN = 12;
 
@@ -49,10 +49,10 @@ public final class PolicyClient {
     private final PolicyChecker checker;
     private final SplittableRandom random;
     private final Connection connection;
-    private final GuardedRequests requests;
+    private final UserRequests requests;
     private final List<PolicyOwner> owners = new ArrayList<>();
     private Optional<String> globalName = Optional.empty();
-    private int underWay;
+    private int inFlight;
 
     public PolicyClient(Workload workload) {
         this.workload = workload;
@@ -60,7 +60,7 @@ public final class PolicyClient {
         this.checker = workload.checkers().policies();
         this.random = simulation.split();
         this.connection = Connection.balanced(workload, random);
-        this.requests = new GuardedRequests(workload, random);
+        this.requests = new UserRequests(workload, random);
     }
 
     /** To be called once the workload runs. */
@@ -71,11 +71,11 @@ public final class PolicyClient {
             }
         }
         awaitGlobalTable();
-        Rights.USERS.forEach(user -> repeat(user, Rights.declared(user)));
+        PolicyUsers.USERS.forEach(user -> repeat(user, PolicyUsers.declared(user)));
     }
 
     public boolean isBusy() {
-        return underWay > 0 || owners.stream().anyMatch(PolicyOwner::isBusy);
+        return inFlight > 0 || owners.stream().anyMatch(PolicyOwner::isBusy);
     }
 
     /** Runs the simulation until each policy was read once more. All clients must have stopped. */
@@ -98,7 +98,7 @@ public final class PolicyClient {
         if (globalName.isPresent()) {
             find(globalName.get(), false);
         } else if (workload.isRunning()) {
-            simulation.after(LOOK_NANOS, this::awaitGlobalTable);
+            simulation.after(POLL_NANOS, this::awaitGlobalTable);
         }
     }
 
@@ -116,7 +116,7 @@ public final class PolicyClient {
                     String arn = table.tableArn().orElseThrow();
                     own(arn, new DescribeAccess(ClientCall.ACCOUNT, name, Optional.empty()));
                     requests.add(
-                            new GuardedRequests.Table(
+                            new UserRequests.TargetTable(
                                     name, arn, table.keySchema().size() > 1, isWritable));
                     findStream(name);
                 });
@@ -145,7 +145,7 @@ public final class PolicyClient {
     /** Waits until policies are evaluated, and the table is ACTIVE and as wanted. */
     private void describe(
             String name, Predicate<TableDescription> isWanted, Consumer<TableDescription> then) {
-        Runnable later = () -> simulation.after(LOOK_NANOS, () -> describe(name, isWanted, then));
+        Runnable later = () -> simulation.after(POLL_NANOS, () -> describe(name, isWanted, then));
         if (!workload.isRunning()) {
             return;
         }
@@ -156,8 +156,10 @@ public final class PolicyClient {
         connection.send(
                 "describe table",
                 new DescribeTableRequest(name),
-                end -> {
-                    if (end instanceof Connection.End.Served(DescribeTableRequest.Response found)
+                result -> {
+                    if (result
+                                    instanceof
+                                    Connection.Result.Served(DescribeTableRequest.Response found)
                             && found.table().tableStatus() == TableStatus.ACTIVE
                             && isWanted.test(found.table())) {
                         then.accept(found.table());
@@ -168,7 +170,7 @@ public final class PolicyClient {
     }
 
     private void own(String arn, DescribeAccess resource) {
-        checker.watch(arn, resource);
+        checker.monitor(arn, resource);
         PolicyOwner owner = new PolicyOwner(workload, arn, () -> isReleased(arn));
         owners.add(owner);
         owner.start();
@@ -183,20 +185,20 @@ public final class PolicyClient {
                     if (workload.isRunning()) {
                         requests.removeIf(this::isReleased);
                         requests.draw(user)
-                                .ifPresent(drawn -> new Sent(user, principal, drawn).send());
+                                .ifPresent(drawn -> new SentRequest(user, principal, drawn).send());
                         repeat(user, principal);
                     }
                 });
     }
 
     /** One request of a user. */
-    private final class Sent {
+    private final class SentRequest {
         private final User user;
-        private final Drawn drawn;
+        private final DrawnRequest drawn;
         private final SignedRequest signed;
         private final long sentNanos = simulation.nowNanos();
 
-        Sent(User user, Principal principal, Drawn drawn) {
+        SentRequest(User user, Principal principal, DrawnRequest drawn) {
             this.user = user;
             this.drawn = drawn;
             boolean isDeniedAsWhole = !(drawn.request() instanceof BatchExecuteStatementRequest);
@@ -206,24 +208,25 @@ public final class PolicyClient {
         }
 
         void send() {
-            underWay++;
+            inFlight++;
             if (signed.isDryRun()) {
                 drawn.parts().forEach(this::forbidWrites);
             }
             connection.send("guarded request", drawn.request(), Optional.of(signed), this::ended);
         }
 
-        private void ended(Connection.End end) {
-            underWay--;
-            Part whole = drawn.parts().getFirst();
+        private void ended(Connection.Result result) {
+            inFlight--;
+            RequestPart whole = drawn.parts().getFirst();
             if (whole.needs().stream()
-                    .map(Access::resource)
+                    .map(Permission::resource)
                     .anyMatch(PolicyClient.this::isReleased)) {
                 return;
             }
-            switch (end) {
-                case Connection.End.Served(BatchExecuteStatementResponse batch) -> judgeEach(batch);
-                case Connection.End.Served(ApiResponse response) -> {
+            switch (result) {
+                case Connection.Result.Served(BatchExecuteStatementResponse batch) ->
+                        checkStatements(batch);
+                case Connection.Result.Served(ApiResponse response) -> {
                     checker.decided(callOf(whole), true);
                     requests.take(drawn, response);
                     whole.writes().stream()
@@ -232,20 +235,20 @@ public final class PolicyClient {
                                             && ApiCalls.isUnprocessed(write, batch)))
                             .forEach(this::written);
                 }
-                case Connection.End.Refused(ApiError.AccessDenied _) -> denied(whole);
-                case Connection.End.Refused(ApiError error)
+                case Connection.Result.Refused(ApiError.AccessDenied _) -> denied(whole);
+                case Connection.Result.Refused(ApiError error)
                         when signed.isDryRun() && error.equals(Router.DRY_RUN_ENDED) ->
                         checker.decided(callOf(whole), true);
-                case Connection.End.Refused(ApiError error) ->
-                        refused(Words.kindOf(error), error.message());
-                case Connection.End.Canceled _,
-                        Connection.End.ConditionFailed(),
-                        Connection.End.NothingDone(),
-                        Connection.End.Unknown() -> {}
+                case Connection.Result.Refused(ApiError error) ->
+                        refused(Descriptions.kindOf(error), error.message());
+                case Connection.Result.Canceled _,
+                        Connection.Result.ConditionFailed(),
+                        Connection.Result.NothingDone(),
+                        Connection.Result.Unknown() -> {}
             }
         }
 
-        private void judgeEach(BatchExecuteStatementResponse batch) {
+        private void checkStatements(BatchExecuteStatementResponse batch) {
             List<String> codes =
                     batch.responses().stream()
                             .map(it -> it.error().map(Failure::code).orElse(""))
@@ -254,7 +257,7 @@ public final class PolicyClient {
                 simulation.happened(RareEvent.STATEMENT_DENIED_ALONE);
             }
             for (int i = 0; i < codes.size(); i++) {
-                Part part = drawn.parts().get(i);
+                RequestPart part = drawn.parts().get(i);
                 switch (codes.get(i)) {
                     case "" -> {
                         checker.decided(callOf(part), true);
@@ -270,18 +273,18 @@ public final class PolicyClient {
             }
         }
 
-        private PolicyChecker.Call callOf(Part part) {
-            return new PolicyChecker.Call(user, part.needs(), signed, sentNanos);
+        private PolicyChecker.UserCall callOf(RequestPart part) {
+            return new PolicyChecker.UserCall(user, part.needs(), signed, sentNanos);
         }
 
-        private void denied(Part part) {
+        private void denied(RequestPart part) {
             checker.decided(callOf(part), false);
             if (!signed.isDryRun()) {
                 forbidWrites(part);
             }
         }
 
-        private void forbidWrites(Part part) {
+        private void forbidWrites(RequestPart part) {
             part.writes().forEach(write -> checker.forbid(write.id(), callOf(part)));
         }
 

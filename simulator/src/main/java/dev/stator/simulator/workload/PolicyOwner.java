@@ -7,9 +7,9 @@ import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.tables.DeleteResourcePolicyRequest;
 import dev.stator.router.operations.tables.GetResourcePolicyRequest;
 import dev.stator.router.operations.tables.PutResourcePolicyRequest;
-import dev.stator.simulator.check.PlainPolicy;
+import dev.stator.simulator.check.Descriptions;
 import dev.stator.simulator.check.PolicyChecker;
-import dev.stator.simulator.check.Words;
+import dev.stator.simulator.check.ReferencePolicy;
 import dev.stator.simulator.cluster.SignedRequest;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
@@ -42,7 +42,7 @@ final class PolicyOwner {
     private final PolicyChecker checker;
     private final SplittableRandom random;
     private final Connection connection;
-    private final Principal principal = Rights.declared(Rights.OWNER);
+    private final Principal principal = PolicyUsers.declared(PolicyUsers.OWNER);
     private final String arn;
     private final BooleanSupplier isReleased;
 
@@ -90,22 +90,24 @@ final class PolicyOwner {
     private void change() {
         boolean deletes =
                 mayDelete && !revision.equals(NO_POLICY) && random.nextInt(DELETED_ONE_IN) == 0;
-        PlainPolicy policy =
-                deletes ? PlainPolicy.NONE : Rights.anyPolicy("v" + ++changes, arn, random);
+        ReferencePolicy policy =
+                deletes
+                        ? ReferencePolicy.NONE
+                        : PolicyUsers.anyPolicy("v" + ++changes, arn, random);
         checker.changing(arn, policy);
-        new Change(policy).attempt();
+        new PolicyChange(policy).attempt();
     }
 
-    private void send(String kind, ApiRequest request, Consumer<Connection.End> then) {
+    private void send(String kind, ApiRequest request, Consumer<Connection.Result> then) {
         connection.send(
                 kind,
                 request,
                 Optional.of(new SignedRequest(principal, false)),
-                end -> {
+                result -> {
                     if (isReleased.getAsBoolean()) {
                         isBusy = false;
                     } else {
-                        then.accept(end);
+                        then.accept(result);
                     }
                 });
     }
@@ -119,46 +121,47 @@ final class PolicyOwner {
      *
      * @param isCurrent false if a wrong clock may have let a former leader answer
      */
-    private record Shown(Optional<String> document, String revision, boolean isCurrent) {}
+    private record ReadPolicy(Optional<String> document, String revision, boolean isCurrent) {}
 
-    private void read(Consumer<Shown> then) {
+    private void read(Consumer<ReadPolicy> then) {
         long sentNanos = simulation.nowNanos();
         boolean isCurrent = readsAreCurrent();
-        Consumer<Shown> checked =
-                shown -> {
-                    checker.shown(arn, shown.document(), sentNanos);
-                    then.accept(shown);
+        Consumer<ReadPolicy> checked =
+                answer -> {
+                    checker.checkRead(arn, answer.document(), sentNanos);
+                    then.accept(answer);
                 };
         send(
                 "get policy",
                 new GetResourcePolicyRequest(arn),
-                end -> {
-                    switch (end) {
-                        case Connection.End.Served(GetResourcePolicyRequest.Response found) ->
+                result -> {
+                    switch (result) {
+                        case Connection.Result.Served(GetResourcePolicyRequest.Response found) ->
                                 checked.accept(
-                                        new Shown(
+                                        new ReadPolicy(
                                                 Optional.of(found.policy()),
                                                 found.revisionId(),
                                                 isCurrent));
-                        case Connection.End.Refused(ApiError.PolicyNotFound _) ->
-                                checked.accept(new Shown(Optional.empty(), NO_POLICY, isCurrent));
-                        case Connection.End.Refused(ApiError error) when isCurrent ->
+                        case Connection.Result.Refused(ApiError.PolicyNotFound _) ->
+                                checked.accept(
+                                        new ReadPolicy(Optional.empty(), NO_POLICY, isCurrent));
+                        case Connection.Result.Refused(ApiError error) when isCurrent ->
                                 checker.violated(
                                         "the owner may read the policy of "
                                                 + arn
                                                 + ", and gets "
-                                                + Words.of(error));
+                                                + Descriptions.of(error));
                         default -> simulation.after(RETRY_NANOS, () -> read(then));
                     }
                 });
     }
 
     /** One change, from its first attempt to its confirmation. */
-    private final class Change {
-        private final PlainPolicy policy;
-        private boolean isInDoubt;
+    private final class PolicyChange {
+        private final ReferencePolicy policy;
+        private boolean isOutcomeUnknown;
 
-        Change(PlainPolicy policy) {
+        PolicyChange(ReferencePolicy policy) {
             this.policy = policy;
         }
 
@@ -179,33 +182,35 @@ final class PolicyOwner {
             send(
                     "change policy",
                     request(),
-                    end -> {
-                        switch (end) {
-                            case Connection.End.Served(PutResourcePolicyRequest.Response put) ->
+                    result -> {
+                        switch (result) {
+                            case Connection.Result.Served(PutResourcePolicyRequest.Response put) ->
                                     confirm(put.revisionId());
-                            case Connection.End.Served _ -> confirm(NO_POLICY);
-                            case Connection.End.Unknown() -> {
+                            case Connection.Result.Served _ -> confirm(NO_POLICY);
+                            case Connection.Result.Unknown() -> {
                                 simulation.happened(RareEvent.POLICY_CHANGE_UNKNOWN);
-                                isInDoubt = true;
+                                isOutcomeUnknown = true;
                                 mayDelete &= !revision.equals(NO_POLICY);
                                 read(this::resolve);
                             }
-                            case Connection.End.Refused(ApiError.PolicyNotFound _) when isInDoubt ->
+                            case Connection.Result.Refused(ApiError.PolicyNotFound _)
+                                    when isOutcomeUnknown ->
                                     read(this::resolve);
-                            case Connection.End.Refused(ApiError error) when isCurrent ->
+                            case Connection.Result.Refused(ApiError error) when isCurrent ->
                                     checker.violated(
                                             "the owner may replace revision %s of the policy of %s, and gets %s"
-                                                    .formatted(revision, arn, Words.of(error)));
+                                                    .formatted(
+                                                            revision, arn, Descriptions.of(error)));
                             default -> simulation.after(RETRY_NANOS, this::attempt);
                         }
                     });
         }
 
         /** No two documents are equal, but an old answer may tell of an earlier deletion. */
-        private void resolve(Shown shown) {
-            if (shown.document().equals(policy.json())
-                    && (shown.isCurrent() || shown.document().isPresent())) {
-                confirm(shown.revision());
+        private void resolve(ReadPolicy answer) {
+            if (answer.document().equals(policy.json())
+                    && (answer.isCurrent() || answer.document().isPresent())) {
+                confirm(answer.revision());
             } else {
                 simulation.after(RETRY_NANOS, this::attempt);
             }

@@ -27,8 +27,8 @@ import dev.stator.router.operations.queries.ScanRequest;
 import dev.stator.router.operations.tables.DeleteTableRequest;
 import dev.stator.router.operations.tables.DescribeTableRequest;
 import dev.stator.router.operations.tables.GetResourcePolicyRequest;
+import dev.stator.simulator.check.Descriptions;
 import dev.stator.simulator.check.RestoreChecker;
-import dev.stator.simulator.check.Words;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.WallClock;
@@ -88,7 +88,7 @@ public final class RestoreClient {
     private List<SimulatedTable> sources = List.of();
     private long stoppedMillis = Long.MAX_VALUE;
     private boolean waitsForEnd = true;
-    private Optional<Supplier<String>> doing =
+    private Optional<Supplier<String>> pendingStep =
             Optional.of(() -> "the client of restores has not begun");
     private int targets;
 
@@ -132,7 +132,7 @@ public final class RestoreClient {
 
     /** Returns what the client still waits for; the text is built on demand. */
     public Optional<Supplier<String>> unfinished() {
-        return doing.filter(_ -> waitsForEnd);
+        return pendingStep.filter(_ -> waitsForEnd);
     }
 
     public boolean hasEnabled(long table) {
@@ -171,26 +171,26 @@ public final class RestoreClient {
         simulation.after((1 + random.nextLong(PAUSE_MILLIS_MAX)) * MILLIS, step);
     }
 
-    private void send(String kind, ApiRequest request, Consumer<Connection.End> then) {
+    private void send(String kind, ApiRequest request, Consumer<Connection.Result> then) {
         connection.send(
                 kind,
                 request,
-                end -> {
-                    doing = Optional.of(() -> describe(kind, end));
-                    then.accept(end);
+                result -> {
+                    pendingStep = Optional.of(() -> describe(kind, result));
+                    then.accept(result);
                 });
     }
 
-    private static String describe(String kind, Connection.End end) {
+    private static String describe(String kind, Connection.Result result) {
         String how =
-                switch (end) {
-                    case Connection.End.Served _ -> "was served";
-                    case Connection.End.Refused(ApiError error) ->
-                            "was refused with " + Words.of(error);
-                    case Connection.End.ConditionFailed _ -> "failed its condition";
-                    case Connection.End.Canceled _ -> "was canceled";
-                    case Connection.End.NothingDone _ -> "did nothing";
-                    case Connection.End.Unknown _ -> "has an unknown outcome";
+                switch (result) {
+                    case Connection.Result.Served _ -> "was served";
+                    case Connection.Result.Refused(ApiError error) ->
+                            "was refused with " + Descriptions.of(error);
+                    case Connection.Result.ConditionFailed _ -> "failed its condition";
+                    case Connection.Result.Canceled _ -> "was canceled";
+                    case Connection.Result.NothingDone _ -> "did nothing";
+                    case Connection.Result.Unknown _ -> "has an unknown outcome";
                 };
         return "the client of restores is not done: its last request, %s, %s".formatted(kind, how);
     }
@@ -202,7 +202,7 @@ public final class RestoreClient {
             return;
         }
         if (isLast && last.isEmpty()) {
-            doing = Optional.empty();
+            pendingStep = Optional.empty();
             return;
         }
         if (!isLast && random.nextInt(3) == 0) {
@@ -240,10 +240,11 @@ public final class RestoreClient {
         send(
                 "create backup",
                 new BackupRequest.Create(source.name(), "backup"),
-                end -> {
-                    if (end
+                result -> {
+                    if (result
                             instanceof
-                            Connection.End.Served(CreateBackupResponse(BackupResponse created))) {
+                            Connection.Result.Served(
+                                    CreateBackupResponse(BackupResponse created))) {
                         backups.add(new KnownBackup(source, created.arn(), calledNanos));
                     }
                     later(this::next);
@@ -255,9 +256,9 @@ public final class RestoreClient {
         send(
                 "restore backup",
                 new BackupRequest.RestoreTable(backup.arn, target, overridesOf(backup.source)),
-                end -> {
-                    switch (end) {
-                        case Connection.End.Served(RestoreTableResponse begun) -> {
+                result -> {
+                    switch (result) {
+                        case Connection.Result.Served(RestoreTableResponse begun) -> {
                             long atMillis =
                                     begun.tableDescription()
                                             .restoreSummary()
@@ -266,14 +267,14 @@ public final class RestoreClient {
                             backup.wasAvailable = true;
                             lastBackups.remove(backup);
                             later(
-                                    new Restoring(
+                                    new RunningRestore(
                                                     backup.source,
                                                     atMillis,
                                                     target,
                                                     Optional.of(backup))
                                             ::awaitAccepted);
                         }
-                        case Connection.End.Refused(ApiError error)
+                        case Connection.Result.Refused(ApiError error)
                                 when error instanceof ApiError.BackupNotFound
                                         || error instanceof ApiError.Validation -> {
                             BooleanSupplier excuse = backup.wasAvailable ? hasDamage : mayFail;
@@ -295,8 +296,8 @@ public final class RestoreClient {
         send(
                 "enable recovery",
                 new UpdateContinuousBackupsRequest(source.name(), 2 + random.nextInt(34)),
-                end -> {
-                    if (end instanceof Connection.End.Served) {
+                result -> {
+                    if (result instanceof Connection.Result.Served) {
                         enabled.add(source.descriptor().id().value());
                     }
                     later(this::next);
@@ -307,13 +308,13 @@ public final class RestoreClient {
         send(
                 "describe recovery",
                 new DescribeContinuousBackupsRequest(source.name()),
-                end -> {
+                result -> {
                     Optional<PointInTimeRecovery> window =
-                            end
+                            result
                                             instanceof
-                                            Connection.End.Served(
-                                                    DescribeContinuousBackupsResponse told)
-                                    ? told.pointInTimeRecovery()
+                                            Connection.Result.Served(
+                                                    DescribeContinuousBackupsResponse reply)
+                                    ? reply.pointInTimeRecovery()
                                     : Optional.empty();
                     long latest =
                             window.map(PointInTimeRecovery::latestRestorableMillis).orElse(0L);
@@ -321,16 +322,17 @@ public final class RestoreClient {
                             || (isLast && latest <= stoppedMillis)) {
                         later(this::next);
                     } else if (isLast || random.nextBoolean()) {
-                        new Restoring(source, latest).begin(isLast);
+                        new RunningRestore(source, latest).begin(isLast);
                     } else {
                         long earliest = Math.min(latest, window.get().earliestRestorableMillis());
-                        new Restoring(source, random.nextLong(earliest, latest + 1)).begin(false);
+                        new RunningRestore(source, random.nextLong(earliest, latest + 1))
+                                .begin(false);
                     }
                 });
     }
 
     /** One restore, from its request to the deletion of its target. */
-    private final class Restoring {
+    private final class RunningRestore {
         private final SimulatedTable source;
         private final long atMillis;
         private final String target;
@@ -339,11 +341,11 @@ public final class RestoreClient {
         private boolean isLast;
         private boolean isAccepted;
 
-        Restoring(SimulatedTable source, long atMillis) {
+        RunningRestore(SimulatedTable source, long atMillis) {
             this(source, atMillis, "restored" + ++targets, Optional.empty());
         }
 
-        Restoring(
+        RunningRestore(
                 SimulatedTable source, long atMillis, String target, Optional<KnownBackup> backup) {
             this.source = source;
             this.atMillis = atMillis;
@@ -362,9 +364,10 @@ public final class RestoreClient {
                     "restore table",
                     new RestoreTableToPointInTimeRequest(
                             source.name(), target, Optional.of(atMillis), overridesOf(source)),
-                    end -> {
-                        isAccepted = end instanceof Connection.End.Served;
-                        boolean mayExist = isAccepted || end instanceof Connection.End.Unknown;
+                    result -> {
+                        isAccepted = result instanceof Connection.Result.Served;
+                        boolean mayExist =
+                                isAccepted || result instanceof Connection.Result.Unknown;
                         later(mayExist ? this::awaitActive : RestoreClient.this::next);
                     });
         }
@@ -373,12 +376,12 @@ public final class RestoreClient {
             send(
                     "describe table",
                     new DescribeTableRequest(target),
-                    end -> {
-                        switch (end) {
-                            case Connection.End.Served(DescribeTableRequest.Response told)
-                                    when told.table().tableStatus() == TableStatus.ACTIVE ->
-                                    scan(Optional.empty(), items -> restored(told, items));
-                            case Connection.End.Refused _ -> gone();
+                    result -> {
+                        switch (result) {
+                            case Connection.Result.Served(DescribeTableRequest.Response reply)
+                                    when reply.table().tableStatus() == TableStatus.ACTIVE ->
+                                    scan(Optional.empty(), items -> restored(reply, items));
+                            case Connection.Result.Refused _ -> gone();
                             default -> later(this::awaitActive);
                         }
                     });
@@ -397,16 +400,16 @@ public final class RestoreClient {
             return workload.checkers().guarantees().readsAreCurrent(simulation.nowNanos());
         }
 
-        private void restored(DescribeTableRequest.Response told, List<Item> items) {
+        private void restored(DescribeTableRequest.Response reply, List<Item> items) {
             simulation.happened(RareEvent.TABLE_RESTORED);
             if (!sources.contains(source)) {
                 simulation.happened(RareEvent.GLOBAL_TABLE_RESTORED);
             }
             if (workload.checkers().policies().isOn()) {
-                readPolicy(told.table().tableArn().orElseThrow());
+                readPolicy(reply.table().tableArn().orElseThrow());
             }
             boolean hasAccounts = source.name().equals(Accounts.TABLE);
-            backup.filter(_ -> areReadsCurrent()).ifPresent(known -> judge(known, items));
+            backup.filter(_ -> areReadsCurrent()).ifPresent(known -> verify(known, items));
             // A system backup has the timestamps of a restored table, which the checker does not
             // know.
             if (areReadsCurrent()
@@ -415,7 +418,7 @@ public final class RestoreClient {
                         .restores()
                         .restored(
                                 source.descriptor(),
-                                new RestoreChecker.Moment(
+                                new RestoreChecker.RestoreTime(
                                         atMillis, calledNanos, backup.isPresent()),
                                 items,
                                 hasAccounts ? workload.accounts().generations() : List.of());
@@ -423,11 +426,11 @@ public final class RestoreClient {
             if (isLast) {
                 last.remove(source);
             }
-            if (areReadsCurrent() && !told.table().vectorIndexes().isEmpty()) {
+            if (areReadsCurrent() && !reply.table().vectorIndexes().isEmpty()) {
                 awaitSearches(items);
             } else {
                 awaitIndexes(
-                        areReadsCurrent() ? told.table().globalSecondaryIndexes() : List.of(),
+                        areReadsCurrent() ? reply.table().globalSecondaryIndexes() : List.of(),
                         items);
             }
         }
@@ -436,15 +439,15 @@ public final class RestoreClient {
             connection.send(
                     "get policy",
                     new GetResourcePolicyRequest(arn),
-                    end -> {
-                        if (end
+                    result -> {
+                        if (result
                                 instanceof
-                                Connection.End.Served(GetResourcePolicyRequest.Response found)) {
+                                Connection.Result.Served(GetResourcePolicyRequest.Response found)) {
                             workload.checkers()
                                     .policies()
                                     .restored(arn, Optional.of(found.policy()));
-                        } else if (end
-                                instanceof Connection.End.Refused(ApiError.PolicyNotFound _)) {
+                        } else if (result
+                                instanceof Connection.Result.Refused(ApiError.PolicyNotFound _)) {
                             workload.checkers().policies().restored(arn, Optional.empty());
                         }
                     });
@@ -455,9 +458,9 @@ public final class RestoreClient {
                     .compare(
                             target,
                             items,
-                            flaw -> {
-                                if (flaw.isPresent()) {
-                                    doing = Optional.of(flaw::get);
+                            error -> {
+                                if (error.isPresent()) {
+                                    pendingStep = Optional.of(error::get);
                                     later(() -> awaitSearches(items));
                                 } else {
                                     simulation.happened(RareEvent.RESTORED_VECTORS_SEARCHED);
@@ -466,7 +469,7 @@ public final class RestoreClient {
                             });
         }
 
-        private void judge(KnownBackup known, List<Item> items) {
+        private void verify(KnownBackup known, List<Item> items) {
             simulation.happened(
                     known.calledNanos.isPresent()
                             ? RareEvent.BACKUP_RESTORED
@@ -487,12 +490,12 @@ public final class RestoreClient {
             send(
                     "enable recovery",
                     new UpdateContinuousBackupsRequest(target, 1),
-                    end -> {
-                        if (end
+                    result -> {
+                        if (result
                                         instanceof
-                                        Connection.End.Served(
-                                                DescribeContinuousBackupsResponse told)
-                                && told.pointInTimeRecovery()
+                                        Connection.Result.Served(
+                                                DescribeContinuousBackupsResponse reply)
+                                && reply.pointInTimeRecovery()
                                         .filter(window ->
                                                 window.latestRestorableMillis()
                                                         > window.earliestRestorableMillis())
@@ -519,8 +522,8 @@ public final class RestoreClient {
                             Long.MAX_VALUE,
                             Optional.empty(),
                             1),
-                    end -> {
-                        if (end instanceof Connection.End.Served(ListBackupsResponse listed)
+                    result -> {
+                        if (result instanceof Connection.Result.Served(ListBackupsResponse listed)
                                 && !listed.backups().isEmpty()) {
                             KnownBackup known =
                                     new KnownBackup(
@@ -583,8 +586,8 @@ public final class RestoreClient {
             send(
                     "scan",
                     new ScanRequest(target, OptionalInt.empty(), OptionalInt.empty(), read.build()),
-                    end -> {
-                        if (!(end instanceof Connection.End.Served(ScanResponse page))) {
+                    result -> {
+                        if (!(result instanceof Connection.Result.Served(ScanResponse page))) {
                             later(() -> scan(index, after, items, then));
                             return;
                         }
@@ -601,10 +604,10 @@ public final class RestoreClient {
             send(
                     "delete table",
                     new DeleteTableRequest(target),
-                    end -> {
+                    result -> {
                         boolean hasEnded =
-                                end instanceof Connection.End.Served
-                                        || end instanceof Connection.End.Refused;
+                                result instanceof Connection.Result.Served
+                                        || result instanceof Connection.Result.Refused;
                         later(hasEnded ? then : () -> delete(then));
                     });
         }

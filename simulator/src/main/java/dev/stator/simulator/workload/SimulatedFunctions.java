@@ -16,15 +16,15 @@ import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.Mapping;
 import dev.stator.router.consumertable.RequestPort;
 import dev.stator.router.operations.ApiRequest;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.router.operations.items.DeleteItemRequest;
 import dev.stator.router.operations.items.UpdateItemRequest;
 import dev.stator.simulator.check.ProgressChecker;
 import dev.stator.simulator.check.TriggerChecker;
-import dev.stator.simulator.check.TriggerChecker.Call;
-import dev.stator.simulator.check.TriggerChecker.Change;
+import dev.stator.simulator.check.TriggerChecker.FunctionCall;
+import dev.stator.simulator.check.TriggerChecker.ItemChange;
+import dev.stator.simulator.cluster.ConsumerProcess;
 import dev.stator.simulator.cluster.SimulatedNode;
-import dev.stator.simulator.cluster.TriggerProcess;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
@@ -44,11 +44,12 @@ import java.util.stream.Stream;
  * are down for seconds, and one router does not know the second function. In every other history,
  * another router never reaches the functions or the bucket.
  */
-final class SimulatedFunctions implements TriggerProcess.Wiring {
+final class SimulatedFunctions implements ConsumerProcess.Wiring {
     static final List<String> NAMES = List.of("first", "second");
 
-    private static final Latency CALL = Latency.micros(200, 15_000).withTail(0.01, 3_000_000);
-    private static final Latency CALM_CALL = Latency.micros(200, 5_000);
+    private static final Latency CALL_LATENCY =
+            Latency.micros(200, 15_000).withTail(0.01, 3_000_000);
+    private static final Latency HEALTHY_LATENCY = Latency.micros(200, 5_000);
     private static final int PADDING_BYTES_MAX = 1_500;
     private static final int ROUTERS_MIN = 3;
     private static final String HEARTBEATS = "process/";
@@ -58,7 +59,7 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
     private static final int OUTAGE_ONE_IN = 12;
 
     /** After the last fault: until a node is back, its heartbeat has expired, and that is seen. */
-    private static final long DOUBT_NANOS = 2 * ProgressChecker.RECOVERY_NANOS;
+    private static final long EXPIRY_GRACE_NANOS = 2 * ProgressChecker.RECOVERY_NANOS;
 
     private final Workload workload;
     private final Simulation simulation;
@@ -71,7 +72,7 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
     private final int failingOneIn;
 
     /** The latest run on each node. */
-    private final SortedMap<String, Run> runs = new TreeMap<>();
+    private final SortedMap<String, Incarnation> incarnations = new TreeMap<>();
 
     private final boolean hasCutOffRouter;
     private final Map<String, Long> downUntilNanos = new TreeMap<>();
@@ -79,7 +80,7 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
     /** How often a function has failed a batch with this change, by mapping. */
     private final Map<String, Map<Integer, Integer>> failures = new TreeMap<>();
 
-    private long calmSinceNanos = Long.MAX_VALUE;
+    private long faultsStoppedNanos = Long.MAX_VALUE;
     private int starts;
 
     SimulatedFunctions(Workload workload, SplittableRandom random) {
@@ -93,39 +94,42 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
         hasCutOffRouter = random.nextBoolean();
     }
 
-    void calm() {
-        calmSinceNanos = simulation.nowNanos();
+    void faultsStopped() {
+        faultsStoppedNanos = simulation.nowNanos();
         downUntilNanos.clear();
     }
 
     private boolean goesWrong() {
-        return calmSinceNanos == Long.MAX_VALUE && random.nextInt(failingOneIn) == 0;
+        return faultsStoppedNanos == Long.MAX_VALUE && random.nextInt(failingOneIn) == 0;
     }
 
     /** Returns whether no running consumer has a mapping or holds memory. */
     boolean areIdle() {
         return running()
-                .allMatch(run ->
-                        run.consumer.status().isEmpty()
-                                && run.consumer.heldBytes() + run.consumer.callBytes() == 0);
+                .allMatch(incarnation ->
+                        incarnation.consumer.status().isEmpty()
+                                && incarnation.consumer.heldBytes()
+                                                + incarnation.consumer.callBytes()
+                                        == 0);
     }
 
     @Override
-    public TriggerProcess.Hosted consumerOf(TriggerProcess process) {
-        Run run = new Run(process, process.nodeName() + "#" + ++starts);
-        runs.put(process.nodeName(), run);
-        return new TriggerProcess.Hosted(run.consumer::start, run.consumer::stop, Peers.NONE);
+    public ConsumerProcess.HostedConsumer consumerOf(ConsumerProcess process) {
+        Incarnation incarnation = new Incarnation(process, process.nodeName() + "#" + ++starts);
+        incarnations.put(process.nodeName(), incarnation);
+        return new ConsumerProcess.HostedConsumer(
+                incarnation.consumer::start, incarnation.consumer::stop, RemoteRegions.NONE);
     }
 
-    private Stream<Run> running() {
+    private Stream<Incarnation> running() {
         return workload.cluster().nodes().stream()
                 .filter(SimulatedNode::isUp)
-                .flatMap(node -> Optional.ofNullable(runs.get(node.name())).stream());
+                .flatMap(node -> Optional.ofNullable(incarnations.get(node.name())).stream());
     }
 
     /** The ports of one run of a consumer. */
-    private final class Run implements FunctionPort, RequestPort {
-        private final TriggerProcess process;
+    private final class Incarnation implements FunctionPort, RequestPort {
+        private final ConsumerProcess process;
         private final String id;
         private final PlantedBug bug = workload.cluster().setup().bug();
         private final boolean knowsAll;
@@ -135,12 +139,12 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
         /** A run takes a new key if its first heartbeat gets no answer, and leaves the old one. */
         private String heartbeatKey = "";
 
-        Run(TriggerProcess process, String id) {
+        Incarnation(ConsumerProcess process, String id) {
             this.process = process;
             this.id = id;
             List<SimulatedNode> routers =
                     workload.cluster().nodes().stream()
-                            .filter(node -> node.place().has(NodeRole.ROUTER))
+                            .filter(node -> node.descriptor().has(NodeRole.ROUTER))
                             .toList();
             knowsAll =
                     routers.size() < ROUTERS_MIN
@@ -175,17 +179,20 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
 
         private void expires(String key) {
             simulation.happened(RareEvent.CONSUMER_EXPIRED);
-            boolean isCalm = simulation.nowNanos() - DOUBT_NANOS > calmSinceNanos;
+            boolean hasRecovered = simulation.nowNanos() - EXPIRY_GRACE_NANOS > faultsStoppedNanos;
             checker.expires(
                     key.substring(HEARTBEATS.length(), key.lastIndexOf('/')),
-                    !isCalm || running().noneMatch(run -> run.heartbeatKey.equals(key)));
+                    !hasRecovered
+                            || running()
+                                    .noneMatch(
+                                            incarnation -> incarnation.heartbeatKey.equals(key)));
         }
 
         @Override
         public OptionalInt concurrency(String accountId, String functionName) {
             boolean knows =
                     knowsAll
-                            || calmSinceNanos != Long.MAX_VALUE
+                            || faultsStoppedNanos != Long.MAX_VALUE
                             || functionName.equals(NAMES.getFirst());
             return knows ? OptionalInt.of(concurrency) : OptionalInt.empty();
         }
@@ -200,7 +207,7 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
                                 workload.tableOf(key).storeKey(key),
                                 record.change().sequenceNumber(),
                                 images)
-                        .filter(Change::passesFilter)
+                        .filter(ItemChange::passesFilter)
                         .map(change -> {
                             BinaryWriter writer = new BinaryWriter();
                             writer.writeVarint(change.number());
@@ -211,7 +218,7 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
             };
         }
 
-        private List<Change> changesOf(List<Bytes> records) {
+        private List<ItemChange> changesOf(List<Bytes> records) {
             return records.stream()
                     .map(record -> checker.change(new BinaryReader(record).readVarint32()))
                     .toList();
@@ -228,7 +235,8 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
             if (consumer.heldBytes() > memoryBytes) {
                 checker.violated(id + " holds " + consumer.heldBytes() + " bytes");
             }
-            Call call = new Call(id, mapping, changesOf(records), simulation.nowNanos());
+            FunctionCall call =
+                    new FunctionCall(id, mapping, changesOf(records), simulation.nowNanos());
             checker.began(call, concurrency);
             simulation.happened(RareEvent.FUNCTION_CALLED);
             if (workload.globalTable()
@@ -240,7 +248,8 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
                 process.execute(sent);
             }
             simulation.after(
-                    (calmSinceNanos == Long.MAX_VALUE ? CALL : CALM_CALL).draw(random),
+                    (faultsStoppedNanos == Long.MAX_VALUE ? CALL_LATENCY : HEALTHY_LATENCY)
+                            .draw(random),
                     () -> {
                         Invocation answer = answer(call, records);
                         Invocation outcome =
@@ -262,7 +271,7 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
                     : outcome;
         }
 
-        private Invocation answer(Call call, List<Bytes> records) {
+        private Invocation answer(FunctionCall call, List<Bytes> records) {
             if (!starts(call.mapping().settings().functionName())) {
                 checker.ended(call, 0);
                 return new Invocation.NotStarted("refused");
@@ -308,7 +317,7 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
 
         /** Only calls that have started use up retries. */
         private void checkRetriesAreUsedUp(Mapping mapping, FailedBatch batch) {
-            Change first = changesOf(batch.records()).getFirst();
+            ItemChange first = changesOf(batch.records()).getFirst();
             int failed = failuresOf(mapping).getOrDefault(first.number(), 0);
             if (batch.reason() == FailedBatch.Reason.RETRIES_EXHAUSTED
                     && failed <= mapping.settings().retriesMax()) {
@@ -332,7 +341,7 @@ final class SimulatedFunctions implements TriggerProcess.Wiring {
         public void store(Mapping mapping, FailedBatch batch, Consumer<Optional<String>> then) {
             checkRetriesAreUsedUp(mapping, batch);
             simulation.after(
-                    CALM_CALL.draw(random),
+                    HEALTHY_LATENCY.draw(random),
                     () -> {
                         Optional<String> failure =
                                 Optional.of("down").filter(_ -> isCutOff || goesWrong());

@@ -13,7 +13,7 @@ import dev.stator.model.history.WorkloadItems;
 import dev.stator.model.table.TableStatus;
 import dev.stator.router.operations.tables.DeleteTableRequest;
 import dev.stator.router.operations.tables.DescribeTableRequest;
-import dev.stator.simulator.check.Words;
+import dev.stator.simulator.check.Descriptions;
 import dev.stator.simulator.engine.RareEvent;
 import java.util.HashSet;
 import java.util.List;
@@ -53,10 +53,10 @@ final class TableClient {
     private boolean busy;
 
     /** A request to delete the table is somewhere, and may yet delete the next one. */
-    private boolean deletedLate;
+    private boolean mayDeleteLate;
 
     /** The same of a request to create it. */
-    private boolean createdLate;
+    private boolean mayCreateLate;
 
     /** The last change was answered as done, and nothing is somewhere that may undo it. */
     private boolean done;
@@ -100,8 +100,8 @@ final class TableClient {
         return workload.cluster().simulation().nowNanos();
     }
 
-    private boolean isDone(Connection.End end, long calledNanos) {
-        return end instanceof Connection.End.Served
+    private boolean isDone(Connection.Result result, long calledNanos) {
+        return result instanceof Connection.Result.Served
                 && now() - calledNanos < SOON_NANOS
                 && workload.checkers().guarantees().tablesAreKnown(calledNanos);
     }
@@ -115,13 +115,13 @@ final class TableClient {
         connection.send(
                 "create table",
                 TableCreation.request(TABLE, random.nextBoolean(), workload.createsStreams()),
-                end -> {
-                    if (end instanceof Connection.End.Refused(ApiError error)
+                result -> {
+                    if (result instanceof Connection.Result.Refused(ApiError error)
                             && (free || !(error instanceof ApiError.ResourceInUse))) {
                         workload.checkers().unexpectedAnswer("create table", error);
                     }
-                    createdLate |= end instanceof Connection.End.Unknown;
-                    done = isDone(end, calledNanos) && !deletedLate;
+                    mayCreateLate |= result instanceof Connection.Result.Unknown;
+                    done = isDone(result, calledNanos) && !mayDeleteLate;
                     if (!done) {
                         later(100, this::awaitActive);
                     } else if (random.nextBoolean()) {
@@ -148,9 +148,9 @@ final class TableClient {
         connection.send(
                 "describe table",
                 new DescribeTableRequest(TABLE),
-                end -> {
-                    switch (end) {
-                        case Connection.End.Served(DescribeTableRequest.Response response) -> {
+                result -> {
+                    switch (result) {
+                        case Connection.Result.Served(DescribeTableRequest.Response response) -> {
                             TableStatus status = response.table().tableStatus();
                             if (status == TableStatus.ACTIVE) {
                                 active();
@@ -160,9 +160,9 @@ final class TableClient {
                                 later(200, this::awaitActive);
                             }
                         }
-                        case Connection.End.Refused(ApiError error) -> {
+                        case Connection.Result.Refused(ApiError error) -> {
                             if (done) {
-                                checkDone("describe table", Words.of(error));
+                                checkDone("describe table", Descriptions.of(error));
                             }
                             start();
                         }
@@ -185,16 +185,16 @@ final class TableClient {
         connection.send(
                 "insert",
                 ApiCalls.write(write, ReturnValue.NONE, 0),
-                end -> {
-                    if (end instanceof Connection.End.Served) {
+                result -> {
+                    if (result instanceof Connection.Result.Served) {
                         acknowledged.add(token);
-                    } else if (end instanceof Connection.End.ConditionFailed) {
+                    } else if (result instanceof Connection.Result.ConditionFailed) {
                         workload.checkers()
                                 .unexpectedAnswer(
                                         "insert of " + key,
                                         "a failed condition, though nobody else writes it");
                     }
-                    checkFound("insert", end);
+                    checkFound("insert", result);
                     later(50, this::write);
                 });
     }
@@ -205,23 +205,23 @@ final class TableClient {
         connection.send(
                 "scan",
                 ApiCalls.scanOf(TABLE, all),
-                end -> {
-                    checkFound("scan", end);
-                    switch (end) {
-                        case Connection.End.Served(ScanResponse page) -> {
+                result -> {
+                    checkFound("scan", result);
+                    switch (result) {
+                        case Connection.Result.Served(ScanResponse page) -> {
                             check(page);
                             later(500, this::delete);
                         }
-                        case Connection.End.Refused _ -> later(500, this::delete);
+                        case Connection.Result.Refused _ -> later(500, this::delete);
                         default -> later(50, this::scan);
                     }
                 });
     }
 
     /** A table that was ACTIVE is found wherever one asks, until somebody deletes it. */
-    private void checkFound(String request, Connection.End end) {
-        if (!deletedLate
-                && end instanceof Connection.End.Refused(ApiError.ResourceNotFound _)
+    private void checkFound(String request, Connection.Result result) {
+        if (!mayDeleteLate
+                && result instanceof Connection.Result.Refused(ApiError.ResourceNotFound _)
                 && workload.checkers().guarantees().tablesAreKnown(now())) {
             workload.checkers().unexpectedAnswer(request, "no such table, though it is ACTIVE");
         }
@@ -242,11 +242,11 @@ final class TableClient {
             }
         }
         long now = workload.cluster().simulation().nowNanos();
-        boolean whole =
+        boolean isComplete =
                 page.lastEvaluatedKey().isEmpty()
                         && workload.checkers().guarantees().readsAreCurrent(now);
         for (long token : acknowledged) {
-            if (whole && !seen.contains(token)) {
+            if (isComplete && !seen.contains(token)) {
                 workload.checkers()
                         .unexpectedAnswer(
                                 "scan of a table", "all but v" + token + ", which it acknowledged");
@@ -260,12 +260,12 @@ final class TableClient {
         connection.send(
                 "delete table",
                 new DeleteTableRequest(TABLE),
-                end -> {
-                    switch (end) {
-                        case Connection.End.Served(ApiResponse _) -> {
+                result -> {
+                    switch (result) {
+                        case Connection.Result.Served(ApiResponse _) -> {
                             tablesUsed++;
                             workload.cluster().simulation().happened(RareEvent.TABLE_DELETED);
-                            done = isDone(end, calledNanos) && !createdLate;
+                            done = isDone(result, calledNanos) && !mayCreateLate;
                             if (!done) {
                                 later(200, this::awaitGone);
                             } else if (random.nextBoolean()) {
@@ -274,12 +274,12 @@ final class TableClient {
                                 create();
                             }
                         }
-                        case Connection.End.Refused(ApiError.ResourceNotFound _) -> {
-                            checkFound("delete table", end);
+                        case Connection.Result.Refused(ApiError.ResourceNotFound _) -> {
+                            checkFound("delete table", result);
                             start();
                         }
                         default -> {
-                            deletedLate |= end instanceof Connection.End.Unknown;
+                            mayDeleteLate |= result instanceof Connection.Result.Unknown;
                             later(200, this::delete);
                         }
                     }
@@ -290,11 +290,11 @@ final class TableClient {
         connection.send(
                 "describe table",
                 new DescribeTableRequest(TABLE),
-                end -> {
-                    if (end instanceof Connection.End.Refused(ApiError.ResourceNotFound _)) {
+                result -> {
+                    if (result instanceof Connection.Result.Refused(ApiError.ResourceNotFound _)) {
                         start();
                     } else {
-                        if (end instanceof Connection.End.Served) {
+                        if (result instanceof Connection.Result.Served) {
                             checkDone("describe table", "a table");
                         }
                         later(300, this::awaitGone);

@@ -84,17 +84,17 @@ final class TransactionClient {
     // ---- Write transactions
 
     /** A request that was sent and may be sent again. */
-    private final class Writing {
+    private final class WriteTransaction {
         private final String kind;
         private final List<ApiCalls.Write> writes;
         private final SequencedMap<ItemKey, Long> reads = new LinkedHashMap<>();
-        private final List<ApiCalls.Check> checks = new ArrayList<>();
+        private final List<ApiCalls.ItemCheck> checks = new ArrayList<>();
         private final Optional<String> token;
         private final long calledNanos = now();
         private int attempts;
         private boolean mayBeDone;
 
-        Writing(String kind, List<ApiCalls.Write> writes) {
+        WriteTransaction(String kind, List<ApiCalls.Write> writes) {
             this.kind = kind;
             this.writes = writes;
             long number = workload.newNumber();
@@ -106,28 +106,28 @@ final class TransactionClient {
             connection.send(kind, ApiCalls.transaction(writes, checks, token), this::answered);
         }
 
-        private void answered(Connection.End end) {
-            switch (end) {
-                case Connection.End.Served _ -> {
+        private void answered(Connection.Result result) {
+            switch (result) {
+                case Connection.Result.Served _ -> {
                     if (mayBeDone) {
                         happened(RareEvent.TRANSACTION_REPEATED);
                     }
                     end(Completion.DONE, List.of());
                 }
-                case Connection.End.Canceled(List<CancellationReason> reasons) ->
+                case Connection.Result.Canceled(List<CancellationReason> reasons) ->
                         end(mayBeDone ? Completion.UNKNOWN : Completion.NOT_DONE, reasons);
-                case Connection.End.NothingDone(),
-                        Connection.End.ConditionFailed(),
-                        Connection.End.Refused _ ->
-                        notNow();
-                case Connection.End.Unknown() -> {
+                case Connection.Result.NothingDone(),
+                        Connection.Result.ConditionFailed(),
+                        Connection.Result.Refused _ ->
+                        retryOrEnd();
+                case Connection.Result.Unknown() -> {
                     mayBeDone = true;
-                    notNow();
+                    retryOrEnd();
                 }
             }
         }
 
-        private void notNow() {
+        private void retryOrEnd() {
             if (!mayBeDone) {
                 end(Completion.NOT_DONE, List.of());
             } else if (token.isPresent() && attempts < ATTEMPTS_MAX && workload.tokensHold()) {
@@ -140,31 +140,31 @@ final class TransactionClient {
         /**
          * @param reasons those of a cancellation, else none
          */
-        private void end(Completion ending, List<CancellationReason> reasons) {
-            SequencedMap<ItemKey, Long> made = new LinkedHashMap<>();
+        private void end(Completion completion, List<CancellationReason> reasons) {
+            SequencedMap<ItemKey, Long> versions = new LinkedHashMap<>();
             for (int i = 0; i < writes.size(); i++) {
                 ApiCalls.Write write = writes.get(i);
-                made.put(write.key(), write.id());
+                versions.put(write.key(), write.id());
                 CancellationReason reason = reasons.isEmpty() ? null : reasons.get(i);
-                ItemOutcome outcome = outcome(ending, reason);
+                ItemOutcome outcome = outcome(completion, reason);
                 if (outcome != null) {
                     record(write.key(), write.id(), write.call(), outcome, calledNanos);
                 }
-                if (ending == Completion.DONE) {
+                if (completion == Completion.DONE) {
                     workload.written(write);
                     sawOwn(write);
                 }
             }
-            if (ending == Completion.UNKNOWN) {
+            if (completion == Completion.UNKNOWN) {
                 accounts.outcomeUnknown();
             }
-            transaction(kind, reads, made, ending);
+            transaction(kind, reads, versions, completion);
             start();
         }
 
         private static @Nullable ItemOutcome outcome(
-                Completion ending, @Nullable CancellationReason reason) {
-            return switch (ending) {
+                Completion completion, @Nullable CancellationReason reason) {
+            return switch (completion) {
                 case DONE -> new ItemOutcome.Written(Optional.empty(), Optional.empty());
                 case UNKNOWN -> new ItemOutcome.Unknown();
                 case NOT_DONE ->
@@ -185,8 +185,10 @@ final class TransactionClient {
             String kind,
             SequencedMap<ItemKey, Long> reads,
             SequencedMap<ItemKey, Long> writes,
-            Completion ending) {
-        workload.checkers().serializability().ended(new Transaction(kind, reads, writes, ending));
+            Completion completion) {
+        workload.checkers()
+                .serializability()
+                .ended(new Transaction(kind, reads, writes, completion));
     }
 
     private void sawOwn(ApiCalls.Write write) {
@@ -209,7 +211,7 @@ final class TransactionClient {
             sum += added;
             writes.add(writeOf(key, OptionalLong.of(added), Guard.NONE));
         }
-        new Writing("transfer", writes).send();
+        new WriteTransaction("transfer", writes).send();
     }
 
     /** Changes some items if they and others are as they were last seen. */
@@ -220,16 +222,16 @@ final class TransactionClient {
         for (ItemKey key : keys.subList(0, changed)) {
             writes.add(writeOf(key, OptionalLong.empty(), accounts.lastSeen(key).guard()));
         }
-        Writing writing = new Writing("swap", writes);
+        WriteTransaction transaction = new WriteTransaction("swap", writes);
         for (ItemKey key : keys) {
-            writing.reads.put(key, accounts.lastSeen(key).version());
+            transaction.reads.put(key, accounts.lastSeen(key).version());
         }
         for (ItemKey key : keys.subList(changed, keys.size())) {
             Guard guard = accounts.lastSeen(key).guard();
             workload.checkers().prefix().checking(key, guard);
-            writing.checks.add(new ApiCalls.Check(key, guard));
+            transaction.checks.add(new ApiCalls.ItemCheck(key, guard));
         }
-        writing.send();
+        transaction.send();
     }
 
     // ---- Reads
@@ -240,8 +242,10 @@ final class TransactionClient {
         connection.send(
                 "read all",
                 ApiCalls.readTransaction(keys),
-                end -> {
-                    if (end instanceof Connection.End.Served(TransactGetItemsResponse response)) {
+                result -> {
+                    if (result
+                            instanceof
+                            Connection.Result.Served(TransactGetItemsResponse response)) {
                         sawAll(keys, response.responses(), calledNanos);
                     }
                     start();
@@ -254,10 +258,10 @@ final class TransactionClient {
         for (int i = 0; i < keys.size(); i++) {
             ItemKey key = keys.get(i);
             items.get(i).ifPresent(item -> workload.checkers().origin().seen(key, item));
-            ObservedItem sighting = ObservedItem.of(items.get(i));
-            saw(key, sighting, calledNanos);
-            reads.put(key, sighting.writeId());
-            sum += sighting.image().count().orElse(0);
+            ObservedItem observed = ObservedItem.of(items.get(i));
+            saw(key, observed, calledNanos);
+            reads.put(key, observed.writeId());
+            sum += observed.image().count().orElse(0);
         }
         if (workload.checkers().guarantees().readsAreCurrent(calledNanos)) {
             workload.checkers().serializability().sum(keys, sum);
@@ -265,14 +269,14 @@ final class TransactionClient {
         }
     }
 
-    private void saw(ItemKey key, ObservedItem sighting, long calledNanos) {
-        workload.sawConsistently(key, sighting, calledNanos);
-        sighting.image().token().ifPresent(token -> accounts.saw(key, token, sighting.writeId()));
+    private void saw(ItemKey key, ObservedItem observed, long calledNanos) {
+        workload.sawConsistently(key, observed, calledNanos);
+        observed.image().token().ifPresent(token -> accounts.saw(key, token, observed.writeId()));
         record(
                 key,
                 workload.newNumber(),
                 new ItemCall.Read(),
-                new ItemOutcome.Seen(sighting.image()),
+                new ItemOutcome.Seen(observed.image()),
                 calledNanos);
     }
 
@@ -285,35 +289,35 @@ final class TransactionClient {
         connection.send(
                 "write one",
                 ApiCalls.write(write, ReturnValue.NONE, 0),
-                end -> {
-                    switch (end) {
-                        case Connection.End.Served _ -> {
+                result -> {
+                    switch (result) {
+                        case Connection.Result.Served _ -> {
                             ended(write, Completion.DONE, calledNanos);
                             workload.written(write);
                             sawOwn(write);
                         }
-                        case Connection.End.Unknown() -> {
+                        case Connection.Result.Unknown() -> {
                             accounts.outcomeUnknown();
                             ended(write, Completion.UNKNOWN, calledNanos);
                         }
-                        case Connection.End.NothingDone(),
-                                Connection.End.ConditionFailed(),
-                                Connection.End.Canceled _,
-                                Connection.End.Refused _ ->
+                        case Connection.Result.NothingDone(),
+                                Connection.Result.ConditionFailed(),
+                                Connection.Result.Canceled _,
+                                Connection.Result.Refused _ ->
                                 ended(write, Completion.NOT_DONE, calledNanos);
                     }
                     start();
                 });
     }
 
-    private void ended(ApiCalls.Write write, Completion ending, long calledNanos) {
-        ItemOutcome outcome = Writing.outcome(ending, null);
+    private void ended(ApiCalls.Write write, Completion completion, long calledNanos) {
+        ItemOutcome outcome = WriteTransaction.outcome(completion, null);
         if (outcome != null) {
             record(write.key(), write.id(), write.call(), outcome, calledNanos);
         }
-        SequencedMap<ItemKey, Long> made = new LinkedHashMap<>();
-        made.put(write.key(), write.id());
-        transaction("write one", new LinkedHashMap<>(), made, ending);
+        SequencedMap<ItemKey, Long> versions = new LinkedHashMap<>();
+        versions.put(write.key(), write.id());
+        transaction("write one", new LinkedHashMap<>(), versions, completion);
     }
 
     private void readOne() {
@@ -322,15 +326,15 @@ final class TransactionClient {
         connection.send(
                 "read one",
                 ApiCalls.get(key, workload.consistencyAsked()),
-                end -> {
-                    if (end instanceof Connection.End.Served(GetItemResponse response)) {
+                result -> {
+                    if (result instanceof Connection.Result.Served(GetItemResponse response)) {
                         response.item()
                                 .ifPresent(item -> workload.checkers().origin().seen(key, item));
-                        ObservedItem sighting = ObservedItem.of(response.item());
-                        saw(key, sighting, calledNanos);
+                        ObservedItem observed = ObservedItem.of(response.item());
+                        saw(key, observed, calledNanos);
                         if (workload.checkers().guarantees().readsAreCurrent(calledNanos)) {
                             SequencedMap<ItemKey, Long> reads = new LinkedHashMap<>();
-                            reads.put(key, sighting.writeId());
+                            reads.put(key, observed.writeId());
                             transaction("read one", reads, new LinkedHashMap<>(), Completion.DONE);
                         }
                     }

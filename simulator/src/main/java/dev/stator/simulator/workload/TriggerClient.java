@@ -15,8 +15,8 @@ import dev.stator.router.consumertable.MappingStore;
 import dev.stator.router.consumertable.StoredMapping;
 import dev.stator.router.consumertable.StoredMapping.State;
 import dev.stator.router.operations.ApiRequest;
+import dev.stator.simulator.check.Descriptions;
 import dev.stator.simulator.check.TriggerChecker;
-import dev.stator.simulator.check.Words;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.Simulation;
@@ -38,7 +38,7 @@ import java.util.function.Predicate;
 public final class TriggerClient {
     private static final List<String> TABLES = List.of("accounts", "orders");
     private static final long MILLIS = 1_000_000;
-    private static final long LOOK_NANOS = 300 * MILLIS;
+    private static final long POLL_NANOS = 300 * MILLIS;
     private static final long STEP_NANOS_MAX = 60_000 * MILLIS;
     private static final int CHANGED_ONE_IN = 12;
     private static final int DISABLED_ONE_IN = 5;
@@ -56,7 +56,7 @@ public final class TriggerClient {
     private final SimulatedFunctions functions;
     private final ConsumerTable table = new ConsumerTable(this::run);
     private final MappingStore store = new MappingStore(table);
-    private final List<Owner> owners = new ArrayList<>();
+    private final List<MappingOwner> owners = new ArrayList<>();
     private Phase phase = Phase.CHANGING;
 
     /** To be created before the nodes start. */
@@ -66,17 +66,17 @@ public final class TriggerClient {
         this.checker = workload.checkers().triggers();
         this.random = simulation.split();
         this.functions = new SimulatedFunctions(workload, random.split());
-        workload.cluster().addTriggers(functions);
+        workload.cluster().addConsumer(functions);
     }
 
     /** To be called before clients write. Unless an upgrade comes first, it awaits the mappings. */
     public void start() {
         for (SimulatedTable each : workload.tables()) {
             if (TABLES.contains(each.name())) {
-                owners.add(new Owner(each));
+                owners.add(new MappingOwner(each));
             }
         }
-        owners.forEach(Owner::awaitStream);
+        owners.forEach(MappingOwner::awaitStream);
         awaitGlobalTable();
         if (workload.cluster().versions().isInForce(FeatureLevel.TRIGGERS)) {
             await(() -> all(owner -> owner.progress.appliedRevision() > 0), "no mapping starts");
@@ -85,15 +85,15 @@ public final class TriggerClient {
 
     private void awaitGlobalTable() {
         if (workload.globalTable().isPresent()) {
-            owners.add(new Owner(workload.globalTable().get()));
+            owners.add(new MappingOwner(workload.globalTable().get()));
             owners.getLast().mapFromItsStart();
         } else if (phase != Phase.DELETING) {
-            simulation.after(LOOK_NANOS, this::awaitGlobalTable);
+            simulation.after(POLL_NANOS, this::awaitGlobalTable);
         }
     }
 
     public void stopFaults() {
-        functions.calm();
+        functions.faultsStopped();
         phase = Phase.ENABLING;
     }
 
@@ -106,9 +106,9 @@ public final class TriggerClient {
 
     /** Checks the end, once nothing is written any more. */
     public void finish() {
-        simulation.runUntil(() -> checker.owed().isEmpty(), STEP_NANOS_MAX);
+        simulation.runUntil(() -> checker.firstPending().isEmpty(), STEP_NANOS_MAX);
         if (!simulation.stopped()) {
-            checker.owed().ifPresent(checker::violated);
+            checker.firstPending().ifPresent(checker::violated);
         }
         await(
                 () -> all(owner -> checker.isCounted(owner.uuid, owner.progress)),
@@ -122,14 +122,17 @@ public final class TriggerClient {
         new LostRecords(workload, store, isHealthy).run();
     }
 
-    private boolean all(Predicate<Owner> holds) {
+    private boolean all(Predicate<MappingOwner> holds) {
         return owners.stream().allMatch(holds);
     }
 
     private void await(BooleanSupplier reached, String otherwise) {
         simulation.runUntil(reached, STEP_NANOS_MAX);
         if (!simulation.stopped() && !reached.getAsBoolean()) {
-            checker.violated(otherwise + ": " + Words.list(owners, it -> Words.of(it.progress)));
+            checker.violated(
+                    otherwise
+                            + ": "
+                            + Descriptions.list(owners, it -> Descriptions.of(it.progress)));
         }
     }
 
@@ -150,7 +153,7 @@ public final class TriggerClient {
     }
 
     /** Looks after the mapping of one table, which is named like it. */
-    private final class Owner {
+    private final class MappingOwner {
         private final String uuid;
         private final SimulatedTable source;
         private StartingPosition start =
@@ -164,18 +167,18 @@ public final class TriggerClient {
         private boolean isEnabled;
         private boolean isGone;
 
-        Owner(SimulatedTable of) {
+        MappingOwner(SimulatedTable of) {
             uuid = of.name();
             source = of;
-            checker.watch(uuid, of.descriptor().id());
+            checker.monitor(uuid, of.descriptor().id());
         }
 
         /** Its table has a stream since its creation, and may be deleted while it is read. */
         void mapFromItsStart() {
             start = StartingPosition.TRIM_HORIZON;
-            checker.owesAll(uuid);
+            checker.requireAll(uuid);
             label = Objects.requireNonNull(source.descriptor().settings().stream()).label();
-            look();
+            poll();
         }
 
         boolean hasEndedWithItsTable() {
@@ -186,24 +189,24 @@ public final class TriggerClient {
 
         void awaitStream() {
             if (!workload.createsStreams()) {
-                simulation.after(LOOK_NANOS, this::awaitStream);
+                simulation.after(POLL_NANOS, this::awaitStream);
                 return;
             }
             if (start == StartingPosition.TRIM_HORIZON) {
-                checker.owesFromNow(uuid);
+                checker.requireFromNow(uuid);
             }
             Optional<TableSettings.Stream> stream =
                     workload.cluster().findTable(uuid).map(found -> found.settings().stream());
             if (stream.isEmpty()
                     || !workload.cluster().versions().isInForce(FeatureLevel.TRIGGERS)) {
-                simulation.after(LOOK_NANOS, this::awaitStream);
+                simulation.after(POLL_NANOS, this::awaitStream);
                 return;
             }
             label = stream.get().label();
-            look();
+            poll();
         }
 
-        private void look() {
+        private void poll() {
             store.get(
                     ClientCall.ACCOUNT,
                     uuid,
@@ -212,7 +215,7 @@ public final class TriggerClient {
         }
 
         private void later() {
-            simulation.after(LOOK_NANOS, this::look);
+            simulation.after(POLL_NANOS, this::poll);
         }
 
         private void missing() {
@@ -240,7 +243,7 @@ public final class TriggerClient {
         private void found(StoredMapping stored) {
             progress = stored.progress();
             if (stored.state() == State.ENABLED) {
-                checker.owesFromNow(uuid);
+                checker.requireFromNow(uuid);
                 isEnabled |= stored.mapping().revision() == lastRevision;
             }
             boolean changes =
@@ -269,7 +272,7 @@ public final class TriggerClient {
                     next,
                     outcome -> {
                         if (now == Phase.ENABLING
-                                && outcome instanceof MappingStore.Outcome.Saved) {
+                                && outcome instanceof MappingStore.SaveResult.Saved) {
                             lastRevision = next.mapping().revision();
                         }
                         later();

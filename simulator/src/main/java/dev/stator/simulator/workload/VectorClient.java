@@ -10,7 +10,7 @@ import dev.stator.model.history.ItemImage;
 import dev.stator.model.history.ItemKey;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.router.operations.ApiRequest;
-import dev.stator.simulator.check.Search;
+import dev.stator.simulator.check.ReferenceSearch;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import java.util.Iterator;
@@ -42,7 +42,7 @@ public final class VectorClient {
     /** No two indexes have the same name. */
     private int nextIndex;
 
-    private int underWay;
+    private int inFlight;
     private Optional<String> difference = Optional.of("the table cannot be read");
 
     /** Asks for its table. */
@@ -64,7 +64,7 @@ public final class VectorClient {
     }
 
     public boolean isBusy() {
-        return underWay > 0;
+        return inFlight > 0;
     }
 
     public void start() {
@@ -80,9 +80,9 @@ public final class VectorClient {
                 random.nextLong(pauseMillisMax * MILLIS),
                 () -> {
                     if (workload.isRunning()) {
-                        underWay++;
+                        inFlight++;
                         action.accept(() -> {
-                            underWay--;
+                            inFlight--;
                             repeat(pauseMillisMax, action);
                         });
                     }
@@ -139,13 +139,13 @@ public final class VectorClient {
     }
 
     private void search(
-            String table, Search search, Consumer<Optional<SearchVectorsResponse>> then) {
+            String table, ReferenceSearch search, Consumer<Optional<SearchVectorsResponse>> then) {
         var checked = workload.checkers().searches().calling(search).andThen(then);
         connection.send(
                 "search",
                 search.request(table),
-                end -> {
-                    if (end instanceof Connection.End.Served(SearchVectorsResponse answer)) {
+                result -> {
+                    if (result instanceof Connection.Result.Served(SearchVectorsResponse answer)) {
                         simulation.happened(RareEvent.VECTORS_SEARCHED);
                         checked.accept(Optional.of(answer));
                     } else {
@@ -167,8 +167,8 @@ public final class VectorClient {
         connection.send(
                 "scan",
                 ApiCalls.scanOf(TABLE, new ApiCalls.Paging(true, ITEMS + 1, Optional.empty())),
-                end -> {
-                    if (end instanceof Connection.End.Served(ScanResponse all)
+                result -> {
+                    if (result instanceof Connection.Result.Served(ScanResponse all)
                             && all.lastEvaluatedKey().isEmpty()) {
                         compare(TABLE, all.items().orElseThrow(), this::compared);
                     } else {
@@ -177,9 +177,9 @@ public final class VectorClient {
                 });
     }
 
-    private void compared(Optional<String> flaw) {
-        difference = flaw;
-        flaw.ifPresent(_ -> simulation.after(100 * MILLIS, this::scan));
+    private void compared(Optional<String> error) {
+        difference = error;
+        error.ifPresent(_ -> simulation.after(100 * MILLIS, this::scan));
     }
 
     /** Searches all indexes of a table with these items, and gives the first flaw. */
@@ -198,24 +198,24 @@ public final class VectorClient {
 
     private void compare(
             String table,
-            Iterator<Search> left,
+            Iterator<ReferenceSearch> left,
             List<Item> items,
             Consumer<Optional<String>> then) {
         if (!left.hasNext()) {
             then.accept(Optional.empty());
             return;
         }
-        Search search = left.next();
+        ReferenceSearch search = left.next();
         search(
                 table,
                 search,
                 answer -> {
-                    Optional<String> flaw =
+                    Optional<String> error =
                             answer.isPresent()
-                                    ? search.flawOf(answer.get(), items)
+                                    ? search.errorOf(answer.get(), items)
                                     : Optional.of(search + " fails");
-                    if (flaw.isPresent()) {
-                        then.accept(flaw);
+                    if (error.isPresent()) {
+                        then.accept(error);
                     } else {
                         compare(table, left, items, then);
                     }

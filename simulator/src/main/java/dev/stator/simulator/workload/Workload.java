@@ -45,9 +45,9 @@ public final class Workload {
     /** Those of them that DescribeTable has called ACTIVE. */
     private final Set<String> active = new HashSet<>();
 
-    private final KeyChoice keys;
-    private final Tally tally = new Tally();
-    private final List<Client> clients = new ArrayList<>();
+    private final KeyChooser keys;
+    private final RequestCounts requestCounts = new RequestCounts();
+    private final List<ItemClient> clients = new ArrayList<>();
     private final TableClient tableClient;
     private final List<IndexClient> indexClients = new ArrayList<>();
     private final Accounts accounts = new Accounts();
@@ -78,7 +78,7 @@ public final class Workload {
     public Workload(SimulatedCluster cluster, Checkers checkers) {
         this.cluster = cluster;
         this.checkers = checkers;
-        this.keys = new KeyChoice(cluster.simulation().split());
+        this.keys = new KeyChooser(cluster.simulation().split());
         this.tableClient = new TableClient(this);
     }
 
@@ -115,18 +115,18 @@ public final class Workload {
     }
 
     /** Reads all streams, now that all is quiet. */
-    public StreamReading readStreams() {
-        StreamReading reading = new StreamReading(this);
-        reading.beQuick();
-        reading.start();
-        return reading;
+    public StreamReader readStreams() {
+        StreamReader reader = new StreamReader(this);
+        reader.skipPauses();
+        reader.start();
+        return reader;
     }
 
     /** Reads all streams while clients write, until that is to be finished. */
-    public StreamReading followStreams() {
-        StreamReading reading = new StreamReading(this);
-        lateStreams.ifPresentOrElse(late -> late.whenEnabled(reading::start), reading::start);
-        return reading;
+    public StreamReader followStreams() {
+        StreamReader reader = new StreamReader(this);
+        lateStreams.ifPresentOrElse(late -> late.whenEnabled(reader::start), reader::start);
+        return reader;
     }
 
     /** Lets a client write large items, to a table of its own. */
@@ -223,8 +223,10 @@ public final class Workload {
         connection.send(
                 "describe table",
                 new DescribeTableRequest(name),
-                end -> {
-                    if (end instanceof Connection.End.Served(DescribeTableRequest.Response response)
+                result -> {
+                    if (result
+                                    instanceof
+                                    Connection.Result.Served(DescribeTableRequest.Response response)
                             && response.table().tableStatus() == TableStatus.ACTIVE) {
                         active.add(name);
                         whenActive.run();
@@ -276,7 +278,7 @@ public final class Workload {
     public void start(int count) {
         running = true;
         for (int i = 0; i < count; i++) {
-            Client client = new Client(this, i);
+            ItemClient client = new ItemClient(this, i);
             clients.add(client);
             client.start();
         }
@@ -298,8 +300,8 @@ public final class Workload {
     }
 
     /** Floods are costly, and without faults few leaders are lost under one. */
-    public void easeFloods() {
-        floodClients.forEach(FloodClient::ease);
+    public void slowFloods() {
+        floodClients.forEach(FloodClient::slowDown);
     }
 
     /** Lets every client end what it has begun, and begin nothing more. */
@@ -308,7 +310,7 @@ public final class Workload {
     }
 
     public boolean isIdle() {
-        return clients.stream().noneMatch(Client::isBusy)
+        return clients.stream().noneMatch(ItemClient::isBusy)
                 && floodClients.stream().noneMatch(FloodClient::isBusy)
                 && eventualClients.stream().noneMatch(EventualClient::isBusy)
                 && bulkClients.stream().noneMatch(BulkClient::isBusy)
@@ -323,10 +325,10 @@ public final class Workload {
      * Reads all that was ever written, consistently, for the checkers to compare with what clients
      * were told.
      */
-    public FinalReading readEverything() {
-        FinalReading reading = new FinalReading(this);
-        reading.start();
-        return reading;
+    public FinalReader readEverything() {
+        FinalReader reader = new FinalReader(this);
+        reader.start();
+        return reader;
     }
 
     /** Tables that were created, used and deleted meanwhile. */
@@ -334,8 +336,8 @@ public final class Workload {
         return tableClient.tablesUsed();
     }
 
-    public Tally tally() {
-        return tally;
+    public RequestCounts requestCounts() {
+        return requestCounts;
     }
 
     boolean isRunning() {
@@ -350,7 +352,7 @@ public final class Workload {
         return checkers;
     }
 
-    KeyChoice keys() {
+    KeyChooser keys() {
         return keys;
     }
 
@@ -373,7 +375,7 @@ public final class Workload {
     }
 
     /** The item is one that many writes at once are made to. */
-    void floods(ItemKey key) {
+    void addFlooded(ItemKey key) {
         flooded.add(key);
     }
 
@@ -428,7 +430,7 @@ public final class Workload {
         checkers.prefix().calling(write.id(), key, call);
         checkers.origin().calling(write.id(), key, call);
         if (call.equals(new ItemCall.Delete(Guard.NONE))) {
-            checkers.prefix().deletingAnyhow(tableOf(key).storeKey(key));
+            checkers.prefix().deletingUnconditionally(tableOf(key).storeKey(key));
         }
         return write;
     }
@@ -448,18 +450,19 @@ public final class Workload {
     /** A consistent read has ended. */
     ObservedItem sawConsistently(ItemKey key, GetItemResponse response, long calledNanos) {
         response.item().ifPresent(item -> checkers.origin().seen(key, item));
-        ObservedItem sighting = ObservedItem.of(response.item());
-        sawConsistently(key, sighting, calledNanos);
-        return sighting;
+        ObservedItem observed = ObservedItem.of(response.item());
+        sawConsistently(key, observed, calledNanos);
+        return observed;
     }
 
-    void sawConsistently(ItemKey key, ObservedItem sighting, long calledNanos) {
+    void sawConsistently(ItemKey key, ObservedItem observed, long calledNanos) {
         checkers.leaseReads()
                 .read(
                         key,
                         tableOf(key).storeKey(key),
-                        sighting,
-                        new LeaseReadChecker.Times(calledNanos, cluster.simulation().nowNanos()));
+                        observed,
+                        new LeaseReadChecker.CallTimes(
+                                calledNanos, cluster.simulation().nowNanos()));
     }
 
     /** Whether consistent reads ask for consistency: unless that mistake is planted. */

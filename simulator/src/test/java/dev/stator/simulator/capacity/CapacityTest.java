@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.model.table.ProvisionedThroughput;
 import dev.stator.protocol.throttling.ThrottlingSetting;
-import dev.stator.simulator.capacity.CapacityTrial.Figure;
+import dev.stator.simulator.capacity.CapacityTrial.Measurement;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ class CapacityTest {
         trial.steady();
         trial.loseOneGac();
 
-        assertThat(trial.figures()).hasSize(3).allMatch(Figure::holds);
+        assertThat(trial.measurements()).hasSize(3).allMatch(Measurement::holds);
     }
 
     @Test

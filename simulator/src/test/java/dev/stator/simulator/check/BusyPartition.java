@@ -24,7 +24,7 @@ import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.NodeConditions;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNetwork;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -113,7 +113,7 @@ final class BusyPartition implements ClusterObserver {
                         Latency.micros(1_000, 20_000),
                         Latency.micros(200_000, 400_000),
                         64 << 20),
-                NetworkConditions.calm(Latency.micros(100, 2_000)),
+                NetworkConditions.healthy(Latency.micros(100, 2_000)),
                 new Limits(16, 1 << 20, 1_000, 1 << 20, 25_000, CATCH_UP_BYTES, 1 << 20, 200),
                 true,
                 false,
@@ -139,7 +139,7 @@ final class BusyPartition implements ClusterObserver {
             simulation.runFor(5 * MILLIS);
         }
         receiver.start();
-        writeUntil(() -> receiver.isVoid(group));
+        writeUntil(() -> receiver.lacksItems(group));
     }
 
     SimulatedNode leader() {
@@ -163,7 +163,8 @@ final class BusyPartition implements ClusterObserver {
     void bringBack(SimulatedNode node) {
         long lacked = replica(leader()).findAny().orElseThrow().baseLsn();
         node.start();
-        writeUntil(() -> replica(node).anyMatch(its -> its.whole() && its.committedLsn() > lacked));
+        writeUntil(
+                () -> replica(node).anyMatch(its -> its.hasItems() && its.committedLsn() > lacked));
     }
 
     void awaitLeader() {
@@ -174,7 +175,7 @@ final class BusyPartition implements ClusterObserver {
     void breakOff(Break how) {
         long at = simulation.nowNanos() + (800 + random.nextLong(1_500)) * MILLIS;
         writeUntil(() -> simulation.nowNanos() >= at);
-        assertThat(receiver.isVoid(group)).as("the copy is under way").isTrue();
+        assertThat(receiver.lacksItems(group)).as("the copy is under way").isTrue();
         SimulatedNode leader = leader();
         if (how == Break.NETWORK_IS_CUT) {
             SimulatedNetwork.Cut cut = cluster.network().cut().link(leader.id(), receiver.id());
@@ -183,7 +184,7 @@ final class BusyPartition implements ClusterObserver {
                 write(random.nextInt(ITEMS));
                 simulation.runFor(SECOND / 10);
             }
-            cut.mend();
+            cut.repair();
         } else {
             SimulatedNode node = how == Break.LEADER_LOSES_POWER ? leader : receiver;
             node.crash(SimulatedNode.Crash.POWER);
@@ -193,7 +194,7 @@ final class BusyPartition implements ClusterObserver {
     }
 
     void end() {
-        writeUntil(() -> replica(receiver).anyMatch(ReplicaStatus::whole));
+        writeUntil(() -> replica(receiver).anyMatch(ReplicaStatus::hasItems));
     }
 
     private void runUntil(BooleanSupplier done) {
@@ -242,8 +243,8 @@ final class BusyPartition implements ClusterObserver {
     }
 
     @Override
-    public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
-        return List.of(syncedLogs.watchOf(node, shard), flushes.watchOf(node));
+    public List<ShardMonitor> monitorsOf(SimulatedNode node, int shard) {
+        return List.of(syncedLogs.monitorOf(node, shard), flushes.monitorOf(node));
     }
 
     @Override
@@ -261,8 +262,8 @@ final class BusyPartition implements ClusterObserver {
     }
 
     @Override
-    public void filled(SimulatedNode node, GroupId whole) {
-        log.snapshots().filled(node, whole);
+    public void snapshotInstalled(SimulatedNode node, GroupId whole) {
+        log.snapshots().snapshotInstalled(node, whole);
     }
 
     @Override

@@ -9,7 +9,7 @@ import dev.stator.simulator.cluster.UsualConditions;
 import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.engine.Trace;
 import dev.stator.simulator.fault.GrayFailure;
-import dev.stator.simulator.fault.GrayFailure.Flicker;
+import dev.stator.simulator.fault.GrayFailure.Flap;
 import dev.stator.simulator.fault.GrayFailure.Shape;
 import dev.stator.simulator.plant.PlantedBug;
 import dev.stator.simulator.workload.Workload;
@@ -22,12 +22,12 @@ class GrayFailureCheckerTest {
     private static final long SEED = 1;
     private static final long SECOND = 1_000_000_000L;
 
-    private static List<Violation> run(PlantedBug bug, Shape shape, Optional<Flicker> flicker) {
+    private static List<Violation> run(PlantedBug bug, Shape shape, Optional<Flap> flicker) {
         Simulation simulation = new Simulation(SEED, new Trace(0, _ -> {}));
         Checkers checkers = new Checkers(simulation, new Guarantees(simulation, true));
         var setup =
                 new SimulatedCluster.Setup(
-                        3, 0, false, 1, Timing.DEFAULT, UsualConditions.CALM, bug);
+                        3, 0, false, 1, Timing.DEFAULT, UsualConditions.DEFAULT, bug);
         SimulatedCluster cluster = new SimulatedCluster(simulation, setup, checkers);
         cluster.nodes().forEach(SimulatedNode::start);
         simulation.runFor(SECOND);
@@ -39,7 +39,7 @@ class GrayFailureCheckerTest {
     }
 
     private static void assertCaught(
-            PlantedBug bug, Shape shape, Optional<Flicker> flicker, String promise) {
+            PlantedBug bug, Shape shape, Optional<Flap> flicker, String promise) {
         assertThat(run(PlantedBug.NONE, shape, flicker)).isEmpty();
         assertThat(run(bug, shape, flicker)).first().asString().contains(promise);
     }
@@ -48,7 +48,7 @@ class GrayFailureCheckerTest {
     void aDeafLeaderThatStaysIsCaught() {
         assertCaught(
                 PlantedBug.GRANT_TO_DEAF_LEADER,
-                Shape.DEAF,
+                Shape.NO_INBOUND,
                 Optional.empty(),
                 "every partition is to be served");
     }
@@ -58,7 +58,7 @@ class GrayFailureCheckerTest {
         assertCaught(
                 PlantedBug.DENY_HEARD_LEADER,
                 Shape.CUT_FROM_ONE,
-                Optional.of(new Flicker(2_000, 1_000)),
+                Optional.of(new Flap(2_000, 1_000)),
                 "a leader with a quorum is to stay");
     }
 }

@@ -25,7 +25,7 @@ import dev.stator.simulator.cluster.ClusterObserver;
 import dev.stator.simulator.cluster.MessageKind;
 import dev.stator.simulator.cluster.NetworkConditions;
 import dev.stator.simulator.cluster.NodeConditions;
-import dev.stator.simulator.cluster.ShardWatch;
+import dev.stator.simulator.cluster.ShardMonitor;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNetwork;
 import dev.stator.simulator.cluster.SimulatedNode;
@@ -55,7 +55,7 @@ class LaggingIndexTest {
     private static final class Lagging implements ClusterObserver {
         final Simulation simulation;
         final SimulatedCluster cluster;
-        final SimulatedNetwork.Sieve sieve;
+        final SimulatedNetwork.MessageFilter sieve;
         private final Checkers checkers;
         private final SplittableRandom random;
         private long writes;
@@ -79,7 +79,7 @@ class LaggingIndexTest {
             simulation.runUntil(workload::tablesReady, 20 * SECOND);
             random = simulation.split();
             writeFor(SECOND / 2);
-            sieve = cluster.network().sieve(new MessageKind(IndexMessage.ApplyChanges.class), 0);
+            sieve = cluster.network().filter(new MessageKind(IndexMessage.ApplyChanges.class), 0);
             for (NodeId from : cluster.nodeIds()) {
                 cluster.nodeIds().stream()
                         .filter(to -> !to.equals(from))
@@ -91,7 +91,7 @@ class LaggingIndexTest {
             Latency quick = Latency.micros(200, 2_000);
             return new UsualConditions(
                     new NodeConditions(quick, quick, quick, Latency.micros(200_000, 400_000), 0),
-                    NetworkConditions.calm(quick),
+                    NetworkConditions.healthy(quick),
                     new Limits(16, 1 << 20, 1_000, 1 << 20, 0, 1 << 20, 1 << 20, 2_000),
                     true,
                     false,
@@ -121,7 +121,7 @@ class LaggingIndexTest {
 
         /** Whether the indexes hold what follows from the table, once they had time for it. */
         boolean catchUp() throws IOException {
-            sieve.mend();
+            sieve.repair();
             writeFor(SECOND / 10);
             simulation.runFor(5 * SECOND);
             assertThat(checkers.violations().found()).isEmpty();
@@ -148,8 +148,8 @@ class LaggingIndexTest {
         }
 
         @Override
-        public List<ShardWatch> watchesOf(SimulatedNode node, int shard) {
-            return checkers.watchesOf(node, shard);
+        public List<ShardMonitor> monitorsOf(SimulatedNode node, int shard) {
+            return checkers.monitorsOf(node, shard);
         }
 
         @Override
@@ -213,7 +213,7 @@ class LaggingIndexTest {
     void whereNoMemberHasTheRecordsTheyAreRepairedAlsoByTheNextLeader() throws IOException {
         Lagging indexes = new Lagging(3, PlantedBug.NONE, false);
         indexes.writeFor(2 * SECOND);
-        indexes.sieve.mend();
+        indexes.sieve.repair();
         indexes.simulation.runUntil(() -> indexes.times(RareEvent.INDEX_REPAIR_BEGUN) > 0, SECOND);
         indexes.powerOffAll();
 

@@ -331,10 +331,10 @@ class LinearizabilityCheckerTest {
         assertThat(LinearizabilityChecker.check(history))
                 .isInstanceOf(Result.NotLinearizable.class);
         Guarantees none = new Guarantees(new Simulation(1, new Trace(0, line -> {})), false);
-        assertThat(LinearizabilityChecker.check(none.given(history)))
+        assertThat(LinearizabilityChecker.check(none.checkable(history)))
                 .isInstanceOf(Result.Linearizable.class);
         none.clocksRight();
-        assertThat(LinearizabilityChecker.check(none.given(history)))
+        assertThat(LinearizabilityChecker.check(none.checkable(history)))
                 .isInstanceOf(Result.NotLinearizable.class);
     }
 
@@ -344,7 +344,7 @@ class LinearizabilityCheckerTest {
         call(2, 3, delete(), new ItemOutcome.Written(Optional.of(value(1)), Optional.empty()));
         call(4, 5, putIf(2, new Guard.TokenIs(1)), DONE);
         Guarantees none = new Guarantees(new Simulation(1, new Trace(0, line -> {})), false);
-        assertThat(LinearizabilityChecker.check(none.given(history)))
+        assertThat(LinearizabilityChecker.check(none.checkable(history)))
                 .isInstanceOf(Result.NotLinearizable.class);
     }
 }

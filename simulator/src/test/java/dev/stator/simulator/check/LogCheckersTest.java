@@ -161,9 +161,9 @@ class LogCheckersTest {
         version(1);
         version(2);
         leaseReads.acknowledged(KEY, PLACE, 2, 10);
-        leaseReads.read(KEY, PLACE, sighting(1), new LeaseReadChecker.Times(9, 20));
+        leaseReads.read(KEY, PLACE, sighting(1), new LeaseReadChecker.CallTimes(9, 20));
         passes();
-        leaseReads.read(KEY, PLACE, sighting(1), new LeaseReadChecker.Times(11, 20));
+        leaseReads.read(KEY, PLACE, sighting(1), new LeaseReadChecker.CallTimes(11, 20));
         fails("version 2 was known already");
     }
 
@@ -171,8 +171,8 @@ class LogCheckersTest {
     void whatOneReadHasSeenALaterOneMustSee() {
         version(1);
         versions.committed(new StoreWrite.Delete(PLACE));
-        leaseReads.read(KEY, PLACE, ObservedItem.ABSENT, new LeaseReadChecker.Times(1, 2));
-        leaseReads.read(KEY, PLACE, sighting(1), new LeaseReadChecker.Times(3, 4));
+        leaseReads.read(KEY, PLACE, ObservedItem.ABSENT, new LeaseReadChecker.CallTimes(1, 2));
+        leaseReads.read(KEY, PLACE, sighting(1), new LeaseReadChecker.CallTimes(3, 4));
         fails("version 2 was known already");
     }
 
@@ -184,7 +184,7 @@ class LogCheckersTest {
 
     @Test
     void aReadOfWhatIsInNoLogIsFound() {
-        leaseReads.read(KEY, PLACE, sighting(3), new LeaseReadChecker.Times(1, 2));
+        leaseReads.read(KEY, PLACE, sighting(3), new LeaseReadChecker.CallTimes(1, 2));
         fails("in no log");
     }
 

@@ -186,7 +186,7 @@ class OtherCheckersTest {
     @Test
     void requestsMayFailWhileFaultsComeAndAWhileAfter() {
         progress.requestFailed("put", 0, "no leader");
-        progress.calm();
+        progress.faultsStopped();
         progress.requestFailed("put", ProgressChecker.RECOVERY_NANOS - 1, "no leader");
         passes();
         progress.requestFailed("put", ProgressChecker.RECOVERY_NANOS, "no leader");

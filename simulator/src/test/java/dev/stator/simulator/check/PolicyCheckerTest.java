@@ -12,9 +12,9 @@ import dev.stator.protocol.messages.AdminMessage.AdminAnswer;
 import dev.stator.protocol.messages.AdminMessage.AdminCall;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.replication.NodeId;
-import dev.stator.simulator.check.PlainPolicy.Rule;
-import dev.stator.simulator.check.PlainPolicy.User;
-import dev.stator.simulator.check.PlainPolicy.Users;
+import dev.stator.simulator.check.ReferencePolicy.Rule;
+import dev.stator.simulator.check.ReferencePolicy.User;
+import dev.stator.simulator.check.ReferencePolicy.Users;
 import dev.stator.simulator.cluster.ClientCall;
 import dev.stator.simulator.cluster.SignedRequest;
 import dev.stator.simulator.engine.Simulation;
@@ -33,8 +33,8 @@ class PolicyCheckerTest {
     private static final NodeId NODE = new NodeId(0xA, 1);
     private static final Address ROUTER = new Address(NODE, Address.Role.ROUTER, 0);
     private static final User APP = new User("app", Optional.empty());
-    private static final PlainPolicy DENY =
-            new PlainPolicy(
+    private static final ReferencePolicy DENY =
+            new ReferencePolicy(
                     "v1",
                     List.of(
                             new Rule(
@@ -51,7 +51,7 @@ class PolicyCheckerTest {
 
     @BeforeEach
     void sendDeny() {
-        checker.watch(ARN, ORDERS);
+        checker.monitor(ARN, ORDERS);
         checker.changing(ARN, DENY);
     }
 
@@ -59,11 +59,11 @@ class PolicyCheckerTest {
     private boolean passes(boolean isAllowed) {
         SignedRequest signed =
                 new SignedRequest(Principal.user(ClientCall.ACCOUNT, "app", false), false);
-        signed.arrivesAt(new SignedRequest.RouterRun(NODE, "a1", 1));
+        signed.arrivesAt(new SignedRequest.RouterIncarnation(NODE, "a1", 1));
         signed.audited(new Decision(Decision.Effect.EXPLICIT_DENY, Policy.Kind.RESOURCE, ""), true);
-        List<Access> needs = List.of(new Access("Scan", ARN, List.of()));
+        List<Permission> needs = List.of(new Permission("Scan", ARN, List.of()));
         checker.decided(
-                new PolicyChecker.Call(APP, needs, signed, simulation.nowNanos()), isAllowed);
+                new PolicyChecker.UserCall(APP, needs, signed, simulation.nowNanos()), isAllowed);
         return violations.isEmpty();
     }
 
@@ -96,7 +96,7 @@ class PolicyCheckerTest {
     void aDeletedDenyMustEndAfterFiveSeconds() {
         checker.confirmed(ARN);
         simulation.runFor(SECOND);
-        checker.changing(ARN, PlainPolicy.NONE);
+        checker.changing(ARN, ReferencePolicy.NONE);
         checker.confirmed(ARN);
         simulation.runFor(5 * SECOND - 1);
         assertThat(passes(false)).isTrue();
@@ -159,11 +159,11 @@ class PolicyCheckerTest {
 
     @Test
     void aConfirmedPolicyMustBeShown() {
-        checker.shown(ARN, Optional.empty(), simulation.nowNanos());
-        checker.shown(ARN, DENY.json(), simulation.nowNanos());
+        checker.checkRead(ARN, Optional.empty(), simulation.nowNanos());
+        checker.checkRead(ARN, DENY.json(), simulation.nowNanos());
         checker.confirmed(ARN);
         assertThat(violations.found()).isEmpty();
-        checker.shown(ARN, Optional.empty(), simulation.nowNanos());
+        checker.checkRead(ARN, Optional.empty(), simulation.nowNanos());
         assertThat(violations.found()).hasSize(1);
     }
 }

@@ -71,10 +71,10 @@ class FeaturesTest {
         events.happened(RareEvent.REQUEST_THROTTLED);
         events.happened(RareEvent.MEMBER_REMOVED);
         Set<Feature> features = Set.of(Feature.SPLITS, Feature.TRIGGERS, Feature.THROTTLING);
-        Pairs pairs = new Pairs();
+        FeaturePairs pairs = new FeaturePairs();
         List<String> all = pairs.missing();
 
-        pairs.add(Pairs.atWork(features, before, events));
+        pairs.add(FeaturePairs.activeBetween(features, before, events));
 
         assertThat(all)
                 .filteredOn(pair -> !pairs.missing().contains(pair))

@@ -21,7 +21,7 @@ enum Audience {
      * The replicators of global tables, here and in other regions. No client reaches these
      * operations.
      */
-    PEERS("StatorPeer_1."),
+    REPLICATORS("StatorPeer_1."),
 
     /** The operators of the cluster. The service has no such API. */
     OPERATORS("StatorAdmin_20261221.");

@@ -4,7 +4,7 @@ import static dev.stator.api.catalogue.Audience.CLIENTS;
 import static dev.stator.api.catalogue.Audience.KMS_CLIENTS;
 import static dev.stator.api.catalogue.Audience.LAMBDA_CLIENTS;
 import static dev.stator.api.catalogue.Audience.OPERATORS;
-import static dev.stator.api.catalogue.Audience.PEERS;
+import static dev.stator.api.catalogue.Audience.REPLICATORS;
 import static dev.stator.api.catalogue.Audience.STREAM_CLIENTS;
 import static dev.stator.api.catalogue.Audience.STS_CLIENTS;
 import static dev.stator.api.catalogue.IamAction.OF_MEMBERS;
@@ -290,13 +290,13 @@ public enum Operation {
 
     DESCRIBE_KEY("DescribeKey", KMS_CLIENTS, kms("DescribeKey"), READ, NONE),
 
-    DESCRIBE_REPLICA("DescribeReplica", PEERS, stator("DescribeReplica"), READ, NONE),
-    CONTROL_REPLICA("ControlReplica", PEERS, stator("ControlReplica"), WRITE, NONE),
-    APPLY_WRITES("ApplyWrites", PEERS, stator("ApplyWrites"), WRITE, NONE),
-    LIST_VERSIONS("ListVersions", PEERS, stator("ListVersions"), READ, NONE),
-    READ_ITEMS("ReadItems", PEERS, stator("ReadItems"), READ, NONE),
-    FIND_SHARD_END("FindShardEnd", PEERS, stator("FindShardEnd"), READ, NONE),
-    PURGE_TOMBSTONES("PurgeTombstones", PEERS, stator("PurgeTombstones"), WRITE, NONE),
+    DESCRIBE_REPLICA("DescribeReplica", REPLICATORS, stator("DescribeReplica"), READ, NONE),
+    CONTROL_REPLICA("ControlReplica", REPLICATORS, stator("ControlReplica"), WRITE, NONE),
+    APPLY_WRITES("ApplyWrites", REPLICATORS, stator("ApplyWrites"), WRITE, NONE),
+    LIST_VERSIONS("ListVersions", REPLICATORS, stator("ListVersions"), READ, NONE),
+    READ_ITEMS("ReadItems", REPLICATORS, stator("ReadItems"), READ, NONE),
+    FIND_SHARD_END("FindShardEnd", REPLICATORS, stator("FindShardEnd"), READ, NONE),
+    PURGE_TOMBSTONES("PurgeTombstones", REPLICATORS, stator("PurgeTombstones"), WRITE, NONE),
 
     LIST_NODES("ListNodes", OPERATORS, stator("ListNodes"), READ, NONE),
     LIST_GROUPS("ListGroups", OPERATORS, stator("ListGroups"), READ, NONE),
@@ -342,7 +342,7 @@ public enum Operation {
 
     static {
         for (Operation operation : values()) {
-            if (!operation.isOfLambda() && !operation.isOfPeers() && !operation.isOfSts()) {
+            if (!operation.isOfLambda() && !operation.isForReplicators() && !operation.isOfSts()) {
                 BY_TARGET.put(operation.target(), operation);
             }
         }
@@ -405,8 +405,8 @@ public enum Operation {
     }
 
     /** Whether it is of the replication between regions, and so has no JSON and no client. */
-    public boolean isOfPeers() {
-        return audience == PEERS;
+    public boolean isForReplicators() {
+        return audience == REPLICATORS;
     }
 
     /** Whether it is of STS's API, and so has no JSON and reaches no router. */

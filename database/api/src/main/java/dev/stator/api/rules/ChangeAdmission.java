@@ -49,13 +49,13 @@ public final class ChangeAdmission {
         }
         switch (change) {
             case TableChange.Immediate _, TableChange.ExpirySetting _ -> {}
-            case TableChange.StreamSetting _ -> checkQuiet(Optional.empty());
+            case TableChange.StreamSetting _ -> checkNotUpdating(Optional.empty());
             case TableChange.EncryptionKey key -> checkEncryption(key);
             case TableChange.Capacity capacity -> checkCapacity(capacity);
             case TableChange.IndexLimits limits -> checkIndexes(limits.indexes().keySet());
-            case TableChange.WarmCapacity _ -> checkQuiet(Optional.empty());
+            case TableChange.WarmCapacity _ -> checkNotUpdating(Optional.empty());
             case TableChange.StorageClass _ -> {
-                checkQuiet(Optional.empty());
+                checkNotUpdating(Optional.empty());
                 checkNoIndexUpdates();
             }
             case TableChange.AddIndex(var index, var _) -> checkOnlineChange(index.name(), false);
@@ -82,12 +82,12 @@ public final class ChangeAdmission {
                         throw inUse(
                                 "Index creation is in resource allocation phase. Retry deletion"
                                         + " during backfilling phase or when the index is active."
-                                        + which(index));
+                                        + messageSuffix(index));
                     }
                 }
                 case DELETING -> {
                     if (same) {
-                        throw inUse("Index is being deleted." + which(index));
+                        throw inUse("Index is being deleted." + messageSuffix(index));
                     }
                     throw TableChanges.oneOnlineIndexOnly();
                 }
@@ -98,7 +98,7 @@ public final class ChangeAdmission {
 
     private void checkOnlineChange(String indexName, boolean drops) {
         checkOnlineIndexes(indexName, drops);
-        checkQuiet(
+        checkNotUpdating(
                 Optional.of(
                         "Can't create or delete indexes while table IOPS are being updated. Table: "
                                 + table.name()));
@@ -127,14 +127,15 @@ public final class ChangeAdmission {
             return;
         }
         checkNamed(change.indexes().keySet());
-        checkNoIndexOnTheWay(onlyLimits);
-        checkQuiet(Optional.of("Table IOPS are currently being updated. Table: " + table.name()));
+        checkNoIndexPending(onlyLimits);
+        checkNotUpdating(
+                Optional.of("Table IOPS are currently being updated. Table: " + table.name()));
         if (!onlyLimits) {
             checkNoIndexUpdates();
         }
     }
 
-    private void checkNoIndexOnTheWay(boolean onlyLimits) {
+    private void checkNoIndexPending(boolean onlyLimits) {
         for (IndexStatus status : List.of(IndexStatus.CREATING, IndexStatus.DELETING)) {
             List<String> changing = notBackfilling(status);
             if (changing.isEmpty()) {
@@ -165,11 +166,11 @@ public final class ChangeAdmission {
     /** Where only indexes change, nothing is asked of the others. */
     private void checkIndexes(Set<String> names) {
         checkNamed(names);
-        boolean indexOnTheWay =
+        boolean hasPendingIndex =
                 !notBackfilling(IndexStatus.CREATING).isEmpty()
                         || !notBackfilling(IndexStatus.DELETING).isEmpty();
-        if (!indexOnTheWay) {
-            checkQuiet(
+        if (!hasPendingIndex) {
+            checkNotUpdating(
                     Optional.of("Table IOPS are currently being updated. Table: " + table.name()));
         }
     }
@@ -184,27 +185,27 @@ public final class ChangeAdmission {
                     if (!index.state().backfilling()) {
                         throw inUse(
                                 "Index is being created but is not backfilling yet."
-                                        + which(index));
+                                        + messageSuffix(index));
                     }
                 }
-                case DELETING -> throw inUse("Index is being deleted." + which(index));
-                case UPDATING -> throw inUse("Index is being updated." + which(index));
+                case DELETING -> throw inUse("Index is being deleted." + messageSuffix(index));
+                case UPDATING -> throw inUse("Index is being updated." + messageSuffix(index));
                 case ACTIVE -> {}
             }
         }
     }
 
-    private String which(SecondaryIndex.Global index) {
+    private String messageSuffix(SecondaryIndex.Global index) {
         return " Table: " + table.name() + " Index: " + index.name();
     }
 
     /**
-     * @param words what to say if throughput changes, as far as can be told
+     * @param message what to say if throughput changes, as far as can be told
      */
-    private void checkQuiet(Optional<String> words) {
+    private void checkNotUpdating(Optional<String> message) {
         if (table.status() == TableStatus.UPDATING) {
             throw inUse(
-                    words.orElse(
+                    message.orElse(
                             "Table: " + table.name() + " is in the process of being updated."));
         }
     }

@@ -24,28 +24,28 @@ public final class EncryptionRules {
 
     private EncryptionRules() {}
 
-    public static void check(SseSpecification asked) {
-        boolean disables = !asked.enabled().orElse(true);
-        if (disables && asked.sseType().isPresent()) {
+    public static void check(SseSpecification requested) {
+        boolean disables = !requested.enabled().orElse(true);
+        if (disables && requested.sseType().isPresent()) {
             throw Refusal.invalid("SSEType can not be specified if Enabled is false");
         }
-        if (disables && asked.kmsMasterKeyId().isPresent()) {
+        if (disables && requested.kmsMasterKeyId().isPresent()) {
             throw Refusal.invalid("KMSMasterKeyId can not be specified if Enabled is false");
         }
-        if (asked.sseType().filter(type -> type == SseType.AES256).isPresent()) {
+        if (requested.sseType().filter(type -> type == SseType.AES256).isPresent()) {
             throw Refusal.invalid("SSEType AES256 is not supported");
         }
-        if (asked.kmsMasterKeyId().isPresent() && asked.sseType().isEmpty()) {
+        if (requested.kmsMasterKeyId().isPresent() && requested.sseType().isEmpty()) {
             throw Refusal.invalid("SSEType KMS is required if KMSMasterKeyId is specified");
         }
     }
 
     /** The key that is asked for; empty for the service's own. */
-    public static Optional<String> keyArn(SseSpecification asked, RequestContext context) {
-        return asked.enabled().orElse(asked.sseType().isPresent())
+    public static Optional<String> keyArn(SseSpecification requested, RequestContext context) {
+        return requested.enabled().orElse(requested.sseType().isPresent())
                 ? Optional.of(
                         keyArn(
-                                asked.kmsMasterKeyId().orElse(MANAGED_KEY),
+                                requested.kmsMasterKeyId().orElse(MANAGED_KEY),
                                 context.region(),
                                 context.accountId()))
                 : Optional.empty();
@@ -69,10 +69,10 @@ public final class EncryptionRules {
         return UUID.nameUUIDFromBytes(aliasArn.getBytes(StandardCharsets.UTF_8)).toString();
     }
 
-    public static TableChange change(SseSpecification asked, RequestContext context) {
-        Optional<String> keyArn = keyArn(asked, context);
+    public static TableChange change(SseSpecification requested, RequestContext context) {
+        Optional<String> keyArn = keyArn(requested, context);
         return new TableChange.EncryptionKey(
-                keyArn, keyArn.isPresent() && keyArn.equals(asked.kmsMasterKeyId()));
+                keyArn, keyArn.isPresent() && keyArn.equals(requested.kmsMasterKeyId()));
     }
 
     /** Another key takes the place of the present one after a while. The same may be given anew. */
@@ -93,7 +93,7 @@ public final class EncryptionRules {
         return with(table, encryption.changingTo(change.keyArn().orElse(null)));
     }
 
-    static TableDescriptor settled(TableDescriptor table) {
+    static TableDescriptor withChangeApplied(TableDescriptor table) {
         return with(table, table.settings().storage().encryption().withChangeApplied());
     }
 

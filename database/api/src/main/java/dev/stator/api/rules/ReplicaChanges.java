@@ -74,23 +74,23 @@ public final class ReplicaChanges {
             case ReplicaChange.Delete _ -> leaving(table, Status.DELETING);
             case ReplicaChange.Disassociate _ -> leaving(table, Status.DISASSOCIATING);
             case ReplicaChange.SetStatus(String id, Status status) ->
-                    marked(table, id, status, nowMillis);
+                    statusChanged(table, id, status, nowMillis);
             case ReplicaChange.Remove(String id) -> removed(table, id);
-            case ReplicaChange.Learn(var peer) ->
+            case ReplicaChange.Learn(var remote) ->
                     learned(
                             table,
-                            SharedTables.atLevel(SharedTables.checked(peer), level),
+                            SharedTables.atLevel(SharedTables.checked(remote), level),
                             nowMillis);
-            case ReplicaChange.Follow(var peer) ->
+            case ReplicaChange.Follow(var remote) ->
                     followed(
                             table,
-                            SharedTables.atLevel(SharedTables.checked(peer), level),
+                            SharedTables.atLevel(SharedTables.checked(remote), level),
                             nowMillis);
             case ReplicaChange.RaiseRound(long round) ->
                     with(
                             table,
                             globalOf(table).withRound(Math.max(round, globalOf(table).round())));
-            case ReplicaChange.StoreIntent intend -> intending(table, intend);
+            case ReplicaChange.StoreIntent storeIntent -> withIntent(table, storeIntent);
             case ReplicaChange.DeleteFor delete -> deletedFor(table, delete);
             case ReplicaChange.RecordObservation(
                             String id,
@@ -106,12 +106,12 @@ public final class ReplicaChanges {
                                                     : it));
             case ReplicaChange.ChangeAlone(var capacity) ->
                     ReplicaDecisions.changedAlone(table, capacity, nowMillis);
-            case ReplicaChange.RemoveLost lost -> Removals.ofLost(table, lost, nowMillis);
+            case ReplicaChange.RemoveLost lost -> ReplicaRemovals.ofLost(table, lost, nowMillis);
             case ReplicaChange.FollowRemoval removal ->
-                    Removals.followed(table, removal, nowMillis);
-            case ReplicaChange.Release(String id) -> Removals.released(table, id);
+                    ReplicaRemovals.followed(table, removal, nowMillis);
+            case ReplicaChange.Release(String id) -> ReplicaRemovals.released(table, id);
             case ReplicaChange.AcceptRemoval(boolean opens) ->
-                    Removals.accepted(table, opens, nowMillis);
+                    ReplicaRemovals.accepted(table, opens, nowMillis);
         };
     }
 
@@ -125,18 +125,18 @@ public final class ReplicaChanges {
         return table.withSettings(table.settings().withGlobal(global));
     }
 
-    private static TableDescriptor intending(
-            TableDescriptor table, ReplicaChange.StoreIntent intend) {
+    private static TableDescriptor withIntent(
+            TableDescriptor table, ReplicaChange.StoreIntent storeIntent) {
         GlobalTable global = globalOf(table);
         boolean isLeaving = global.own().status().isLeaving();
-        if (isLeaving != intend.digest().equals(GlobalTable.Intent.LEAVING)) {
+        if (isLeaving != storeIntent.digest().equals(GlobalTable.Intent.LEAVING)) {
             throw ReplicaRules.changing(table);
         }
         long number =
                 isLeaving
                         ? intentNumberOf(global)
-                        : Math.max(intend.number(), intentNumberOf(global) + 1);
-        return with(table, global.withIntent(new GlobalTable.Intent(number, intend.digest())));
+                        : Math.max(storeIntent.number(), intentNumberOf(global) + 1);
+        return with(table, global.withIntent(new GlobalTable.Intent(number, storeIntent.digest())));
     }
 
     public static long intentNumberOf(GlobalTable global) {
@@ -162,7 +162,7 @@ public final class ReplicaChanges {
                 throw Refusal.invalid(
                         "The replica is protected against disassociation. Set DisassociationProtectionEnabled to false first");
             }
-            ReplicaDecisions.checkQuiet(table);
+            ReplicaDecisions.checkNotUpdating(table);
         }
         if (global.own().status() != Status.ACTIVE || global.hasReplicaThatIs(Status.CREATING)) {
             throw ReplicaRules.changing(table);
@@ -170,7 +170,7 @@ public final class ReplicaChanges {
         return withStatus(table, idOf(table), status).withStatus(TableStatus.UPDATING);
     }
 
-    private static TableDescriptor marked(
+    private static TableDescriptor statusChanged(
             TableDescriptor table, String id, Status status, long nowMillis) {
         if (!id.equals(idOf(table))) {
             return status == Status.CREATING ? table : withStatus(table, id, status);
@@ -201,7 +201,7 @@ public final class ReplicaChanges {
             return table;
         }
         if (id.equals(idOf(table))) {
-            TableSettings regional = remembering(table, id).withGlobal(null);
+            TableSettings regional = withFormerReplica(table, id).withGlobal(null);
             return table.withSettings(
                             regional.withFormer(
                                     regional.former().withIsIncomplete(table.isNewReplica())))
@@ -214,7 +214,7 @@ public final class ReplicaChanges {
         return globalOf(rest).remotes().isEmpty() ? removed(rest, idOf(rest)) : rest;
     }
 
-    private static TableSettings remembering(TableDescriptor table, String id) {
+    private static TableSettings withFormerReplica(TableDescriptor table, String id) {
         return table.settings()
                 .withFormer(table.settings().former().with(id, globalOf(table).round()));
     }
@@ -223,31 +223,35 @@ public final class ReplicaChanges {
         GlobalTable global = globalOf(table);
         List<Replica> rest =
                 global.replicas().stream().filter(replica -> !replica.id().equals(id)).toList();
-        return table.withSettings(remembering(table, id).withGlobal(global.withReplicas(rest)));
+        return table.withSettings(
+                withFormerReplica(table, id).withGlobal(global.withReplicas(rest)));
     }
 
-    private static boolean isPeer(TableDescriptor table, TableDescriptor peer) {
+    private static boolean isRemote(TableDescriptor table, TableDescriptor remote) {
         GlobalTable global = table.settings().global();
         return global != null
-                && !idOf(peer).equals(idOf(table))
-                && global.replicaWith(idOf(peer)).isPresent();
+                && !idOf(remote).equals(idOf(table))
+                && global.replicaWith(idOf(remote)).isPresent();
     }
 
     private static TableDescriptor learned(
-            TableDescriptor table, TableDescriptor peer, long nowMillis) {
-        if (!isPeer(table, peer)) {
+            TableDescriptor table, TableDescriptor remote, long nowMillis) {
+        if (!isRemote(table, remote)) {
             return table;
         }
         TableDescriptor learned = table;
         for (Replica known : globalOf(table).remotes()) {
-            if (!known.id().equals(idOf(peer))
-                    && peer.settings().former().ids().contains(known.id())) {
-                learned = without(Removals.learned(learned, known, peer, nowMillis), known.id());
+            if (!known.id().equals(idOf(remote))
+                    && remote.settings().former().ids().contains(known.id())) {
+                learned =
+                        without(
+                                ReplicaRemovals.learned(learned, known, remote, nowMillis),
+                                known.id());
             }
         }
-        if (globalOf(peer).generation() >= globalOf(table).generation()) {
-            for (Replica told : globalOf(peer).remotes()) {
-                learned = added(learned, told);
+        if (globalOf(remote).generation() >= globalOf(table).generation()) {
+            for (Replica reported : globalOf(remote).remotes()) {
+                learned = added(learned, reported);
             }
         }
         return learned;
@@ -268,40 +272,40 @@ public final class ReplicaChanges {
 
     /** The table gets the peer's generation with the last step. The round is never copied. */
     private static TableDescriptor followed(
-            TableDescriptor before, TableDescriptor peer, long nowMillis) {
-        TableDescriptor table = learned(before, peer, nowMillis);
+            TableDescriptor before, TableDescriptor remote, long nowMillis) {
+        TableDescriptor table = learned(before, remote, nowMillis);
         GlobalTable own = globalOf(table);
-        GlobalTable theirs = globalOf(peer);
-        boolean isFirst = own.replicas().getFirst().id().equals(idOf(peer));
+        GlobalTable theirs = globalOf(remote);
+        boolean isFirst = own.replicas().getFirst().id().equals(idOf(remote));
         boolean leads =
                 theirs.generation() > own.generation()
                         || (theirs.generation() == own.generation() && isFirst);
         if ((!leads && theirs.capacityMillis() <= own.capacityMillis())
-                || !isPeer(table, peer)
+                || !isRemote(table, remote)
                 || own.own().status() == Status.DELETING
                 || table.status() == TableStatus.CREATING) {
             return table;
         }
         if (!leads
                 && !table.schema().vectorIndexes().isEmpty()
-                && peer.settings().billing().mode() == BillingMode.PROVISIONED) {
+                && remote.settings().billing().mode() == BillingMode.PROVISIONED) {
             // A vector index needs on-demand capacity, so that becomes the latest change.
             return with(table, own.withCapacityMillis(theirs.capacityMillis() + 1));
         }
         // A region below the feature level of failback does not date its decisions.
-        boolean isUndated = theirs.intent() == null && theirs.generation() > own.generation();
+        boolean lacksTimestamp = theirs.intent() == null && theirs.generation() > own.generation();
         SharedSettings.Source source =
                 new SharedSettings.Source(
-                        leads ? peer : table,
-                        theirs.capacityMillis() >= own.capacityMillis() || isUndated
-                                ? peer
+                        leads ? remote : table,
+                        theirs.capacityMillis() >= own.capacityMillis() || lacksTimestamp
+                                ? remote
                                 : table);
         GlobalTable leader = globalOf(source.settings());
         GlobalTable ofCapacity = globalOf(source.capacity());
         TableDescriptor next =
                 SharedSettings.next(
                         with(table, arrangedAs(own, leader, ofCapacity)), source, nowMillis);
-        return SharedSettings.isFollowed(next, source, nowMillis)
+        return SharedSettings.hasConverged(next, source, nowMillis)
                 ? with(
                         next,
                         globalOf(next)

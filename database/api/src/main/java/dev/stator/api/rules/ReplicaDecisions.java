@@ -55,11 +55,12 @@ public final class ReplicaDecisions {
                                             : change);
                 };
         GlobalTable next = globalOf(decided).withGeneration(globalOf(decided).generation() + 1);
-        return ReplicaChanges.with(decided, isOfCapacity ? dated(next, nowMillis) : next);
+        return ReplicaChanges.with(
+                decided, isOfCapacity ? withCapacityTime(next, nowMillis) : next);
     }
 
     /** Returns whether the decision changes nothing but capacity. */
-    public static boolean mayBeAlone(ReplicaChange.Decision decision) {
+    public static boolean changesOnlyCapacity(ReplicaChange.Decision decision) {
         return switch (decision) {
             case ReplicaChange.Create _ -> false;
             case ReplicaChange.Update update ->
@@ -77,24 +78,24 @@ public final class ReplicaDecisions {
     static TableDescriptor changedAlone(
             TableDescriptor table, ReplicaChange.Decision decision, long nowMillis) {
         GlobalTable global = globalOf(table);
-        if (!mayBeAlone(decision)) {
+        if (!changesOnlyCapacity(decision)) {
             throw Refusal.invalid("One replica alone changes only the capacity");
         }
-        TableDescriptor settled =
+        TableDescriptor asIfActive =
                 ReplicaChanges.with(
                         table,
                         global.withEach(it ->
                                 it.equals(global.own())
                                         ? it
                                         : it.withStatus(GlobalTable.Status.ACTIVE)));
-        TableDescriptor changed = applied(settled, global.region(), decision, nowMillis);
-        if (changed.equals(settled)) {
+        TableDescriptor changed = applied(asIfActive, global.region(), decision, nowMillis);
+        if (changed.equals(asIfActive)) {
             return table;
         }
         SharedTables.checked(changed);
         return ReplicaChanges.with(
                 changed,
-                dated(globalOf(changed), nowMillis)
+                withCapacityTime(globalOf(changed), nowMillis)
                         .withEach(it ->
                                 it.withStatus(global.replicaWith(it.id()).orElseThrow().status())));
     }
@@ -112,7 +113,7 @@ public final class ReplicaDecisions {
         };
     }
 
-    private static GlobalTable dated(GlobalTable global, long nowMillis) {
+    private static GlobalTable withCapacityTime(GlobalTable global, long nowMillis) {
         return global.withCapacityMillis(Math.max(nowMillis, global.capacityMillis() + 1));
     }
 
@@ -131,7 +132,7 @@ public final class ReplicaDecisions {
                             GlobalTable.Status.ACTIVE);
             global = new GlobalTable(ownRegion, 0, settings.former().round(), List.of(first));
         }
-        checkQuiet(table);
+        checkNotUpdating(table);
         if (global.replicaIn(create.region()).isPresent()) {
             throw ReplicaRules.nameTaken(table.name());
         }
@@ -176,7 +177,7 @@ public final class ReplicaDecisions {
     }
 
     /** Refuses as for a change of the stream, and while a replica is added or leaves. */
-    public static void checkQuiet(TableDescriptor table) {
+    public static void checkNotUpdating(TableDescriptor table) {
         ChangeAdmission.check(
                 table.withStatus(table.effectiveStatus()),
                 new TableChange.StreamSetting(Optional.empty()));
@@ -184,7 +185,7 @@ public final class ReplicaDecisions {
 
     private static TableDescriptor overridden(
             TableDescriptor table, Map<String, ReplicaOverrides> byRegion, long nowMillis) {
-        checkQuiet(table);
+        checkNotUpdating(table);
         GlobalTable global = globalOf(table);
         ReplicaRules.checkMembers(List.copyOf(byRegion.keySet()), global);
         byRegion.values().forEach(overrides -> ReplicaRules.checkOverrides(table, overrides));

@@ -137,25 +137,25 @@ public final class RestoredTables {
     }
 
     private Throughput throughput() {
-        ThroughputSettings asked = overrides.throughput();
-        if (asked.provisioned().isPresent() && mode != BillingMode.PROVISIONED) {
+        ThroughputSettings requested = overrides.throughput();
+        if (requested.provisioned().isPresent() && mode != BillingMode.PROVISIONED) {
             throw Refusal.invalid(
                     "Cannot override ProvisionedThroughput unless BillingMode is PROVISIONED");
         }
-        if (asked.provisioned().isEmpty()
+        if (requested.provisioned().isEmpty()
                 && overrides.billingMode().equals(Optional.of(BillingMode.PROVISIONED))) {
             throw Refusal.invalid(
                     "Must override ProvisionedThroughput if BillingMode is overridden to PROVISIONED");
         }
         return ThroughputRules.ofNewTable(
-                mode, filled(asked, source.settings().billing().throughput()));
+                mode, withDefaults(requested, source.settings().billing().throughput()));
     }
 
     /**
      * Adds the source's settings where the request has none and the billing mode has a place for
      * them.
      */
-    private ThroughputSettings filled(ThroughputSettings asked, Throughput kept) {
+    private ThroughputSettings withDefaults(ThroughputSettings requested, Throughput kept) {
         Optional<ProvisionedThroughput> units =
                 Optional.of(kept.provisioned())
                         .filter(present ->
@@ -168,9 +168,9 @@ public final class RestoredTables {
                                 new OnDemandThroughput(
                                         limit(present.readUnits()), limit(present.writeUnits())));
         return new ThroughputSettings(
-                asked.provisioned().or(() -> units),
-                asked.onDemand().or(() -> limits),
-                asked.warm());
+                requested.provisioned().or(() -> units),
+                requested.onDemand().or(() -> limits),
+                requested.warm());
     }
 
     private static OptionalLong limit(@Nullable Long units) {
@@ -181,12 +181,12 @@ public final class RestoredTables {
         List<SecondaryIndex.Local> local =
                 overrides
                         .localIndexes()
-                        .map(asked -> asked.stream().map(this::local).toList())
+                        .map(requested -> requested.stream().map(this::local).toList())
                         .orElse(source.schema().localIndexes());
         List<SecondaryIndex.Global> global =
                 overrides
                         .globalIndexes()
-                        .map(asked -> asked.stream().map(this::global).toList())
+                        .map(requested -> requested.stream().map(this::global).toList())
                         .orElseGet(() ->
                                 globalOfSource().stream()
                                         .map(index ->
@@ -200,7 +200,7 @@ public final class RestoredTables {
         List<SecondaryIndex.Global> vector =
                 overrides
                         .vectorIndexes()
-                        .map(asked -> asked.stream().map(this::vector).toList())
+                        .map(requested -> requested.stream().map(this::vector).toList())
                         .orElseGet(() ->
                                 kept(source.schema().vectorIndexes()).stream()
                                         .map(index -> vector(index, index.name()))
@@ -245,14 +245,14 @@ public final class RestoredTables {
                 .toList();
     }
 
-    private SecondaryIndex.Global vector(VectorIndex asked) {
+    private SecondaryIndex.Global vector(VectorIndex requested) {
         SecondaryIndex.Global match =
                 match(
                         kept(source.schema().vectorIndexes()),
-                        asked.indexName(),
-                        index -> hasVectors(TableDescriptions.vectorIndex(index), asked),
-                        asked.projection());
-        return vector(match, asked.indexName());
+                        requested.indexName(),
+                        index -> hasVectors(TableDescriptions.vectorIndex(index), requested),
+                        requested.projection());
+        return vector(match, requested.indexName());
     }
 
     private SecondaryIndex.Global vector(SecondaryIndex.Global match, String name) {
@@ -260,43 +260,45 @@ public final class RestoredTables {
                 name, source.key(), match.projection(), match.vector().orElseThrow());
     }
 
-    private static boolean hasVectors(VectorIndex index, VectorIndex asked) {
-        return index.attribute().equals(asked.attribute())
-                && index.dimensions() == asked.dimensions()
-                && index.distance() == asked.distance()
-                && index.searchSchema().size() == asked.searchSchema().size()
-                && asked.searchSchema().containsAll(index.searchSchema());
+    private static boolean hasVectors(VectorIndex index, VectorIndex requested) {
+        return index.attribute().equals(requested.attribute())
+                && index.dimensions() == requested.dimensions()
+                && index.distance() == requested.distance()
+                && index.searchSchema().size() == requested.searchSchema().size()
+                && requested.searchSchema().containsAll(index.searchSchema());
     }
 
-    private SecondaryIndex.Local local(LocalSecondaryIndex asked) {
+    private SecondaryIndex.Local local(LocalSecondaryIndex requested) {
         SecondaryIndex.Local match =
                 match(
                         source.schema().localIndexes(),
-                        asked.indexName(),
-                        index -> hasKeys(index, asked.keySchema()),
-                        asked.projection());
-        return new SecondaryIndex.Local(asked.indexName(), match.keySchema(), match.projection());
+                        requested.indexName(),
+                        index -> hasKeys(index, requested.keySchema()),
+                        requested.projection());
+        return new SecondaryIndex.Local(
+                requested.indexName(), match.keySchema(), match.projection());
     }
 
-    private SecondaryIndex.Global global(GlobalSecondaryIndex asked) {
+    private SecondaryIndex.Global global(GlobalSecondaryIndex requested) {
         return global(
                 match(
                         globalOfSource(),
-                        asked.indexName(),
-                        index -> hasKeys(index, asked.keySchema()),
-                        asked.projection()),
-                asked.indexName(),
-                asked.throughput());
+                        requested.indexName(),
+                        index -> hasKeys(index, requested.keySchema()),
+                        requested.projection()),
+                requested.indexName(),
+                requested.throughput());
     }
 
     private SecondaryIndex.Global global(
-            SecondaryIndex.Global match, String name, ThroughputSettings asked) {
+            SecondaryIndex.Global match, String name, ThroughputSettings requested) {
         return new SecondaryIndex.Global(
                 name,
                 match.keySchema(),
                 match.projection(),
                 SecondaryIndex.State.ACTIVE,
-                ThroughputRules.ofNewIndex(mode, name, filled(asked, match.throughput())));
+                ThroughputRules.ofNewIndex(
+                        mode, name, withDefaults(requested, match.throughput())));
     }
 
     /**
@@ -332,9 +334,9 @@ public final class RestoredTables {
         return attributes.stream().map(KeyAttribute::name).toList();
     }
 
-    private static boolean projects(SecondaryIndex index, IndexProjection asked) {
-        return asked.projectionType().equals(Optional.of(index.projection().type()))
-                && new TreeSet<>(asked.nonKeyAttributes().orElse(List.of()))
+    private static boolean projects(SecondaryIndex index, IndexProjection requested) {
+        return requested.projectionType().equals(Optional.of(index.projection().type()))
+                && new TreeSet<>(requested.nonKeyAttributes().orElse(List.of()))
                         .equals(new TreeSet<>(index.projection().nonKeyAttributes()));
     }
 }

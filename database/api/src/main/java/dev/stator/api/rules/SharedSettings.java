@@ -82,7 +82,7 @@ public final class SharedSettings {
     }
 
     /** Returns whether the table has all settings and indexes of the source. */
-    static boolean isFollowed(TableDescriptor table, Source source, long nowMillis) {
+    static boolean hasConverged(TableDescriptor table, Source source, long nowMillis) {
         SharedSettings settings = new SharedSettings(table, source, nowMillis);
         return settings.surplusIndex().isEmpty()
                 && settings.missingIndex().isEmpty()
@@ -162,7 +162,7 @@ public final class SharedSettings {
     }
 
     private static List<SecondaryIndex.Global> indexesOf(TableDescriptor table) {
-        return TableChanges.settled(table).schema().globalIndexes();
+        return TableChanges.withIndexChangeDone(table).schema().globalIndexes();
     }
 
     private static Optional<SecondaryIndex.Global> firstNotIn(

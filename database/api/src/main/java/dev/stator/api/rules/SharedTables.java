@@ -79,7 +79,7 @@ public final class SharedTables {
         boolean hasAllIndexes =
                 table.schema().globalIndexes().stream()
                         .allMatch(index -> index.state().status() == IndexStatus.ACTIVE);
-        TableSchema schema = TableChanges.settled(table).schema();
+        TableSchema schema = TableChanges.withIndexChangeDone(table).schema();
         return new TableDescriptor(
                 new TableIdentity(table.accountId(), table.name(), TableId.NONE, 0),
                 table.status() == TableStatus.ACTIVE && !hasAllIndexes
@@ -167,7 +167,7 @@ public final class SharedTables {
                 "its time to live");
         checkSchema(table);
         ThroughputRules.ofNewTable(
-                settings.billing().mode(), asked(settings.billing().throughput()));
+                settings.billing().mode(), asRequested(settings.billing().throughput()));
         checkReplicas(table);
         return table;
     }
@@ -197,23 +197,24 @@ public final class SharedTables {
         KeySchemaRules keys = new KeySchemaRules(TableDescriptions.definitions(table));
         keys.checkTable(key);
         IndexRules rules = new IndexRules(keys, key, table.settings().billing().mode());
-        rules.checkLocal(schema.localIndexes().stream().map(SharedTables::asked).toList());
+        rules.checkLocal(schema.localIndexes().stream().map(SharedTables::asRequested).toList());
         rules.checkGlobal(
-                schema.globalSecondaryIndexes().stream().map(SharedTables::asked).toList());
+                schema.globalSecondaryIndexes().stream().map(SharedTables::asRequested).toList());
         for (SecondaryIndex.Global index : schema.vectorIndexes()) {
-            VectorIndex asked = TableDescriptions.vectorIndex(index);
-            rules.checkVector(List.of(asked));
-            VectorSchema vector = VectorIndexRules.schemaOf(asked, schema.attributeDefinitions());
+            VectorIndex requested = TableDescriptions.vectorIndex(index);
+            rules.checkVector(List.of(requested));
+            VectorSchema vector =
+                    VectorIndexRules.schemaOf(requested, schema.attributeDefinitions());
             require(
                     isName(vector.attribute())
                             && index.keySchema().equals(vector.indexKey(table.key()))
-                            && asked(index.throughput()).equals(ThroughputSettings.NONE),
+                            && asRequested(index.throughput()).equals(ThroughputSettings.NONE),
                     "its indexes");
         }
         VectorIndexRules.checked(schema, table.settings().billing().mode());
     }
 
-    private static LocalSecondaryIndex asked(SecondaryIndex.Local index) {
+    private static LocalSecondaryIndex asRequested(SecondaryIndex.Local index) {
         require(index.keySchema().attributes().size() == 2, "its indexes");
         return new LocalSecondaryIndex(
                 index.name(),
@@ -221,15 +222,15 @@ public final class SharedTables {
                 TableDescriptions.projection(index));
     }
 
-    private static GlobalSecondaryIndex asked(SecondaryIndex.Global index) {
+    private static GlobalSecondaryIndex asRequested(SecondaryIndex.Global index) {
         return new GlobalSecondaryIndex(
                 index.name(),
                 TableDescriptions.keySchema(index),
                 TableDescriptions.projection(index),
-                asked(index.throughput()));
+                asRequested(index.throughput()));
     }
 
-    private static ThroughputSettings asked(Throughput throughput) {
+    private static ThroughputSettings asRequested(Throughput throughput) {
         Optional<ProvisionedThroughput> units =
                 Optional.of(throughput.provisioned())
                         .filter(given -> !given.equals(ProvisionedThroughput.NONE));

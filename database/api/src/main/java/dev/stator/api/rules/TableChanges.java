@@ -74,12 +74,12 @@ public final class TableChanges {
         TableSettings settings = table.settings();
         return switch (change) {
             case TableChange.Capacity capacity -> changed(capacity);
-            case TableChange.WarmCapacity warmth -> warmed(warmth);
-            case TableChange.IndexLimits limits -> limited(limits);
+            case TableChange.WarmCapacity warmCapacity -> withWarmThroughput(warmCapacity);
+            case TableChange.IndexLimits limits -> withIndexLimits(limits);
             case TableChange.DeletionProtection(boolean enabled) ->
                     table.withSettings(settings.withDeletionProtection(enabled));
             case TableChange.DisassociationProtection(boolean enabled) -> protectedReplica(enabled);
-            case TableChange.StorageClass(TableClass tableClass) -> stored(tableClass);
+            case TableChange.StorageClass(TableClass tableClass) -> withTableClass(tableClass);
             case TableChange.StreamSetting(var viewType) ->
                     table.withSettings(
                             settings.withStream(StreamRules.changed(table, viewType, nowMillis)));
@@ -112,7 +112,7 @@ public final class TableChanges {
      * What has become of a table when a change of its throughput, class or encryption has taken
      * effect.
      */
-    public static TableDescriptor updated(TableDescriptor table) {
+    public static TableDescriptor withUpdateDone(TableDescriptor table) {
         List<SecondaryIndex.Global> indexes = new ArrayList<>();
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
             indexes.add(
@@ -120,11 +120,12 @@ public final class TableChanges {
                             ? index.withState(SecondaryIndex.State.ACTIVE)
                             : index);
         }
-        return EncryptionRules.settled(table.withSchema(table.schema().withGlobalIndexes(indexes)));
+        return EncryptionRules.withChangeApplied(
+                table.withSchema(table.schema().withGlobalIndexes(indexes)));
     }
 
     /** The table when the index that was to be made is there, or the one that was to go is gone. */
-    public static TableDescriptor settled(TableDescriptor table) {
+    public static TableDescriptor withIndexChangeDone(TableDescriptor table) {
         List<SecondaryIndex.Global> indexes = new ArrayList<>();
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
             switch (index.state().status()) {
@@ -178,7 +179,7 @@ public final class TableChanges {
                 table.settings().withGlobal(global.withDisassociationProtection(enabled)));
     }
 
-    private TableDescriptor stored(TableClass tableClass) {
+    private TableDescriptor withTableClass(TableClass tableClass) {
         TableSettings.Storage storage = table.settings().storage();
         return storage.isOf(tableClass)
                 ? table
@@ -203,45 +204,47 @@ public final class TableChanges {
         return tags;
     }
 
-    private TableDescriptor warmed(TableChange.WarmCapacity change) {
+    private TableDescriptor withWarmThroughput(TableChange.WarmCapacity change) {
         change.indexes().keySet().forEach(this::checkGlobal);
         TableSettings.Billing billing = table.settings().billing();
-        Throughput warmer = warmed(billing.throughput(), change.table(), "for table");
+        Throughput raised = withWarmThroughput(billing.throughput(), change.table(), "for table");
         List<SecondaryIndex.Global> indexes = new ArrayList<>();
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
             ProvisionedThroughput wanted =
                     change.indexes().getOrDefault(index.name(), ProvisionedThroughput.NONE);
             indexes.add(
                     index.withThroughput(
-                            warmed(index.throughput(), wanted, "for index " + index.name())));
+                            withWarmThroughput(
+                                    index.throughput(), wanted, "for index " + index.name())));
         }
         TableSettings settings =
                 table.settings()
                         .withBilling(
                                 new TableSettings.Billing(
-                                        billing.mode(), warmer, billing.onDemandSinceMillis()));
+                                        billing.mode(), raised, billing.onDemandSinceMillis()));
         return table.withSettings(settings).withSchema(withGlobalIndexes(indexes));
     }
 
-    private static Throughput warmed(Throughput current, ProvisionedThroughput wanted, String of) {
+    private static Throughput withWarmThroughput(
+            Throughput current, ProvisionedThroughput wanted, String of) {
         return new Throughput(
                 current.provisioned(),
                 current.changes(),
                 current.limits(),
                 new ProvisionedThroughput(
-                        warmer(
+                        raisedUnits(
                                 current.warm().readUnits(),
                                 wanted.readUnits(),
                                 "ReadUnitsPerSecond " + of),
-                        warmer(
+                        raisedUnits(
                                 current.warm().writeUnits(),
                                 wanted.writeUnits(),
                                 "WriteUnitsPerSecond " + of)));
     }
 
-    private static long warmer(long current, long wanted, String what) {
+    private static long raisedUnits(long current, long wanted, String what) {
         if (wanted != 0 && wanted < current) {
-            throw ThroughputRules.colder(what);
+            throw ThroughputRules.warmDecreased(what);
         }
         return Math.max(current, wanted);
     }
@@ -333,23 +336,23 @@ public final class TableChanges {
                 : index;
     }
 
-    private TableDescriptor limited(TableChange.IndexLimits change) {
+    private TableDescriptor withIndexLimits(TableChange.IndexLimits change) {
         change.indexes().keySet().forEach(this::checkGlobal);
         BillingMode mode = table.settings().billing().mode();
         List<SecondaryIndex.Global> indexes = new ArrayList<>();
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
-            ThroughputLimits asked = change.indexes().get(index.name());
-            if (asked == null) {
+            ThroughputLimits requested = change.indexes().get(index.name());
+            if (requested == null) {
                 indexes.add(index);
                 continue;
             }
-            if (asked.equals(ThroughputLimits.NONE)) {
+            if (requested.equals(ThroughputLimits.NONE)) {
                 throw mode == BillingMode.PAY_PER_REQUEST
                         ? ThroughputRules.nothingForOnDemandIndex(index.name())
                         : ThroughputRules.indexNeedsUnits(index.name());
             }
             String of = " for index : " + index.name();
-            Throughput limited = withLimits(index.throughput(), mode, asked, of);
+            Throughput limited = withLimits(index.throughput(), mode, requested, of);
             indexes.add(updating(index.withThroughput(limited)));
         }
         return table.withSchema(withGlobalIndexes(indexes));
@@ -442,26 +445,26 @@ public final class TableChanges {
      * @param of the index that they are of, as the message goes on; empty for the table
      */
     private static Throughput withLimits(
-            Throughput current, BillingMode mode, ThroughputLimits asked, String of) {
+            Throughput current, BillingMode mode, ThroughputLimits requested, String of) {
         if (mode == BillingMode.PROVISIONED) {
             throw Refusal.invalid(
-                    (asked.readUnits() != null ? "MaxReadRequestUnits" : "MaxWriteRequestUnits")
+                    (requested.readUnits() != null ? "MaxReadRequestUnits" : "MaxWriteRequestUnits")
                             + " for OnDemandThroughput"
                             + of
                             + " cannot be specified when the table BillingMode is PROVISIONED");
         }
         ThroughputLimits limits =
                 new ThroughputLimits(
-                        limit(current.limits().readUnits(), asked.readUnits()),
-                        limit(current.limits().writeUnits(), asked.writeUnits()));
+                        limit(current.limits().readUnits(), requested.readUnits()),
+                        limit(current.limits().writeUnits(), requested.writeUnits()));
         return new Throughput(current.provisioned(), current.changes(), limits, current.warm());
     }
 
-    private static @Nullable Long limit(@Nullable Long current, @Nullable Long asked) {
-        if (asked == null) {
+    private static @Nullable Long limit(@Nullable Long current, @Nullable Long requested) {
+        if (requested == null) {
             return current;
         }
-        return asked == NO_LIMIT ? null : asked;
+        return requested == NO_LIMIT ? null : requested;
     }
 
     /** Definitions are a delta: an attribute that has a type keeps it, and no index may differ. */
@@ -472,9 +475,9 @@ public final class TableChanges {
             throw ApiException.validation("Attempting to create an index which already exists");
         }
         if (index.vector().isPresent()) {
-            checkRoom("vector", schema.vectorIndexes().size(), VectorIndexRules.INDEXES_MAX);
+            checkIndexCount("vector", schema.vectorIndexes().size(), VectorIndexRules.INDEXES_MAX);
         }
-        checkRoom("global", schema.globalIndexes().size(), IndexRules.MAX_GLOBAL_INDEXES);
+        checkIndexCount("global", schema.globalIndexes().size(), IndexRules.MAX_GLOBAL_INDEXES);
         boolean onDemand = table.settings().billing().mode() == BillingMode.PAY_PER_REQUEST;
         boolean hasUnits = !index.throughput().provisioned().equals(ProvisionedThroughput.NONE);
         if (onDemand == hasUnits) {
@@ -500,7 +503,7 @@ public final class TableChanges {
                 pruned(widened, indexes), table.settings().billing().mode());
     }
 
-    private static void checkRoom(String kind, int indexes, int indexesMax) {
+    private static void checkIndexCount(String kind, int indexes, int indexesMax) {
         if (indexes >= indexesMax) {
             throw new ApiException(
                     new ApiError.LimitExceeded(

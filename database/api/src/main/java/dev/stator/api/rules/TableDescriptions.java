@@ -71,7 +71,8 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
     public TableDescription describe(TableDescriptor stored, TableContents contents) {
         TableDescriptor table = stored.withStatus(stored.effectiveStatus());
         if (table.status() == TableStatus.CREATING) {
-            return describeNew(table, warmed(table.settings().billing().throughput()), Map.of());
+            return describeNew(
+                    table, nonDefaultWarm(table.settings().billing().throughput()), Map.of());
         }
         TableDescription.Builder description = described(table, contents, Map.of(), Set.of());
         description.warmThroughput(warm(table, false));
@@ -273,7 +274,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
                             .provisionedThroughput(provisioned(index.throughput()))
                             .indexArn(indexArn(table, index));
             if (status(table, index) == IndexStatus.CREATING) {
-                echoed(warm.getOrDefault(index.name(), warmed(index.throughput())))
+                echoed(warm.getOrDefault(index.name(), nonDefaultWarm(index.throughput())))
                         .ifPresent(description::warmThroughput);
             } else {
                 description.warmThroughput(
@@ -353,25 +354,25 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
     }
 
     /** Of a table or index that is being made: what more is warm than without being asked for. */
-    private static WarmThroughput warmed(Throughput throughput) {
+    private static WarmThroughput nonDefaultWarm(Throughput throughput) {
         ProvisionedThroughput warm = throughput.warm();
-        ProvisionedThroughput unasked = throughput.defaultWarm();
+        ProvisionedThroughput defaults = throughput.defaultWarm();
         return new WarmThroughput(
-                warm.readUnits() == unasked.readUnits()
+                warm.readUnits() == defaults.readUnits()
                         ? OptionalLong.empty()
                         : OptionalLong.of(warm.readUnits()),
-                warm.writeUnits() == unasked.writeUnits()
+                warm.writeUnits() == defaults.writeUnits()
                         ? OptionalLong.empty()
                         : OptionalLong.of(warm.writeUnits()));
     }
 
-    private static Optional<WarmThroughputDescription> echoed(WarmThroughput asked) {
-        return asked.equals(WarmThroughput.NONE)
+    private static Optional<WarmThroughputDescription> echoed(WarmThroughput requested) {
+        return requested.equals(WarmThroughput.NONE)
                 ? Optional.empty()
                 : Optional.of(
                         new WarmThroughputDescription(
-                                asked.readUnitsPerSecond(),
-                                asked.writeUnitsPerSecond(),
+                                requested.readUnitsPerSecond(),
+                                requested.writeUnitsPerSecond(),
                                 TableStatus.UPDATING));
     }
 

@@ -105,27 +105,30 @@ public final class ThroughputRules {
     private static Throughput throughput(BillingMode mode, ThroughputSettings settings, String of) {
         ThroughputLimits limits =
                 settings.onDemand()
-                        .map(asked -> newLimits(mode, asked, of))
+                        .map(requested -> newLimits(mode, requested, of))
                         .orElse(ThroughputLimits.NONE);
         Throughput base =
                 settings.provisioned()
                         .map(units -> Throughput.provisioned(units.readUnits(), units.writeUnits()))
                         .orElseGet(Throughput::onDemand);
         ProvisionedThroughput warm =
-                settings.warm().map(asked -> warm(mode, asked, base, of)).orElse(base.warm());
+                settings.warm()
+                        .map(requested -> warm(mode, requested, base, of))
+                        .orElse(base.warm());
         return new Throughput(base.provisioned(), ThroughputChanges.NONE, limits, warm);
     }
 
     private static ThroughputLimits newLimits(
-            BillingMode mode, OnDemandThroughput asked, String of) {
+            BillingMode mode, OnDemandThroughput requested, String of) {
         if (mode == BillingMode.PROVISIONED) {
-            checkAbsent(asked.maxReadRequestUnits(), "MaxReadRequestUnits", of);
-            checkAbsent(asked.maxWriteRequestUnits(), "MaxWriteRequestUnits", of);
+            checkAbsent(requested.maxReadRequestUnits(), "MaxReadRequestUnits", of);
+            checkAbsent(requested.maxWriteRequestUnits(), "MaxWriteRequestUnits", of);
         }
-        checkLimit(asked.maxReadRequestUnits(), "MaxReadRequestUnits", of);
-        checkLimit(asked.maxWriteRequestUnits(), "MaxWriteRequestUnits", of);
+        checkLimit(requested.maxReadRequestUnits(), "MaxReadRequestUnits", of);
+        checkLimit(requested.maxWriteRequestUnits(), "MaxWriteRequestUnits", of);
         return new ThroughputLimits(
-                nullable(asked.maxReadRequestUnits()), nullable(asked.maxWriteRequestUnits()));
+                nullable(requested.maxReadRequestUnits()),
+                nullable(requested.maxWriteRequestUnits()));
     }
 
     private static void checkAbsent(OptionalLong limit, String member, String of) {
@@ -154,19 +157,19 @@ public final class ThroughputRules {
     }
 
     private static ProvisionedThroughput warm(
-            BillingMode mode, WarmThroughput asked, Throughput base, String of) {
-        long read = asked.readUnitsPerSecond().orElse(base.warm().readUnits());
-        long write = asked.writeUnitsPerSecond().orElse(base.warm().writeUnits());
+            BillingMode mode, WarmThroughput requested, Throughput base, String of) {
+        long read = requested.readUnitsPerSecond().orElse(base.warm().readUnits());
+        long write = requested.writeUnitsPerSecond().orElse(base.warm().writeUnits());
         if (read < base.warm().readUnits()) {
-            throw tooCold(mode, "ReadUnitsPerSecond", "ReadCapacityUnits", of);
+            throw warmTooLow(mode, "ReadUnitsPerSecond", "ReadCapacityUnits", of);
         }
         if (write < base.warm().writeUnits()) {
-            throw tooCold(mode, "WriteUnitsPerSecond", "WriteCapacityUnits", of);
+            throw warmTooLow(mode, "WriteUnitsPerSecond", "WriteCapacityUnits", of);
         }
         return new ProvisionedThroughput(read, write);
     }
 
-    private static ApiException tooCold(
+    private static ApiException warmTooLow(
             BillingMode mode, String member, String provisioned, String of) {
         return Refusal.invalid(
                 "Requested "
@@ -184,7 +187,7 @@ public final class ThroughputRules {
      *
      * @param what units, and of what
      */
-    public static ApiException colder(String what) {
+    public static ApiException warmDecreased(String what) {
         int end = what.indexOf(' ');
         return Refusal.invalid(
                 "Requested "

@@ -7,7 +7,8 @@ import java.util.Set;
 
 /** What came of each statement, in the order of the statements. */
 public record BatchExecuteStatementResponse(
-        List<Of> responses, List<ConsumedCapacity> consumedCapacity) implements ApiResponse {
+        List<StatementResponse> responses, List<ConsumedCapacity> consumedCapacity)
+        implements ApiResponse {
     private static final Set<String> REFUSALS =
             Set.of("AccessDenied", "ValidationError", "ResourceNotFound");
 
@@ -28,7 +29,8 @@ public record BatchExecuteStatementResponse(
      *
      * @param tableName absent where it was refused before it came to its table
      */
-    public record Of(Optional<Failure> error, Optional<String> tableName, Optional<Item> item) {}
+    public record StatementResponse(
+            Optional<Failure> error, Optional<String> tableName, Optional<Item> item) {}
 
     /**
      * Why a statement failed.

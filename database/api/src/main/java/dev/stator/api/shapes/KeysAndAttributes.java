@@ -38,7 +38,7 @@ public record KeysAndAttributes(
     }
 
     /** Whether a key is there twice, written in the same way. */
-    public boolean repeatsKeys() {
+    public boolean hasDuplicateKeys() {
         record WrittenKey(Item key, String numerals) {}
 
         Set<WrittenKey> seen = new HashSet<>();

@@ -10,7 +10,7 @@ import java.util.Optional;
  * calls Condition).
  */
 public record LegacyCondition(
-        Choice<ComparisonOperator> comparisonOperator,
+        EnumChoice<ComparisonOperator> comparisonOperator,
         Optional<List<AttributeValue>> attributeValueList) {
     public LegacyCondition {
         attributeValueList = attributeValueList.map(List::copyOf);

@@ -11,7 +11,7 @@ import java.util.OptionalInt;
  */
 public record RangeRead(
         Optional<String> indexName,
-        Optional<Choice<Select>> select,
+        Optional<EnumChoice<Select>> select,
         OptionalInt limit,
         Optional<Item> exclusiveStartKey,
         boolean consistentRead,
@@ -24,13 +24,13 @@ public record RangeRead(
 
     /** Whether it selects exactly that. */
     public boolean selects(Select which) {
-        return select.equals(Optional.of(Choice.of(which)));
+        return select.equals(Optional.of(EnumChoice.of(which)));
     }
 
     /** Collects the members; those not set are as in {@link #ALL}. */
     public static final class Builder {
         private Optional<String> indexName = Optional.empty();
-        private Optional<Choice<Select>> select = Optional.empty();
+        private Optional<EnumChoice<Select>> select = Optional.empty();
         private OptionalInt limit = OptionalInt.empty();
         private Optional<Item> exclusiveStartKey = Optional.empty();
         private boolean consistentRead;
@@ -45,7 +45,7 @@ public record RangeRead(
         }
 
         public Builder select(Select value) {
-            select = Optional.of(Choice.of(value));
+            select = Optional.of(EnumChoice.of(value));
             return this;
         }
 

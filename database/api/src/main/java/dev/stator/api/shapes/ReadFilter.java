@@ -12,7 +12,7 @@ import java.util.SequencedMap;
 public record ReadFilter(
         Optional<String> expression,
         Optional<SequencedMap<String, LegacyCondition>> conditions,
-        Optional<Choice<ConditionalOperator>> conditionalOperator) {
+        Optional<EnumChoice<ConditionalOperator>> conditionalOperator) {
     public static final ReadFilter NONE =
             new ReadFilter(Optional.empty(), Optional.empty(), Optional.empty());
 

@@ -12,7 +12,7 @@ import java.util.SequencedMap;
 public record WriteCondition(
         Optional<String> expression,
         Optional<SequencedMap<String, ExpectedAttributeValue>> expected,
-        Optional<Choice<ConditionalOperator>> conditionalOperator,
+        Optional<EnumChoice<ConditionalOperator>> conditionalOperator,
         ReturnValuesOnConditionCheckFailure returnValuesOnFailure) {
     public static final WriteCondition NONE =
             new WriteCondition(

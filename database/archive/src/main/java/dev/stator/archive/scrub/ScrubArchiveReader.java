@@ -118,7 +118,7 @@ public final class ScrubArchiveReader {
         } else if (epoch == 0 || !(orders.names(read.table()) || orders.omits(read.table()))) {
             return Outcome.BEHIND;
         } else if (downUntilNanos - clock.getAsLong() > 0) {
-            return Outcome.AWAY;
+            return Outcome.UNAVAILABLE;
         }
         try {
             ArchiveReader from = refreshed(epoch, read);
@@ -131,7 +131,7 @@ public final class ScrubArchiveReader {
             return Outcome.DAMAGED;
         } catch (IOException e) {
             downUntilNanos = clock.getAsLong() + DOWN_NANOS;
-            return Outcome.AWAY;
+            return Outcome.UNAVAILABLE;
         }
     }
 

@@ -152,7 +152,7 @@ final class HeldCopies {
         Map<GroupId, Long> reached = reached();
         for (HeldFile held : files) {
             for (GroupId group : held.groupsWithin(reached)) {
-                held.release(group).forEach(spool::give);
+                held.release(group).forEach(spool::submit);
             }
         }
         for (HeldFile held : List.copyOf(files)) {

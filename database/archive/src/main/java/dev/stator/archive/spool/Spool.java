@@ -11,7 +11,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
 import dev.stator.storageengine.disk.DamagedFileException;
-import dev.stator.storagenode.shard.port.SpoolIntake;
+import dev.stator.storagenode.shard.port.SpoolSink;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A spool that is full or cannot be written loses records, counts them, and throws nothing. The
  * other replicas have the same entries, and the archiver finds what none of them has.
  */
-public final class Spool implements SpoolIntake, AutoCloseable {
+public final class Spool implements SpoolSink, AutoCloseable {
     /** The heap that a queued record or a version takes besides its bytes. */
     private static final long OVERHEAD_BYTES = 128;
 
@@ -104,7 +104,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     // ---- Calls that do not block, from any thread
 
     @Override
-    public boolean spools(long tableId) {
+    public boolean isArchived(long tableId) {
         return (options.spoolsAll() || tables().contains(tableId)) && host.isAllowed();
     }
 
@@ -132,17 +132,17 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     }
 
     @Override
-    public void give(GroupId group, long tableId, LogEntry entry, boolean leads) {
+    public void submit(GroupId group, long tableId, LogEntry entry, boolean leads) {
         offer(new QueuedEntry(group, tableId, entry, leads));
     }
 
     @Override
-    public void giveAgain(GroupId group, TableId table, List<LogEntry> entries) {
+    public void resubmit(GroupId group, TableId table, List<LogEntry> entries) {
         entries.forEach(entry -> add(new QueuedEntry(group, table.value(), entry, false)));
     }
 
     @Override
-    public void give(ArchiveRecord record) {
+    public void submit(ArchiveRecord record) {
 
         long bytes = OVERHEAD_BYTES;
         if (record instanceof ArchiveRecord.FullCopyPage page) {
@@ -183,7 +183,7 @@ public final class Spool implements SpoolIntake, AutoCloseable {
     }
 
     @Override
-    public boolean hasRoomForBase() {
+    public boolean hasSpaceForFullCopy() {
         long takenBytes = files.status().bytes();
         return queuedBytes.get() < Math.max(options.blockBytes(), options.fileBytes() / 2)
                 && takenBytes <= options.bytesBeforeFullCopy(takenBytes, host.spareBytes());

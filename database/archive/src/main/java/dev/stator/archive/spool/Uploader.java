@@ -13,8 +13,8 @@ import dev.stator.protocol.format.ArchiveRecord;
 import dev.stator.protocol.format.ArchiveRecord.Entry;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
-import dev.stator.storagenode.shard.spool.Bases;
-import dev.stator.storagenode.shard.spool.Marks;
+import dev.stator.storagenode.shard.spool.FullCopies;
+import dev.stator.storagenode.shard.spool.Watermarks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -80,9 +80,10 @@ public final class Uploader {
     /** A shard of the node. Each call becomes an event on its thread. */
     public interface Shard {
         /** Makes the shard's leaders spool their watermarks, and then runs the completion. */
-        void collectWatermarks(Marks.Order order, Runnable then);
+        void collectWatermarks(Watermarks.Order order, Runnable then);
 
-        void orderFullCopies(List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener);
+        void orderFullCopies(
+                List<ArchiveOrders.FullCopyOrder> orders, FullCopies.Listener listener);
     }
 
     private record UploadRequest(long number, List<TableId> tables) {}
@@ -242,7 +243,7 @@ public final class Uploader {
                 };
         shards.forEach(shard ->
                 shard.collectWatermarks(
-                        new Marks.Order(wantedMicros, wanted, tables), onCollected));
+                        new Watermarks.Order(wantedMicros, wanted, tables), onCollected));
     }
 
     private void sealRound() {

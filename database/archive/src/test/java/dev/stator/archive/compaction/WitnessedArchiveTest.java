@@ -64,7 +64,7 @@ class WitnessedArchiveTest {
         assertThat(read(new GroupId(999), 3, 3)).isEqualTo(Outcome.BEHIND);
         long next = archive.archivist.status().manifest().number() + 1;
         archive.store.objects.create(new Manifests(archive.epoch()).nameOf(next), new byte[9]);
-        assertThat(read(log.group, 2, 2)).isEqualTo(Outcome.AWAY);
+        assertThat(read(log.group, 2, 2)).isEqualTo(Outcome.UNAVAILABLE);
     }
 
     @Test

@@ -30,7 +30,7 @@ class HeldCopiesTest extends SpoolFixture {
         leads = false;
         foldedUpTo(0);
         give(10);
-        spool.give(OF_ANOTHER_GROUP);
+        spool.submit(OF_ANOTHER_GROUP);
         passPeriod();
     }
 
@@ -170,7 +170,7 @@ class HeldCopiesTest extends SpoolFixture {
         foldedUpTo(0);
         int count = ArchiveReport.HELD_MAX + 10;
         for (int i = 0; i < count; i++) {
-            spool.give(new ArchiveRecord.Entry(new GroupId(100 + i), TABLE, 1, List.of()));
+            spool.submit(new ArchiveRecord.Entry(new GroupId(100 + i), TABLE, 1, List.of()));
         }
         passPeriod();
         Set<GroupId> asked = new HashSet<>();

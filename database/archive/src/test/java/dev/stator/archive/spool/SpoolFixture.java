@@ -25,8 +25,8 @@ import dev.stator.storageengine.disk.Disk;
 import dev.stator.storageengine.disk.DiskFile;
 import dev.stator.storageengine.disk.ForwardingDisk;
 import dev.stator.storageengine.disk.SimulatedDisk;
-import dev.stator.storagenode.shard.spool.Bases;
-import dev.stator.storagenode.shard.spool.Marks;
+import dev.stator.storagenode.shard.spool.FullCopies;
+import dev.stator.storagenode.shard.spool.Watermarks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,7 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     long lastLsn;
     long run;
     List<ArchiveOrders.FullCopyOrder> baseOrders = List.of();
-    Bases.Listener baseListener = (_, _) -> {};
+    FullCopies.Listener baseListener = (_, _) -> {};
     Spool spool;
     Uploader uploader;
     private Disk directory;
@@ -90,7 +90,7 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
             var command = new Command.Changes(List.of(new Command.Change.Delete(key, ++lastLsn)));
             byte[] payload = CommandCodec.encode(command);
             var entry = new LogEntry(lastLsn, Ballot.NONE, LogEntry.Kind.COMMAND, payload);
-            spool.give(GROUP, TABLE.value(), entry, leads);
+            spool.submit(GROUP, TABLE.value(), entry, leads);
         }
     }
 
@@ -148,25 +148,26 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     }
 
     @Override
-    public void collectWatermarks(Marks.Order order, Runnable then) {
+    public void collectWatermarks(Watermarks.Order order, Runnable then) {
         markedTables.add(order.tables());
         if (!leads) {
             then.run();
         } else if (marks) {
-            spool.give(
+            spool.submit(
                     new ArchiveRecord.Watermark(
                             GROUP,
                             TABLE,
                             lastLsn,
                             KeyRange.ALL,
                             order.wantedMicros(),
-                            order.demand()));
+                            order.uploadRequest()));
             then.run();
         }
     }
 
     @Override
-    public void orderFullCopies(List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener) {
+    public void orderFullCopies(
+            List<ArchiveOrders.FullCopyOrder> orders, FullCopies.Listener listener) {
         baseOrders = orders;
         baseListener = listener;
     }

@@ -14,7 +14,7 @@ import dev.stator.protocol.format.ArchiveRecord.Watermark;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
-import dev.stator.storagenode.shard.spool.Marks;
+import dev.stator.storagenode.shard.spool.Watermarks;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -125,7 +125,7 @@ class SpoolPropertyTest extends SpoolFixture {
         log.lsn += !log.leads && random.nextInt(10) == 0 ? 3 : 1; // A snapshot skips entries.
         LogEntry entry =
                 new LogEntry(log.lsn, Ballot.NONE, LogEntry.Kind.BALLOT_START, new byte[0]);
-        spool.give(log.group, TABLE.value(), entry, log.leads);
+        spool.submit(log.group, TABLE.value(), entry, log.leads);
         log.unflushed.add(entry);
         log.owed.add(log.lsn);
     }
@@ -171,12 +171,12 @@ class SpoolPropertyTest extends SpoolFixture {
         demandedMarks.clear();
         for (Log log : logs) {
             log.leads = false;
-            spool.giveAgain(log.group, TABLE, log.unflushed);
+            spool.resubmit(log.group, TABLE, log.unflushed);
         }
     }
 
     @Override
-    public void collectWatermarks(Marks.Order order, Runnable then) {
+    public void collectWatermarks(Watermarks.Order order, Runnable then) {
         List<Watermark> given =
                 logs.stream()
                         .filter(log -> log.leads)
@@ -187,10 +187,10 @@ class SpoolPropertyTest extends SpoolFixture {
                                         log.lsn,
                                         KeyRange.ALL,
                                         order.wantedMicros(),
-                                        order.demand()))
+                                        order.uploadRequest()))
                         .toList();
-        given.forEach(spool::give);
-        demandedMarks.putIfAbsent(order.demand(), given);
+        given.forEach(spool::submit);
+        demandedMarks.putIfAbsent(order.uploadRequest(), given);
         then.run();
     }
 

@@ -57,22 +57,22 @@ class SpoolTest extends SpoolFixture {
         start();
         uploader.apply(ArchiveOrders.NONE);
         passPeriod();
-        assertThat(spool.spools(TABLE.value())).isFalse();
+        assertThat(spool.isArchived(TABLE.value())).isFalse();
         assertThat(disk.list("")).as("an unused spool").isEmpty();
 
         uploader.apply(new ArchiveOrders(1, false, List.of(TABLE), List.of(), 0));
         spool.flush();
         disk.crashLosingUnsynced();
         start();
-        assertThat(spool.spools(TABLE.value())).isTrue();
-        assertThat(spool.spools(TABLE.value() + 1)).isFalse();
+        assertThat(spool.isArchived(TABLE.value())).isTrue();
+        assertThat(spool.isArchived(TABLE.value() + 1)).isFalse();
     }
 
     @Test
     void nothingIsWrittenBelowTheFeatureLevel() throws IOException {
         isAllowed = false;
         passPeriod();
-        assertThat(spool.spools(TABLE.value())).isFalse();
+        assertThat(spool.isArchived(TABLE.value())).isFalse();
         assertThat(disk.list("")).isEmpty();
     }
 
@@ -86,12 +86,12 @@ class SpoolTest extends SpoolFixture {
         assertThat(uploader.report().spool().bytes()).isLessThanOrEqualTo(options.bytesMax());
         assertThat(files()).hasSizeLessThanOrEqualTo(12);
         assertThat(uploader.report().spool().lostBytes()).isPositive();
-        assertThat(spool.hasRoomForBase()).isFalse();
+        assertThat(spool.hasSpaceForFullCopy()).isFalse();
         assertThat(told).singleElement().asString().contains("it is full");
 
         store = Store.ANSWERS;
         work();
-        assertThat(spool.hasRoomForBase()).isTrue();
+        assertThat(spool.hasSpaceForFullCopy()).isTrue();
         give(1);
         passPeriod();
         assertThat(uploadedLsns()).containsAll(lsns(1, 300)).doesNotContain(999L).endsWith(1001L);
@@ -202,7 +202,7 @@ class SpoolTest extends SpoolFixture {
     @Test
     void anEntryThatCannotBeDecodedIsLostAlone() throws IOException {
         byte[] unknown = {(byte) 0xEE, 1};
-        spool.give(GROUP, 6, new LogEntry(9, Ballot.NONE, LogEntry.Kind.COMMAND, unknown), true);
+        spool.submit(GROUP, 6, new LogEntry(9, Ballot.NONE, LogEntry.Kind.COMMAND, unknown), true);
         give(1);
         passPeriod();
 

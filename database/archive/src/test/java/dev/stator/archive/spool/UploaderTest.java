@@ -176,7 +176,7 @@ class UploaderTest extends SpoolFixture {
 
         store = Store.IS_AWAY;
         var end = new ArchiveRecord.FullCopyEnd(GROUP, TABLE, 4, 1, 0, KeyRange.ALL, 0);
-        spool.give(end);
+        spool.submit(end);
         baseListener.ended(taken, true);
         baseListener.ended(refused, false);
         work();

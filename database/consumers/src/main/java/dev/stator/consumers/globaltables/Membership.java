@@ -19,7 +19,7 @@ import dev.stator.protocol.globaltables.RemoteAnswer;
 import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.globaltables.ReplicaChange;
 import dev.stator.protocol.globaltables.ReplicaProgress;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.router.operations.globaltables.ChangeReplicasRequest;
 import dev.stator.router.operations.tables.GlobalChanges;
 import dev.stator.router.routing.RouterLimits;
@@ -58,7 +58,7 @@ public final class Membership {
     static final long CONTRADICTION_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ConsumerPort port;
-    private final Peers remoteRegions;
+    private final RemoteRegions remoteRegions;
 
     /** The remote replicas that know that this replica has left. */
     private final Set<String> notifiedOfLeaving = new TreeSet<>();
@@ -83,7 +83,7 @@ public final class Membership {
     private boolean isDuplicate;
     private String lastWarning = "";
 
-    public Membership(ConsumerPort port, Peers remoteRegions) {
+    public Membership(ConsumerPort port, RemoteRegions remoteRegions) {
         this.port = port;
         this.remoteRegions = remoteRegions;
     }

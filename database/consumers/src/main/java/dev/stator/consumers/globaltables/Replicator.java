@@ -14,7 +14,7 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.globaltables.GlobalTableState;
 import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.RequestPort;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.router.operations.globaltables.ListGlobalTablesRequest;
 import dev.stator.router.operations.globaltables.ProgressStore;
 import dev.stator.router.operations.globaltables.Staleness;
@@ -89,21 +89,22 @@ public final class Replicator {
     private @Nullable Runnable stopped;
 
     /**
-     * @param remotes with {@link Peers#NONE}, it looks for tables only if some have been replicated
+     * @param remotes with {@link RemoteRegions#NONE}, it looks for tables only if some have been
+     *     replicated
      * @param incarnationId differs for each incarnation of each process, such as a random UUID
      * @param memoryBytes bounds the encoded items that are being sent or compared
      */
     public Replicator(
             ConsumerPort port,
             RequestPort requests,
-            Peers remotes,
+            RemoteRegions remotes,
             String incarnationId,
             long memoryBytes,
             Timing timing) {
         ConsumerTable table = new ConsumerTable(requests);
         context = new ReplicatorContext(port, table, remotes, memoryBytes, timing.roundMillis());
         this.requests = requests;
-        hasRemotes = !remotes.equals(Peers.NONE);
+        hasRemotes = !remotes.equals(RemoteRegions.NONE);
         leases = new Leases(port, table, incarnationId, ProgressStore.LEASES);
         cleaner = new StateCleaner(context);
         takeovers = new Takeovers(context, leases);
@@ -145,7 +146,7 @@ public final class Replicator {
                     all.add(
                             statusOf(
                                     table,
-                                    Staleness.judged(
+                                    Staleness.withLag(
                                             remote,
                                             replication.inboundLinks(),
                                             listed.table(),

@@ -2,7 +2,7 @@ package dev.stator.consumers.globaltables;
 
 import dev.stator.consumers.streams.ConsumerPort;
 import dev.stator.router.consumertable.ConsumerTable;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -17,7 +17,7 @@ final class ReplicatorContext {
 
     final ConsumerPort port;
     final ConsumerTable table;
-    final Peers remoteRegions;
+    final RemoteRegions remoteRegions;
     final SendMemory streamMemory;
 
     /** A pass holds its page while it waits for the stream, so the two cannot share memory. */
@@ -38,7 +38,7 @@ final class ReplicatorContext {
     ReplicatorContext(
             ConsumerPort port,
             ConsumerTable table,
-            Peers remoteRegions,
+            RemoteRegions remoteRegions,
             long memoryBytes,
             long roundMillis) {
         this.port = port;

@@ -5,7 +5,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.ConsumerTable.ItemKey;
-import dev.stator.router.consumertable.ConsumerTable.Write;
+import dev.stator.router.consumertable.ConsumerTable.RowWrite;
 import dev.stator.router.operations.globaltables.ProgressStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +97,7 @@ final class StateCleaner {
             return;
         }
         context.table.write(
-                new Write(
+                new RowWrite(
                         ProgressStore.endKey(id),
                         "SET #at = :at",
                         "",
@@ -112,7 +112,7 @@ final class StateCleaner {
             then.run();
         } else {
             context.table.write(
-                    Write.delete(keys.removeFirst(), "", Map.of()),
+                    RowWrite.delete(keys.removeFirst(), "", Map.of()),
                     () -> delete(keys, then),
                     _ -> isBusy = false);
         }

@@ -18,7 +18,7 @@ import dev.stator.protocol.globaltables.ReplicaProgress.ToRemote;
 import dev.stator.protocol.globaltables.ReplicaState;
 import dev.stator.protocol.messages.DerivedCodec;
 import dev.stator.router.consumertable.ConsumerTable.ItemKey;
-import dev.stator.router.consumertable.ConsumerTable.Write;
+import dev.stator.router.consumertable.ConsumerTable.RowWrite;
 import dev.stator.router.operations.globaltables.ChangeReplicasRequest;
 import dev.stator.router.operations.globaltables.ProgressStore;
 import java.time.Instant;
@@ -245,7 +245,7 @@ final class TableReplication {
                             ProgressStore.linkKey(replica.id, id),
                             ProgressStore.admissionKey(replica.id, id))) {
                 // If this fails, the item is deleted with the rest of the table's state.
-                context.table.write(Write.delete(key, "", Map.of()), () -> {}, _ -> {});
+                context.table.write(RowWrite.delete(key, "", Map.of()), () -> {}, _ -> {});
             }
         }
         if (!gone.isEmpty() || !formerIds.equals(replica.table().settings().former().ids())) {

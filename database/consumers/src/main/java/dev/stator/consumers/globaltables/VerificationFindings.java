@@ -4,7 +4,7 @@ import dev.stator.model.admin.ReplicationCall.Copy;
 import dev.stator.model.admin.ReplicationCall.Finding;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.items.KeyVersion;
-import dev.stator.router.operations.globaltables.KeyText;
+import dev.stator.router.operations.globaltables.KeyValueText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -82,7 +82,7 @@ final class VerificationFindings {
 
     private static String describe(PlacementKey key) {
         return key.values().stream()
-                .map(value -> RetryBackoff.truncate(KeyText.of(value), KEY_CHARS_MAX))
+                .map(value -> RetryBackoff.truncate(KeyValueText.of(value), KEY_CHARS_MAX))
                 .map(text -> text.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?"))
                 .collect(Collectors.joining(", "));
     }

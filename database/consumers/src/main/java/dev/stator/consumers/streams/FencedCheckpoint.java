@@ -8,7 +8,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.replication.Invariants;
 import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.ConsumerTable.ItemKey;
-import dev.stator.router.consumertable.ConsumerTable.Write;
+import dev.stator.router.consumertable.ConsumerTable.RowWrite;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -199,7 +199,7 @@ public final class FencedCheckpoint {
                 .ifPresentOrElse(item -> storedNumber = counterOf(item), () -> state = State.LOST);
     }
 
-    private void send(Write write, Runnable done, Consumer<ApiError> failed) {
+    private void send(RowWrite write, Runnable done, Consumer<ApiError> failed) {
         Invariants.check(
                 lastNumber > storedNumber, "a write raises the counter", storedNumber, lastNumber);
         isBusy = true;
@@ -221,7 +221,7 @@ public final class FencedCheckpoint {
         return Map.of(":counterBefore", value(storedNumber), ":holderBefore", value(holderBefore));
     }
 
-    private Write writeOf(
+    private RowWrite writeOf(
             String nextHolder,
             Map<String, AttributeValue> attributes,
             String condition,
@@ -238,7 +238,7 @@ public final class FencedCheckpoint {
         all.forEach((name, value) -> values.put(":" + name, value));
         String assignments =
                 String.join(", ", all.keySet().stream().map("#%s = :%<s"::formatted).toList());
-        return new Write(key, "SET " + assignments, condition, values);
+        return new RowWrite(key, "SET " + assignments, condition, values);
     }
 
     private long counterOf(Item item) {

@@ -9,7 +9,7 @@ import dev.stator.model.Item;
 import dev.stator.model.error.ApiError;
 import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.ConsumerTable.ItemKey;
-import dev.stator.router.consumertable.ConsumerTable.Write;
+import dev.stator.router.consumertable.ConsumerTable.RowWrite;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -183,7 +183,7 @@ public final class Leases {
         String next = id.isEmpty() ? incarnationId + "/" + ++sequence : id;
         long sentNanos = port.nowNanos();
         table.write(
-                new Write(
+                new RowWrite(
                         ItemKey.ofProcess(partition, next),
                         "SET #beat = :beat",
                         id.isEmpty() ? "attribute_not_exists(#beat)" : "#beat <= :beat",
@@ -252,7 +252,7 @@ public final class Leases {
         claim(wanted, done);
         release(wanted, done);
         if (wanted.isEmpty()) {
-            write(Write.delete(ItemKey.ofProcess(partition, id), "", Map.of()), () -> {}, done);
+            write(RowWrite.delete(ItemKey.ofProcess(partition, id), "", Map.of()), () -> {}, done);
             abandonId();
         }
         written(done);
@@ -263,7 +263,7 @@ public final class Leases {
             if (port.nowNanos() - seen.sinceNanos() >= EXPIRY_NANOS) {
                 Map<String, AttributeValue> heartbeat = Map.of(":beat", value(seen.heartbeat()));
                 write(
-                        Write.delete(
+                        RowWrite.delete(
                                 ItemKey.ofProcess(partition, process), "#beat = :beat", heartbeat),
                         () -> {},
                         done);
@@ -314,8 +314,8 @@ public final class Leases {
         write(replacement(function, before, next), () -> held.put(function, next), done);
     }
 
-    private Write replacement(String function, @Nullable Lease before, Lease next) {
-        return new Write(
+    private RowWrite replacement(String function, @Nullable Lease before, Lease next) {
+        return new RowWrite(
                 new ItemKey(partition, FUNCTION + function),
                 "SET #holder = :holder, #token = :token, #knows = :knows",
                 "attribute_not_exists(#token) OR #token = :before",
@@ -339,13 +339,13 @@ public final class Leases {
             if (!keeps && !isTaken(lease) && writes < WRITES_PER_ROUND_MAX) {
                 ItemKey key = new ItemKey(partition, FUNCTION + function);
                 Map<String, AttributeValue> token = Map.of(":token", value(lease.token()));
-                write(Write.delete(key, "#token = :token", token), () -> {}, done);
+                write(RowWrite.delete(key, "#token = :token", token), () -> {}, done);
             }
         });
     }
 
     /** A failure is ignored, since the next round reads the outcome. */
-    private void write(Write write, Runnable succeeded, Runnable done) {
+    private void write(RowWrite write, Runnable succeeded, Runnable done) {
         writes++;
         table.write(
                 write,

@@ -24,9 +24,9 @@ import dev.stator.protocol.messages.LinkCodec;
 import dev.stator.router.consumertable.RequestPort;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
-import dev.stator.router.operations.context.Peers;
-import dev.stator.router.operations.globaltables.PeerRequest;
-import dev.stator.router.operations.globaltables.PeerResponse;
+import dev.stator.router.operations.context.RemoteRegions;
+import dev.stator.router.operations.globaltables.RemoteRequest;
+import dev.stator.router.operations.globaltables.RemoteResponse;
 import dev.stator.router.operations.tables.GlobalChanges;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -89,7 +89,7 @@ final class AdminRegions {
         poll(SETTLING_POLLS);
     }
 
-    final class Region implements Peers, ConsumerPort {
+    final class Region implements RemoteRegions, ConsumerPort {
         final String name;
         final List<String> duplicates = new ArrayList<>();
         final List<String> warnings = new ArrayList<>();
@@ -318,13 +318,13 @@ final class AdminRegions {
                 return;
             }
             callsUnderWay++;
-            Object ending = peer.end(new PeerRequest(name, call));
+            Object ending = peer.end(new RemoteRequest(name, call));
             Runnable meanwhile = duringCallBack;
             if (--callsUnderWay > 0 && meanwhile != null) {
                 duringCallBack = null;
                 meanwhile.run();
             }
-            if (!(ending instanceof PeerResponse(RemoteAnswer answer))) {
+            if (!(ending instanceof RemoteResponse(RemoteAnswer answer))) {
                 failed.accept((ApiError) ending);
                 return;
             }

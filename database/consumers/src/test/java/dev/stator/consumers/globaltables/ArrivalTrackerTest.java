@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.consumers.streams.ConsumerPort;
 import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.RequestPort;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,8 @@ class ArrivalTrackerTest implements ConsumerPort {
     private long nowMillis = 1_000_000;
     private long clockErrorMillis;
     private final ReplicatorContext context =
-            new ReplicatorContext(this, new ConsumerTable(requestsIn("")), Peers.NONE, 0, 1);
+            new ReplicatorContext(
+                    this, new ConsumerTable(requestsIn("")), RemoteRegions.NONE, 0, 1);
     private final ArrivalTracker arrivals = new ArrivalTracker(context, Optional.empty(), true);
 
     /** Returns the last millisecond before the poll. */

@@ -21,7 +21,7 @@ import dev.stator.router.consumertable.RequestPort;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.FakeCluster;
 import dev.stator.router.operations.TestItems;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.router.operations.globaltables.ProgressStore;
 import dev.stator.router.operations.streams.GetRecordsRequest;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ abstract class ReplicatorFixture {
     }
 
     /** A process with a replicator. */
-    final class Host implements ConsumerPort, RequestPort, Peers {
+    final class Host implements ConsumerPort, RequestPort, RemoteRegions {
         final ModelRegion region;
         final Replicator replicator;
         boolean isAlive = true;
@@ -115,7 +115,7 @@ abstract class ReplicatorFixture {
                     new Replicator(
                             this,
                             this,
-                            hasPeers ? this : Peers.NONE,
+                            hasPeers ? this : RemoteRegions.NONE,
                             "run" + hosts.size(),
                             memoryBytes,
                             new Replicator.Timing(roundMillis));
@@ -409,7 +409,7 @@ abstract class ReplicatorFixture {
         ModelRegion region = region(name);
         region.hiddenTable()
                 .write(
-                        new ConsumerTable.Write(
+                        new ConsumerTable.RowWrite(
                                 ProgressStore.requestKey(region.id()),
                                 "SET #request = :number",
                                 "",

@@ -38,8 +38,8 @@ import dev.stator.protocol.globaltables.ReplicaChange;
 import dev.stator.protocol.tables.TableChange;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.globaltables.ChangeReplicasRequest;
-import dev.stator.router.operations.globaltables.PeerRequest;
-import dev.stator.router.operations.globaltables.PeerResponse;
+import dev.stator.router.operations.globaltables.RemoteRequest;
+import dev.stator.router.operations.globaltables.RemoteResponse;
 import dev.stator.router.operations.tables.GlobalChanges;
 import java.util.List;
 import java.util.Map;
@@ -248,8 +248,8 @@ class SharedSettingsTest {
         set(b, new TableChange.DisassociationProtection(false));
 
         var told =
-                (PeerResponse)
-                        b.run(new PeerRequest("a", new RemoteCall.DescribeReplica(fromAToB())));
+                (RemoteResponse)
+                        b.run(new RemoteRequest("a", new RemoteCall.DescribeReplica(fromAToB())));
         assertThat(((RemoteAnswer.Replica) told.answer()).table()).isEqualTo(before);
         assertThat(before.allPartitions()).isEmpty();
         for (RemoteCall.Control call :
@@ -257,8 +257,8 @@ class SharedSettingsTest {
                         new RemoteCall.DescribeReplica(fromAToB()),
                         new RemoteCall.DeleteReplica(fromAToB()),
                         new RemoteCall.Leave(fromAToB()))) {
-            assertThat(b.run(new PeerRequest("c", call)))
-                    .isEqualTo(new PeerResponse(new RemoteAnswer.Missing()));
+            assertThat(b.run(new RemoteRequest("c", call)))
+                    .isEqualTo(new RemoteResponse(new RemoteAnswer.Missing()));
         }
     }
 
@@ -270,7 +270,7 @@ class SharedSettingsTest {
         var unshared = new ReplicaChange.Setting(new TableChange.DeletionProtection(true));
         assertThat(
                         b.refuse(
-                                        new PeerRequest(
+                                        new RemoteRequest(
                                                 "a",
                                                 new RemoteCall.ChangeTable(
                                                         fromAToB(), generation, unshared)))
@@ -279,7 +279,7 @@ class SharedSettingsTest {
         var unnamed = new ReplicaChange.Setting(new TableChange.ExpirySetting(true, ""));
         assertThat(
                         b.refuse(
-                                        new PeerRequest(
+                                        new RemoteRequest(
                                                 "a",
                                                 new RemoteCall.ChangeTable(
                                                         fromAToB(), generation, unnamed)))
@@ -287,7 +287,7 @@ class SharedSettingsTest {
                 .contains("time to live");
 
         ApiRequest enable =
-                new PeerRequest(
+                new RemoteRequest(
                         "a",
                         new RemoteCall.ChangeTable(
                                 fromAToB(),
@@ -321,7 +321,7 @@ class SharedSettingsTest {
                                         replica.withStatus(GlobalTable.Status.ACTIVE))))) {
             assertThat(
                             b.refuse(
-                                    new PeerRequest(
+                                    new RemoteRequest(
                                             "a",
                                             new RemoteCall.CreateReplica(
                                                     fromAToB(), source.withSettings(invalid)))))
@@ -333,9 +333,10 @@ class SharedSettingsTest {
                         source.withSettings(
                                 settings.withDeletionProtection(true)
                                         .withTags(new TreeMap<>(Map.of("team", "a")))));
-        assertThat(b.refuse(new PeerRequest("c", create))).isInstanceOf(ApiError.Validation.class);
-        b.run(new PeerRequest("a", create));
-        b.run(new PeerRequest("a", create));
+        assertThat(b.refuse(new RemoteRequest("c", create)))
+                .isInstanceOf(ApiError.Validation.class);
+        b.run(new RemoteRequest("a", create));
+        b.run(new RemoteRequest("a", create));
 
         assertThat(b.table().settings().deletionProtection()).isFalse();
         assertThat(b.table().settings().tags()).isEmpty();

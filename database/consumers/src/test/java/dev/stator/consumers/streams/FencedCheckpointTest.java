@@ -13,7 +13,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.replication.Invariants;
 import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.ConsumerTable.ItemKey;
-import dev.stator.router.consumertable.ConsumerTable.Write;
+import dev.stator.router.consumertable.ConsumerTable.RowWrite;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.FakeCluster;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ class FencedCheckpointTest {
         return outcomes.getFirst();
     }
 
-    private boolean write(Write write) {
+    private boolean write(RowWrite write) {
         return succeeds((done, failed) -> table.write(write, done, failed));
     }
 
@@ -106,7 +106,7 @@ class FencedCheckpointTest {
 
     private void createMapping() {
         String update = "SET #mapping = :any, #checkpoint = :any, #progress = :any";
-        write(new Write(KEY, update, "", Map.of(":any", value("any"))));
+        write(new RowWrite(KEY, update, "", Map.of(":any", value("any"))));
     }
 
     @Test
@@ -167,7 +167,7 @@ class FencedCheckpointTest {
         Optional<Item> neverClaimed = read();
         FencedCheckpoint holder = claimed(MAPPING, "a");
         Optional<Item> held = read();
-        write(Write.delete(KEY, "", Map.of()));
+        write(RowWrite.delete(KEY, "", Map.of()));
 
         assertThat(save(holder, "late")).isFalse();
         assertThat(holder.isLost()).isTrue();

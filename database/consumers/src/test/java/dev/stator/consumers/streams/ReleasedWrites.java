@@ -5,7 +5,7 @@ import static dev.stator.router.consumertable.ConsumerTable.value;
 
 import dev.stator.model.Item;
 import dev.stator.router.consumertable.ConsumerTable.ItemKey;
-import dev.stator.router.consumertable.ConsumerTable.Write;
+import dev.stator.router.consumertable.ConsumerTable.RowWrite;
 import java.util.Map;
 import java.util.Objects;
 
@@ -14,9 +14,9 @@ public final class ReleasedWrites {
     private ReleasedWrites() {}
 
     /** Claims or saves a mapping that was last seen so, with the same state. */
-    public static Write ofMapping(Item seen, String holder) {
+    public static RowWrite ofMapping(Item seen, String holder) {
         long serial = seen.get("serial") == null ? 0 : number(seen, "serial");
-        return new Write(
+        return new RowWrite(
                 ItemKey.of(seen),
                 "SET #serial = :next, #holder = :holder, #checkpoint = :checkpoint,"
                         + " #progress = :progress",
@@ -30,8 +30,8 @@ public final class ReleasedWrites {
                         ":progress", Objects.requireNonNull(seen.get("progress"))));
     }
 
-    public static Write claimOfReplica(ItemKey key, String holder) {
-        return new Write(
+    public static RowWrite claimOfReplica(ItemKey key, String holder) {
+        return new RowWrite(
                 key,
                 "SET #holder = :holder ADD #claims :one, #saves :one",
                 "",
@@ -39,8 +39,8 @@ public final class ReleasedWrites {
     }
 
     /** Saves the same state again, as the holder that has read this item after its claim. */
-    static Write saveOfReplica(Item claimed, long saves) {
-        return new Write(
+    static RowWrite saveOfReplica(Item claimed, long saves) {
+        return new RowWrite(
                 ItemKey.of(claimed),
                 "SET #state = :state, #saves = :saves",
                 "#holder = :holder AND #claims = :claims AND #saves <= :saves",

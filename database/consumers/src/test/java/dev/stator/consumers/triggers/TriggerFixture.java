@@ -466,7 +466,7 @@ abstract class TriggerFixture {
                 before,
                 after,
                 outcome -> {
-                    if (!(outcome instanceof MappingStore.Outcome.Saved)) {
+                    if (!(outcome instanceof MappingStore.SaveResult.Saved)) {
                         throw new AssertionError(outcome);
                     }
                 },

@@ -14,7 +14,7 @@ public final class TableCaching {
     /**
      * How long routers in other processes may use an outdated table. The extra half allows for
      * their different clocks. Routers in the process of the MemDS nodes see a change as soon as
-     * those confirm it ({@code RouterPlace.tableChanges}).
+     * those confirm it ({@code RouterEnvironment.tableChanges}).
      */
     public static final long CACHES_ELSEWHERE_NANOS = MAX_TABLE_AGE_NANOS * 3 / 2;
 

@@ -37,7 +37,7 @@ public record RequestKind(@Nullable Operation operation, int sizeClass, int tabl
         return new RequestKind(operation, size, tableClass);
     }
 
-    int firstWindow() {
+    int initialWindow() {
         if (operation == null) {
             return RequestWindow.MAX;
         }

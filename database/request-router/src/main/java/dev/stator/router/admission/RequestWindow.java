@@ -26,10 +26,10 @@ final class RequestWindow {
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
 
     /** If all windows double at this time, requests still meet their deadline. */
-    private static final long EXCUSED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2_400);
+    private static final long INHERENT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2_400);
 
     /** While nothing is answered, the window grows by its first size so often. */
-    private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A window that was not filled for so long shrinks, or a sudden flood would find it open. */
     private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -38,22 +38,22 @@ final class RequestWindow {
     private static final double LOG_STEP_MIN = Math.log(1.4);
 
     /** No answer shrinks a window below this cost: 100 small writes, or two full pages. */
-    private static final long LEAST_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long FLOOR_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** A slow answer allows that cost for each of its seconds, up to so many. */
-    private static final int LEAST_SECONDS_MAX = 3;
+    private static final int FLOOR_SECONDS_MAX = 3;
 
     /** What a request costs besides its calls. */
     private static final long REQUEST_NANOS = 20_000;
 
-    private static final int CEILING_TIMES = 3;
+    private static final int CEILING_FACTOR = 3;
 
-    private final int firstSize;
+    private final int initialSize;
 
     /**
      * The part of a request's time that may be travel: to a leader, and from there to a follower.
      */
-    private final long travelNanos;
+    private final long networkNanos;
 
     private int size;
     private int inFlight;
@@ -65,9 +65,9 @@ final class RequestWindow {
     private long ceilingNanos;
 
     /** A time that a smaller window has not shortened. It lifts the ceiling until a queue shows. */
-    private long excusedNanos;
+    private long inherentNanos;
 
-    private long heardAtNanos;
+    private long lastProgressNanos;
     private boolean hasServed;
 
     /** When the youngest of the served requests began. */
@@ -76,12 +76,12 @@ final class RequestWindow {
     // The answer with which the next one is compared. There is none while lastLoad is zero.
     private int lastLoad;
     private long lastBegunAtNanos;
-    private long lastTookNanos;
+    private long lastLatencyNanos;
 
-    RequestWindow(int firstSize, long roundTripNanos) {
-        this.travelNanos = 2 * roundTripNanos;
-        this.firstSize = firstSize;
-        this.size = firstSize;
+    RequestWindow(int initialSize, long roundTripNanos) {
+        this.networkNanos = 2 * roundTripNanos;
+        this.initialSize = initialSize;
+        this.size = initialSize;
     }
 
     int size() {
@@ -92,27 +92,27 @@ final class RequestWindow {
         return inFlight;
     }
 
-    boolean hasRoom() {
+    boolean hasCapacity() {
         return inFlight < size;
     }
 
     /** Returns how long a request has lately taken in a full window; zero if that is not known. */
-    long tookNanos() {
-        return lastTookNanos;
+    long latencyNanos() {
+        return lastLatencyNanos;
     }
 
     /** Returns the request's load: the number in flight if the window is nearly full, else zero. */
     int begin(long nowNanos) {
         if (inFlight++ == 0) {
-            heardAtNanos = nowNanos;
+            lastProgressNanos = nowNanos;
         }
-        if (hasRoom() && nowNanos - filledAtNanos > UNUSED_NANOS + 2 * lastTookNanos) {
-            size = Math.max(firstSize, Math.min(size, 2 * inFlight));
+        if (hasCapacity() && nowNanos - filledAtNanos > UNUSED_NANOS + 2 * lastLatencyNanos) {
+            size = Math.max(initialSize, Math.min(size, 2 * inFlight));
             filledAtNanos = nowNanos;
             lastLoad = 0;
-            lastTookNanos = 0;
+            lastLatencyNanos = 0;
             ceilingNanos = 0;
-            excusedNanos = 0;
+            inherentNanos = 0;
         }
         if (8 * inFlight <= 7 * size) {
             return 0;
@@ -133,8 +133,8 @@ final class RequestWindow {
     }
 
     /** Returns the part of a processor that its requests take, by their estimated cost. */
-    double usage(long tookNanos) {
-        return (double) inFlight * costNanos / Math.max(1, tookNanos);
+    double usage(long latencyNanos) {
+        return (double) inFlight * costNanos / Math.max(1, latencyNanos);
     }
 
     /**
@@ -143,7 +143,7 @@ final class RequestWindow {
      * @param isSaturated whether the processors are saturated, and these requests have a part in it
      */
     void served(int load, long begunAtNanos, long nowNanos, boolean isSaturated) {
-        heardAtNanos = nowNanos;
+        lastProgressNanos = nowNanos;
         if (!hasServed || begunAtNanos - servedBegunAtNanos > 0) {
             hasServed = true;
             servedBegunAtNanos = begunAtNanos;
@@ -151,41 +151,41 @@ final class RequestWindow {
         if (load == 0 || (lastLoad > 0 && begunAtNanos - lastBegunAtNanos < 0)) {
             return;
         }
-        long tookNanos = Math.max(1, nowNanos - begunAtNanos);
+        long latencyNanos = Math.max(1, nowNanos - begunAtNanos);
         double step = lastLoad == 0 ? 0 : Math.log((double) load / lastLoad);
         boolean isStep = Math.abs(step) >= LOG_STEP_MIN;
-        if (lastLoad > 0 && !isStep && begunAtNanos - lastBegunAtNanos < lastTookNanos) {
+        if (lastLoad > 0 && !isStep && begunAtNanos - lastBegunAtNanos < lastLatencyNanos) {
             return;
         }
         if (isSaturated) {
-            long fittingLoad = load * (SATURATED_NANOS + travelNanos) / tookNanos;
+            long fittingLoad = load * (SATURATED_NANOS + networkNanos) / latencyNanos;
             resize((int) Math.clamp(fittingLoad, load * 3 / 4, 2L * load));
         } else {
-            probe(load, tookNanos, isStep ? step : 0);
+            probe(load, latencyNanos, isStep ? step : 0);
         }
         lastLoad = load;
         lastBegunAtNanos = begunAtNanos;
-        lastTookNanos = tookNanos;
+        lastLatencyNanos = latencyNanos;
         resize(size);
     }
 
     /**
      * @param step the logarithm of the load over the last one; zero if they are alike
      */
-    private void probe(int load, long tookNanos, double step) {
-        double delay = step == 0 ? 0 : Math.log((double) tookNanos / lastTookNanos);
+    private void probe(int load, long latencyNanos, double step) {
+        double delay = step == 0 ? 0 : Math.log((double) latencyNanos / lastLatencyNanos);
         boolean showsQueue = Math.abs(delay) > Math.abs(step) / 2;
-        boolean isUnmoved = Math.abs(delay) < Math.abs(step) / 4;
-        moveCeiling(load, tookNanos);
-        if (isUnmoved && step < 0) {
-            excusedNanos = Math.min(EXCUSED_NANOS_MAX, tookNanos + tookNanos / 2);
+        boolean isLatencyFlat = Math.abs(delay) < Math.abs(step) / 4;
+        moveCeiling(load, latencyNanos);
+        if (isLatencyFlat && step < 0) {
+            inherentNanos = Math.min(INHERENT_NANOS_MAX, latencyNanos + latencyNanos / 2);
         } else if (showsQueue) {
-            excusedNanos = 0;
+            inherentNanos = 0;
         }
-        if (tookNanos > Math.max(ceilingNanos, excusedNanos)) {
+        if (latencyNanos > Math.max(ceilingNanos, inherentNanos)) {
             resize(Math.min(size, load / 2));
-        } else if (tookNanos <= ceilingNanos / 2) {
-            resize(Math.max(size, (isUnmoved && tookNanos > SLOW_NANOS ? 3 : 2) * load));
+        } else if (latencyNanos <= ceilingNanos / 2) {
+            resize(Math.max(size, (isLatencyFlat && latencyNanos > SLOW_NANOS ? 3 : 2) * load));
         } else if (!showsQueue) {
             resize(Math.max(size, 2 * load));
         } else {
@@ -198,21 +198,23 @@ final class RequestWindow {
      * multiple of the shortest time, unless that has come suddenly, or stays although the window is
      * at its least.
      */
-    private void moveCeiling(int load, long tookNanos) {
-        long fittingNanos = CEILING_TIMES * Math.max(FAST_NANOS + travelNanos, tookNanos);
+    private void moveCeiling(int load, long latencyNanos) {
+        long fittingNanos = CEILING_FACTOR * Math.max(FAST_NANOS + networkNanos, latencyNanos);
         if (fittingNanos < ceilingNanos
                 || ceilingNanos == 0
-                || tookNanos > CEILING_TIMES * Math.max(ceilingNanos, lastTookNanos)) {
+                || latencyNanos > CEILING_FACTOR * Math.max(ceilingNanos, lastLatencyNanos)) {
             ceilingNanos = fittingNanos;
-        } else if (tookNanos > ceilingNanos && load <= leastSize()) {
+        } else if (latencyNanos > ceilingNanos && load <= minSize()) {
             ceilingNanos += ceilingNanos / 4;
         }
     }
 
     /** Cheap requests are not the cause of a queue, however long they take beside others. */
-    private int leastSize() {
-        double seconds = Math.clamp(lastTookNanos / 1e9, 1, LEAST_SECONDS_MAX);
-        return costNanos == 0 ? firstSize : (int) Math.ceil(seconds * LEAST_COST_NANOS / costNanos);
+    private int minSize() {
+        double seconds = Math.clamp(lastLatencyNanos / 1e9, 1, FLOOR_SECONDS_MAX);
+        return costNanos == 0
+                ? initialSize
+                : (int) Math.ceil(seconds * FLOOR_COST_NANOS / costNanos);
     }
 
     /** The cluster has failed a request, by its deadline or for lack of room. */
@@ -226,13 +228,14 @@ final class RequestWindow {
      * Lets time pass while requests wait. Those in flight may be stuck at a leader that is gone.
      */
     void onTick(long nowNanos, boolean isSaturated) {
-        if (!hasRoom() && nowNanos - heardAtNanos >= Math.max(SILENCE_NANOS, 2 * lastTookNanos)) {
-            heardAtNanos = nowNanos;
-            size = Math.min(MAX, inFlight + (isSaturated ? 1 : firstSize));
+        if (!hasCapacity()
+                && nowNanos - lastProgressNanos >= Math.max(STALL_NANOS, 2 * lastLatencyNanos)) {
+            lastProgressNanos = nowNanos;
+            size = Math.min(MAX, inFlight + (isSaturated ? 1 : initialSize));
         }
     }
 
     private void resize(int wanted) {
-        size = Math.clamp(wanted, leastSize(), MAX);
+        size = Math.clamp(wanted, minSize(), MAX);
     }
 }

@@ -37,12 +37,12 @@ public final class WaitingRequests<T> {
     private static final double LIGHT_USAGE = 0.03;
 
     /** For how long a refusal, or a client that has given up, is remembered. */
-    private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** A request from its arrival until its work ends. */
-    public final class Turn {
+    public final class Permit {
         private final T request;
-        private final Lane lane;
+        private final KindQueue kindQueue;
         private final long arrivedAtNanos;
         private final long begunBefore;
         private final long fullTicksBefore;
@@ -51,11 +51,11 @@ public final class WaitingRequests<T> {
         private long costNanos;
         private boolean isInWindow;
 
-        private Turn(T request, Lane lane, long nowNanos) {
+        private Permit(T request, KindQueue kindQueue, long nowNanos) {
             this.request = request;
-            this.lane = lane;
-            this.begunBefore = lane.begun;
-            this.fullTicksBefore = lane.account.fullTicks;
+            this.kindQueue = kindQueue;
+            this.begunBefore = kindQueue.begun;
+            this.fullTicksBefore = kindQueue.account.fullTicks;
             this.arrivedAtNanos = nowNanos;
         }
 
@@ -67,7 +67,7 @@ public final class WaitingRequests<T> {
          * Begins the request if nothing is before it. Otherwise the caller lets it {@link #await}.
          */
         public boolean tryBegin() {
-            if (lane.waiting.isEmpty() && lane.window.hasRoom()) {
+            if (kindQueue.waiting.isEmpty() && kindQueue.window.hasCapacity()) {
                 begin(arrivedAtNanos);
             }
             return isInWindow;
@@ -75,25 +75,25 @@ public final class WaitingRequests<T> {
 
         /** Lets the request wait until {@link #next} returns it, or it is refused. */
         public void await() {
-            lane.waiting.add(this);
-            lane.relist();
+            kindQueue.waiting.add(this);
+            kindQueue.updateReadiness();
         }
 
         private void begin(long nowNanos) {
             isInWindow = true;
             begunAtNanos = nowNanos;
-            load = lane.window.begin(nowNanos);
-            lane.begun++;
+            load = kindQueue.window.begin(nowNanos);
+            kindQueue.begun++;
         }
 
         /** Whether requests of its account have waited for a window since it arrived. */
         public boolean hasMetBacklog() {
-            return lane.account.fullTicks > fullTicksBefore;
+            return kindQueue.account.fullTicks > fullTicksBefore;
         }
 
         /** The thread took this time to begin the request. */
-        public void took(long nanos) {
-            lane.account.flow.charge(Math.max(0, nanos));
+        public void chargeStartTime(long nanos) {
+            kindQueue.account.subQueue.charge(Math.max(0, nanos));
         }
 
         /** Adds the {@code CallCost} of a call that was served for the request. */
@@ -103,10 +103,10 @@ public final class WaitingRequests<T> {
 
         /** The client has hung up. A request that still waits is refused. */
         public void giveUp(long nowNanos) {
-            boolean waits = lane.waiting.contains(this);
+            boolean waits = kindQueue.waiting.contains(this);
             if (waits || (isInWindow && begunAtNanos - arrivedAtNanos > nowNanos - begunAtNanos)) {
-                lane.patienceNanos = nowNanos - arrivedAtNanos;
-                lane.gaveUpAtNanos = nowNanos;
+                kindQueue.clientTimeoutNanos = nowNanos - arrivedAtNanos;
+                kindQueue.gaveUpAtNanos = nowNanos;
             }
             if (waits) {
                 refuse();
@@ -123,48 +123,48 @@ public final class WaitingRequests<T> {
          */
         public void end(RequestOutcome outcome, long nowNanos) {
             if (isInWindow && outcome == RequestOutcome.SUCCESS) {
-                lane.window.noteCost(costNanos);
-                lane.window.served(
+                kindQueue.window.noteCost(costNanos);
+                kindQueue.window.served(
                         load,
                         begunAtNanos,
                         nowNanos,
                         isSaturated
-                                && lane.window.usage(nowNanos - begunAtNanos)
+                                && kindQueue.window.usage(nowNanos - begunAtNanos)
                                         > LIGHT_USAGE / Math.max(2, backlogged.size()));
             } else if (isInWindow && outcome == RequestOutcome.FAILED) {
-                lane.window.failed(load, begunAtNanos);
+                kindQueue.window.failed(load, begunAtNanos);
             }
             leave();
         }
 
         private void leave() {
-            boolean hasQueue = !lane.waiting.isEmpty();
+            boolean hasQueue = !kindQueue.waiting.isEmpty();
             if (isInWindow) {
                 isInWindow = false;
-                lane.window.leave();
+                kindQueue.window.leave();
             } else if (hasQueue) {
-                lane.waiting.remove(this);
+                kindQueue.waiting.remove(this);
             }
             if (hasQueue) {
-                lane.relist();
+                kindQueue.updateReadiness();
             }
         }
     }
 
-    private final class Lane {
+    private final class KindQueue {
         final Account account;
         final RequestWindow window;
-        final SequencedSet<Turn> waiting = new LinkedHashSet<>();
+        final SequencedSet<Permit> waiting = new LinkedHashSet<>();
 
         /** After which time a client has last given up because of this queue. */
-        long patienceNanos;
+        long clientTimeoutNanos;
 
         long gaveUpAtNanos;
         long begun;
 
-        Lane(Account account, RequestKind kind) {
+        KindQueue(Account account, RequestKind kind) {
             this.account = account;
-            this.window = new RequestWindow(kind.firstWindow(), roundTripNanos);
+            this.window = new RequestWindow(kind.initialWindow(), roundTripNanos);
         }
 
         /**
@@ -175,7 +175,8 @@ public final class WaitingRequests<T> {
             boolean grows =
                     waiting.isEmpty()
                             || 2L * waiting.size() > 3 * (begun - waiting.getFirst().begunBefore);
-            return WAIT_NANOS + (grows ? Math.min(WAIT_NANOS, 2 * window.tookNanos()) : WAIT_NANOS);
+            return WAIT_NANOS
+                    + (grows ? Math.min(WAIT_NANOS, 2 * window.latencyNanos()) : WAIT_NANOS);
         }
 
         void refuseOverdue(long nowNanos) {
@@ -191,41 +192,42 @@ public final class WaitingRequests<T> {
          * While clients give up, the oldest request is about to be given up too, so the newest goes
          * first. One that has outlasted them has a patient client, and keeps its place.
          */
-        Turn take(long nowNanos) {
+        Permit take(long nowNanos) {
             long ageNanos = nowNanos - waiting.getFirst().arrivedAtNanos;
-            boolean isDoomed =
-                    nowNanos - gaveUpAtNanos < LATELY_NANOS
-                            && ageNanos < patienceNanos + patienceNanos / 4;
-            return isDoomed ? waiting.removeLast() : waiting.removeFirst();
+            boolean isLikelyToTimeOut =
+                    nowNanos - gaveUpAtNanos < RECENT_NANOS
+                            && ageNanos < clientTimeoutNanos + clientTimeoutNanos / 4;
+            return isLikelyToTimeOut ? waiting.removeLast() : waiting.removeFirst();
         }
 
-        void relist() {
+        void updateReadiness() {
             if (waiting.isEmpty()) {
                 backlogged.remove(this);
             } else {
                 backlogged.add(this);
             }
-            if (waiting.isEmpty() || !window.hasRoom()) {
+            if (waiting.isEmpty() || !window.hasCapacity()) {
                 account.ready.remove(this);
             } else {
                 account.ready.add(this);
             }
-            account.flow.setReady(!account.ready.isEmpty());
+            account.subQueue.setReady(!account.ready.isEmpty());
         }
     }
 
     private final class Account {
-        final FairQueue<Account>.SubQueue flow = queue.newSubQueue(this, 1);
-        final Map<RequestKind, Lane> lanes = new LinkedHashMap<>();
+        final FairQueue<Account>.SubQueue subQueue = queue.newSubQueue(this, 1);
+        final Map<RequestKind, KindQueue> kindQueues = new LinkedHashMap<>();
 
         /** The lanes that can begin a request, in the order of their turns. */
-        final SequencedSet<Lane> ready = new LinkedHashSet<>();
+        final SequencedSet<KindQueue> ready = new LinkedHashSet<>();
 
         long fullTicks;
 
         boolean isIdle() {
-            return lanes.values().stream()
-                    .allMatch(lane -> lane.waiting.isEmpty() && lane.window.inFlight() == 0);
+            return kindQueues.values().stream()
+                    .allMatch(kindQueue ->
+                            kindQueue.waiting.isEmpty() && kindQueue.window.inFlight() == 0);
         }
     }
 
@@ -234,7 +236,7 @@ public final class WaitingRequests<T> {
     private final FairQueue<Account> queue = new FairQueue<>();
     private final TrackedAccounts<Account> accounts =
             new TrackedAccounts<>(_ -> new Account(), Account::isIdle);
-    private final Set<Lane> backlogged = new LinkedHashSet<>();
+    private final Set<KindQueue> backlogged = new LinkedHashSet<>();
     private boolean isSaturated;
     private boolean hasRefused;
     private long refusedAtNanos;
@@ -252,26 +254,26 @@ public final class WaitingRequests<T> {
         this.refusals = refusals;
     }
 
-    public Turn arrive(T request, long accountNumber, RequestKind kind, long nowNanos) {
-        hasRefused &= nowNanos - refusedAtNanos < LATELY_NANOS;
+    public Permit arrive(T request, long accountNumber, RequestKind kind, long nowNanos) {
+        hasRefused &= nowNanos - refusedAtNanos < RECENT_NANOS;
         Account account = accounts.of(accountNumber);
-        return new Turn(
+        return new Permit(
                 request,
-                account.lanes.computeIfAbsent(kind, _ -> new Lane(account, kind)),
+                account.kindQueues.computeIfAbsent(kind, _ -> new KindQueue(account, kind)),
                 nowNanos);
     }
 
     /** Begins the request whose turn it is. Returns null if all that wait have a full window. */
-    public @Nullable Turn next(long nowNanos) {
+    public @Nullable Permit next(long nowNanos) {
         Account account = queue.next();
         if (account == null) {
             return null;
         }
-        Lane lane = account.ready.removeFirst();
-        Turn turn = lane.take(nowNanos);
-        turn.begin(nowNanos);
-        lane.relist();
-        return turn;
+        KindQueue kindQueue = account.ready.removeFirst();
+        Permit permit = kindQueue.take(nowNanos);
+        permit.begin(nowNanos);
+        kindQueue.updateReadiness();
+        return permit;
     }
 
     /**
@@ -281,11 +283,11 @@ public final class WaitingRequests<T> {
      */
     public void onTick(long nowNanos, boolean saturated) {
         isSaturated = saturated;
-        for (Lane lane : List.copyOf(backlogged)) {
-            lane.account.fullTicks += lane.window.hasRoom() ? 0 : 1;
-            lane.refuseOverdue(nowNanos);
-            lane.window.onTick(nowNanos, saturated);
-            lane.relist();
+        for (KindQueue kindQueue : List.copyOf(backlogged)) {
+            kindQueue.account.fullTicks += kindQueue.window.hasCapacity() ? 0 : 1;
+            kindQueue.refuseOverdue(nowNanos);
+            kindQueue.window.onTick(nowNanos, saturated);
+            kindQueue.updateReadiness();
         }
     }
 
@@ -310,20 +312,20 @@ public final class WaitingRequests<T> {
     }
 
     /** The state of one queue. */
-    public record Status(
+    public record QueueStatus(
             RequestKind kind, int window, int inFlight, int waiting, long waitNanosMax) {}
 
-    public List<Status> status() {
-        List<Status> all = new ArrayList<>();
+    public List<QueueStatus> status() {
+        List<QueueStatus> all = new ArrayList<>();
         for (Account account : accounts.all()) {
-            account.lanes.forEach((kind, lane) ->
+            account.kindQueues.forEach((kind, kindQueue) ->
                     all.add(
-                            new Status(
+                            new QueueStatus(
                                     kind,
-                                    lane.window.size(),
-                                    lane.window.inFlight(),
-                                    lane.waiting.size(),
-                                    lane.waitNanosMax())));
+                                    kindQueue.window.size(),
+                                    kindQueue.window.inFlight(),
+                                    kindQueue.waiting.size(),
+                                    kindQueue.waitNanosMax())));
         }
         return all;
     }

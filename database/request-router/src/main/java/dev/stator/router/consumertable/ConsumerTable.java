@@ -79,11 +79,11 @@ public final class ConsumerTable {
      * @param condition empty for none
      * @param values exactly those that the expressions use
      */
-    public record Write(
+    public record RowWrite(
             ItemKey key, String update, String condition, Map<String, AttributeValue> values) {
-        public static Write delete(
+        public static RowWrite delete(
                 ItemKey key, String condition, Map<String, AttributeValue> values) {
-            return new Write(key, "", condition, values);
+            return new RowWrite(key, "", condition, values);
         }
 
         private WriteCondition writeCondition() {
@@ -119,7 +119,7 @@ public final class ConsumerTable {
      *
      * @param last the key after which the next page begins; empty at the end
      */
-    public record Page<T>(List<T> items, Optional<ItemKey> last) {}
+    public record RowPage<T>(List<T> items, Optional<ItemKey> last) {}
 
     public ConsumerTable(RequestPort port) {
         this.port = port;
@@ -160,7 +160,7 @@ public final class ConsumerTable {
     public void query(
             ItemKey prefix,
             Optional<ItemKey> after,
-            Consumer<Page<Item>> then,
+            Consumer<RowPage<Item>> then,
             Consumer<ApiError> failed) {
         String condition = "#pk = :pk";
         Map<String, AttributeValue> values = new TreeMap<>();
@@ -184,14 +184,14 @@ public final class ConsumerTable {
                 response -> {
                     QueryResponse page = (QueryResponse) response;
                     then.accept(
-                            new Page<>(
+                            new RowPage<>(
                                     page.items().orElseThrow(),
                                     page.lastEvaluatedKey().map(ItemKey::of)));
                 },
                 failed);
     }
 
-    public void write(Write write, Runnable done, Consumer<ApiError> failed) {
+    public void write(RowWrite write, Runnable done, Consumer<ApiError> failed) {
         port.run(SystemAccount.ID, write.toRequest(), _ -> done.run(), failed);
     }
 

@@ -77,7 +77,7 @@ public final class MappingItems {
         return map.toMap();
     }
 
-    /** Returns false for an item that has only the {@link Reservation} of a new mapping. */
+    /** Returns false for an item that has only the {@link MappingReservation} of a new mapping. */
     public static boolean hasMapping(Item item) {
         return item.get("mapping") != null;
     }

@@ -5,8 +5,8 @@ import static dev.stator.router.consumertable.ConsumerTable.value;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.error.ApiError;
 import dev.stator.router.consumertable.ConsumerTable.ItemKey;
-import dev.stator.router.consumertable.ConsumerTable.Page;
-import dev.stator.router.consumertable.ConsumerTable.Write;
+import dev.stator.router.consumertable.ConsumerTable.RowPage;
+import dev.stator.router.consumertable.ConsumerTable.RowWrite;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -24,10 +24,10 @@ import java.util.function.Consumer;
  * changes         changes        a count that rises before and after each change of a mapping
  * </pre>
  *
- * A change that takes more of its account first writes a {@link Reservation} into the mapping's
- * item. Then it reads the account's items, and writes the mapping unless the reservation has been
- * cancelled. Of two changes at least one sees the other, so the bounds hold, and a stream and a
- * function have one mapping.
+ * A change that takes more of its account first writes a {@link MappingReservation} into the
+ * mapping's item. Then it reads the account's items, and writes the mapping unless the reservation
+ * has been cancelled. Of two changes at least one sees the other, so the bounds hold, and a stream
+ * and a function have one mapping.
  */
 public final class MappingStore {
     public static final int MAPPINGS_PER_ACCOUNT_MAX = 500;
@@ -41,18 +41,18 @@ public final class MappingStore {
     private final ConsumerTable table;
 
     /** What came of a client's write. */
-    public sealed interface Outcome {
-        record Saved() implements Outcome {}
+    public sealed interface SaveResult {
+        record Saved() implements SaveResult {}
 
         /** Another write came first. Nothing was done, and the caller may read and try again. */
-        record Contended() implements Outcome {}
+        record Contended() implements SaveResult {}
 
         /** The mapping of this UUID has the same stream and function. */
-        record Duplicate(String uuid) implements Outcome {}
+        record Duplicate(String uuid) implements SaveResult {}
 
-        record TooMany() implements Outcome {}
+        record TooMany() implements SaveResult {}
 
-        record FiltersTooLong() implements Outcome {}
+        record FiltersTooLong() implements SaveResult {}
     }
 
     public MappingStore(ConsumerTable table) {
@@ -88,35 +88,36 @@ public final class MappingStore {
     public void list(
             Optional<String> accountId,
             Optional<ItemKey> after,
-            Consumer<Page<StoredMapping>> then,
+            Consumer<RowPage<StoredMapping>> then,
             Consumer<ApiError> failed) {
         table.query(
                 accountId.map(id -> key(id, "")).orElse(new ItemKey(MAPPINGS, "")),
                 after,
                 page ->
                         then.accept(
-                                new Page<>(
+                                new RowPage<>(
                                         page.items().stream()
                                                 .filter(MappingItems::hasMapping)
                                                 .map(MappingItems::decode)
                                                 .toList(),
                                         page.last())),
-                withoutTable(() -> then.accept(new Page<>(List.of(), Optional.empty())), failed));
+                withoutTable(
+                        () -> then.accept(new RowPage<>(List.of(), Optional.empty())), failed));
     }
 
     /** Writes a new mapping, or the next version of one. It leaves the progress as it is. */
     public void save(
             Optional<StoredMapping> before,
             StoredMapping after,
-            Consumer<Outcome> then,
+            Consumer<SaveResult> then,
             Consumer<ApiError> failed) {
         Mapping mapping = after.mapping();
         Optional<Mapping> old = before.map(StoredMapping::mapping);
-        Runnable saved = () -> then.accept(new Outcome.Saved());
+        Runnable saved = () -> then.accept(new SaveResult.Saved());
         Consumer<ApiError> refused =
                 error -> {
                     if (error instanceof ApiError.ConditionalCheckFailed) {
-                        then.accept(new Outcome.Contended());
+                        then.accept(new SaveResult.Contended());
                     } else {
                         failed.accept(error);
                     }
@@ -127,7 +128,7 @@ public final class MappingStore {
         values.put(":version", value(after.version()));
         values.put(":format", value(MappingItems.FORMAT));
         values.put(":mapping", MappingItems.encode(after));
-        AttributeValue needed = Reservation.neededFor(old, mapping).orElse(null);
+        AttributeValue needed = MappingReservation.neededFor(old, mapping).orElse(null);
         if (old.equals(Optional.of(mapping))) {
             // Tags are of no concern to consumers.
             table.write(ifUnchanged(before, key(mapping), update, values), saved, refused);
@@ -135,13 +136,13 @@ public final class MappingStore {
             change(ifUnchanged(before, key(mapping), update, values), saved, refused);
         } else {
             values.put(":reserved", needed);
-            Write write =
-                    new Write(
+            RowWrite write =
+                    new RowWrite(
                             key(mapping),
                             update,
                             "#version = :version AND #reserved = :reserved",
                             values);
-            Consumer<List<Reservation>> found =
+            Consumer<List<MappingReservation>> found =
                     all -> admit(mapping, all, () -> change(write, saved, refused), then);
             table.write(
                     ifUnchanged(
@@ -161,31 +162,32 @@ public final class MappingStore {
     }
 
     /** A reservation raises the version, and its change then raises only the revision. */
-    private static Write ifUnchanged(
+    private static RowWrite ifUnchanged(
             Optional<StoredMapping> before,
             ItemKey key,
             String update,
             Map<String, AttributeValue> values) {
         if (before.isEmpty()) {
-            return new Write(key, update, "attribute_not_exists(#mapping)", values);
+            return new RowWrite(key, update, "attribute_not_exists(#mapping)", values);
         }
         Map<String, AttributeValue> all = new TreeMap<>(values);
         all.put(":before", value(before.get().version()));
         all.put(":revision", value(before.get().mapping().revision()));
-        return new Write(key, update, "#version = :before AND #mapping.#revision = :revision", all);
+        return new RowWrite(
+                key, update, "#version = :before AND #mapping.#revision = :revision", all);
     }
 
     private void read(
             String accountId,
             Optional<ItemKey> after,
-            List<Reservation> all,
-            Consumer<List<Reservation>> then,
+            List<MappingReservation> all,
+            Consumer<List<MappingReservation>> then,
             Consumer<ApiError> failed) {
         table.query(
                 key(accountId, ""),
                 after,
                 page -> {
-                    page.items().forEach(item -> all.addAll(Reservation.in(item)));
+                    page.items().forEach(item -> all.addAll(MappingReservation.in(item)));
                     if (page.last().isPresent()) {
                         read(accountId, page.last(), all, then, failed);
                     } else {
@@ -197,24 +199,27 @@ public final class MappingStore {
 
     /** Changes that are in the way are cancelled, since their routers may have died. */
     private void admit(
-            Mapping mapping, List<Reservation> all, Runnable admitted, Consumer<Outcome> refused) {
+            Mapping mapping,
+            List<MappingReservation> all,
+            Runnable admitted,
+            Consumer<SaveResult> refused) {
         if (refusal(mapping, all).isEmpty()) {
             admitted.run();
             return;
         }
-        List<Reservation> certain =
+        List<MappingReservation> certain =
                 all.stream()
                         .filter(it -> it.cancellation().isEmpty() || it.key().equals(key(mapping)))
                         .toList();
-        Optional<Outcome> refusal = refusal(mapping, certain);
+        Optional<SaveResult> refusal = refusal(mapping, certain);
         cancel(
                 (refusal.isPresent() ? certain : all)
                         .stream().flatMap(it -> it.cancellation().stream()).iterator(),
-                () -> refused.accept(refusal.orElse(new Outcome.Contended())));
+                () -> refused.accept(refusal.orElse(new SaveResult.Contended())));
     }
 
     /** A reservation that stays is cancelled by the next change that it is in the way of. */
-    private void cancel(Iterator<Write> writes, Runnable done) {
+    private void cancel(Iterator<RowWrite> writes, Runnable done) {
         if (writes.hasNext()) {
             table.write(writes.next(), () -> cancel(writes, done), _ -> done.run());
         } else {
@@ -222,19 +227,21 @@ public final class MappingStore {
         }
     }
 
-    private static Optional<Outcome> refusal(Mapping mapping, List<Reservation> all) {
-        String pair = Reservation.pair(mapping);
-        for (Reservation other : all) {
+    private static Optional<SaveResult> refusal(Mapping mapping, List<MappingReservation> all) {
+        String pair = MappingReservation.pair(mapping);
+        for (MappingReservation other : all) {
             if (other.pair().equals(pair) && !other.key().equals(key(mapping))) {
                 String uuid = other.key().sort().substring(mapping.accountId().length() + 1);
-                return Optional.of(new Outcome.Duplicate(uuid));
+                return Optional.of(new SaveResult.Duplicate(uuid));
             }
         }
-        if (all.stream().mapToLong(Reservation::chars).sum() > FILTER_CHARS_PER_ACCOUNT_MAX) {
-            return Optional.of(new Outcome.FiltersTooLong());
+        if (all.stream().mapToLong(MappingReservation::chars).sum()
+                > FILTER_CHARS_PER_ACCOUNT_MAX) {
+            return Optional.of(new SaveResult.FiltersTooLong());
         }
-        return all.stream().map(Reservation::key).distinct().count() > MAPPINGS_PER_ACCOUNT_MAX
-                ? Optional.of(new Outcome.TooMany())
+        return all.stream().map(MappingReservation::key).distinct().count()
+                        > MAPPINGS_PER_ACCOUNT_MAX
+                ? Optional.of(new SaveResult.TooMany())
                 : Optional.empty();
     }
 
@@ -244,7 +251,7 @@ public final class MappingStore {
      */
     public void remove(Mapping mapping, Runnable done, Consumer<ApiError> failed) {
         change(
-                Write.delete(
+                RowWrite.delete(
                         key(mapping),
                         "attribute_not_exists(#mapping) OR #mapping.#transition = :deleting",
                         Map.of(":deleting", value(StoredMapping.State.DELETING.name()))),
@@ -252,8 +259,8 @@ public final class MappingStore {
                 failed);
     }
 
-    private void change(Write write, Runnable done, Consumer<ApiError> failed) {
-        Write count = new Write(CHANGES, "ADD #count :one", "", Map.of(":one", value(1)));
+    private void change(RowWrite write, Runnable done, Consumer<ApiError> failed) {
+        RowWrite count = new RowWrite(CHANGES, "ADD #count :one", "", Map.of(":one", value(1)));
         Runnable countAgain = () -> table.write(count, done, _ -> done.run());
         table.write(count, () -> table.write(write, countAgain, failed), failed);
     }

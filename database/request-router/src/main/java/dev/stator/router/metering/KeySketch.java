@@ -18,12 +18,12 @@ final class KeySketch<K> {
     static final int KEYS = 64;
 
     /** What is known of one key. */
-    static final class Entry<K> {
+    static final class Counter<K> {
         private final K key;
         private double count;
         private double error;
 
-        private Entry(K key, double error) {
+        private Counter(K key, double error) {
             this.key = key;
             this.error = error;
         }
@@ -40,12 +40,12 @@ final class KeySketch<K> {
             return error;
         }
 
-        private double most() {
+        private double upperBound() {
             return count + error;
         }
     }
 
-    private final Map<K, Entry<K>> entries = new LinkedHashMap<>();
+    private final Map<K, Counter<K>> entries = new LinkedHashMap<>();
     private double floor;
 
     KeySketch() {}
@@ -56,7 +56,7 @@ final class KeySketch<K> {
     }
 
     void restore(K key, double count, double error) {
-        Entry<K> entry = entries.computeIfAbsent(key, _ -> new Entry<>(key, 0));
+        Counter<K> entry = entries.computeIfAbsent(key, _ -> new Counter<>(key, 0));
         entry.count += count;
         entry.error += error;
     }
@@ -66,10 +66,10 @@ final class KeySketch<K> {
         trimIfFull();
     }
 
-    private Entry<K> entry(K key) {
-        Entry<K> entry = entries.get(key);
+    private Counter<K> entry(K key) {
+        Counter<K> entry = entries.get(key);
         if (entry == null) {
-            entry = new Entry<>(key, floor);
+            entry = new Counter<>(key, floor);
             entries.put(key, entry);
         }
         return entry;
@@ -77,11 +77,11 @@ final class KeySketch<K> {
 
     /** Adds the counts of another sketch, which stays as it is. */
     void add(KeySketch<K> other) {
-        for (Entry<K> own : entries.values()) {
+        for (Counter<K> own : entries.values()) {
             own.error += other.entries.containsKey(own.key) ? 0 : other.floor;
         }
-        for (Entry<K> added : other.entries.values()) {
-            Entry<K> own = entry(added.key);
+        for (Counter<K> added : other.entries.values()) {
+            Counter<K> own = entry(added.key);
             own.count += added.count;
             own.error += added.error;
         }
@@ -97,10 +97,10 @@ final class KeySketch<K> {
 
     /** Keeps the keys that may have the highest counts. */
     void trimTo(int keys) {
-        List<Entry<K>> sorted = new ArrayList<>(entries.values());
-        sorted.sort((one, other) -> Double.compare(other.most(), one.most()));
+        List<Counter<K>> sorted = new ArrayList<>(entries.values());
+        sorted.sort((one, other) -> Double.compare(other.upperBound(), one.upperBound()));
         for (int i = keys; i < sorted.size(); i++) {
-            floor = Math.max(floor, sorted.get(i).most());
+            floor = Math.max(floor, sorted.get(i).upperBound());
             entries.remove(sorted.get(i).key);
         }
     }
@@ -110,8 +110,8 @@ final class KeySketch<K> {
     }
 
     /** Returns the kept keys, the highest count first. */
-    List<Entry<K>> entries() {
-        List<Entry<K>> sorted = new ArrayList<>(entries.values());
+    List<Counter<K>> entries() {
+        List<Counter<K>> sorted = new ArrayList<>(entries.values());
         sorted.sort((one, other) -> Double.compare(other.count, one.count));
         return sorted;
     }

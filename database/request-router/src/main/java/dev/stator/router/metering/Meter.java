@@ -34,19 +34,19 @@ public final class Meter {
     private static final PlacementKey NO_KEY = PlacementKey.FIRST;
 
     /** The counts of one owner. */
-    private static final class Line {
+    private static final class OwnerCounts {
         private final TableId owner;
-        private final Reading reading;
+        private final MeterReading reading;
 
         /** The newest that a call has come with. */
         private TableDescriptor table;
 
         private @Nullable KeyCounts keys;
 
-        Line(TableDescriptor table, TableId owner, Resource resource) {
+        OwnerCounts(TableDescriptor table, TableId owner, MeteredResource resource) {
             this.table = table;
             this.owner = owner;
-            this.reading = new Reading(resource);
+            this.reading = new MeterReading(resource);
         }
 
         Insights.@Nullable Mode mode() {
@@ -57,7 +57,7 @@ public final class Meter {
         }
 
         boolean isOfOthers() {
-            return reading.resource().equals(Resource.OTHERS);
+            return reading.resource().equals(MeteredResource.OTHERS);
         }
 
         KeyCounts keys() {
@@ -67,7 +67,7 @@ public final class Meter {
             return keys;
         }
 
-        Reading close() {
+        MeterReading close() {
             Insights.Mode mode = mode();
             if (mode != null) {
                 reading.noteKeys(mode, keys().asText());
@@ -86,10 +86,10 @@ public final class Meter {
         }
     }
 
-    private final Map<TableId, Line> lines = new LinkedHashMap<>();
+    private final Map<TableId, OwnerCounts> byOwner = new LinkedHashMap<>();
 
     /** Spares most counts the look-up. */
-    private @Nullable Line last;
+    private @Nullable OwnerCounts last;
 
     /** Returns the partition key to which a range is confined, if keys are counted at all. */
     public static PlacementKey keyOf(TableDescriptor table, TableId owner, KeyRange range) {
@@ -112,20 +112,20 @@ public final class Meter {
 
     /** Counts a call that was served, and the units of the global indexes that it changes. */
     public void consumed(
-            TableDescriptor table, TableId owner, PlacementKey key, ConsumedUnits charge) {
-        if (charge.isFree()) {
+            TableDescriptor table, TableId owner, PlacementKey key, ConsumedUnits consumedUnits) {
+        if (consumedUnits.isFree()) {
             return;
         }
-        Line line = line(table, owner);
-        line.reading.units().consume(charge.access(), charge.units());
-        if (line.mode() == Insights.Mode.ACCESSED_AND_THROTTLED_KEYS && !key.equals(NO_KEY)) {
-            line.keys().accessed(key, charge.access(), charge.units());
+        OwnerCounts counts = counts(table, owner);
+        counts.reading.units().consume(consumedUnits.access(), consumedUnits.units());
+        if (counts.mode() == Insights.Mode.ACCESSED_AND_THROTTLED_KEYS && !key.equals(NO_KEY)) {
+            counts.keys().accessed(key, consumedUnits.access(), consumedUnits.units());
         }
-        List<IndexUnits> indexes = charge.indexes();
+        List<IndexUnits> indexes = consumedUnits.indexes();
         for (int i = 0; i < indexes.size(); i++) {
             IndexUnits index = indexes.get(i);
             if (!index.isLocal()) {
-                line(table, index.global()).reading.units().consume(Access.WRITE, index.units());
+                counts(table, index.global()).reading.units().consume(Access.WRITE, index.units());
             }
         }
     }
@@ -152,7 +152,7 @@ public final class Meter {
         for (IndexUnits units : written.indexUnits()) {
             SecondaryIndex.Global index = indexOf(table, units.global());
             if (index == null
-                    || line(table, units.global()).mode()
+                    || counts(table, units.global()).mode()
                             != Insights.Mode.ACCESSED_AND_THROTTLED_KEYS) {
                 continue;
             }
@@ -163,7 +163,7 @@ public final class Meter {
                             .map(key -> key.collection(index.keySchema().partitionKey().size()))
                             .toList();
             for (PlacementKey key : keys) {
-                line(table, units.global())
+                counts(table, units.global())
                         .keys()
                         .accessed(key, Access.WRITE, (double) units.units() / keys.size());
             }
@@ -174,63 +174,64 @@ public final class Meter {
      * Counts a call that a limit of the owner has refused. A write that an index holds back counts
      * for no key, as in the service.
      *
-     * @param least see {@link ConsumedUnits#least}
+     * @param minimum see {@link ConsumedUnits#least}
      */
     public void throttled(
             TableDescriptor table,
             TableId owner,
             PlacementKey key,
-            ConsumedUnits least,
+            ConsumedUnits minimum,
             Limit limit) {
-        Line line = line(table, owner);
-        line.reading.units().throttle(least.access(), limit, least.units());
-        if (line.mode() != null
+        OwnerCounts counts = counts(table, owner);
+        counts.reading.units().throttle(minimum.access(), limit, minimum.units());
+        if (counts.mode() != null
                 && !key.equals(NO_KEY)
-                && (least.access() == Access.READ || owner.equals(table.id()))) {
-            line.keys().throttled(key);
+                && (minimum.access() == Access.READ || owner.equals(table.id()))) {
+            counts.keys().throttled(key);
         }
     }
 
     /** Notes the units that the owner has left for bursts, over all routers. */
     public void burstLeft(TableDescriptor table, TableId owner, Access access, double units) {
-        line(table, owner).reading.units().noteBurst(access, units);
+        counts(table, owner).reading.units().noteBurst(access, units);
     }
 
     public void failedCondition(TableDescriptor table) {
-        line(table, table.id()).reading.countFailedCondition();
+        counts(table, table.id()).reading.countFailedCondition();
     }
 
     /** Counts an item that was refused because a transaction holds it. */
     public void conflict(TableDescriptor table) {
-        line(table, table.id()).reading.countConflict();
+        counts(table, table.id()).reading.countConflict();
     }
 
     /** Returns the counts to which a request that ends is to be added. */
-    public RequestCounts requests(TableDescriptor table, Operation operation) {
-        return line(table, table.id()).reading.requestsOf(operation);
+    public OperationCounts requests(TableDescriptor table, Operation operation) {
+        return counts(table, table.id()).reading.requestsOf(operation);
     }
 
     /** Returns what was counted since the last call. */
-    public List<Reading> collect() {
-        List<Reading> collected = lines.values().stream().map(Line::close).toList();
-        lines.clear();
+    public List<MeterReading> collect() {
+        List<MeterReading> collected = byOwner.values().stream().map(OwnerCounts::close).toList();
+        byOwner.clear();
         last = null;
         return collected;
     }
 
-    private Line line(TableDescriptor table, TableId owner) {
-        Line line = last != null && last.owner.value() == owner.value() ? last : lines.get(owner);
-        if (line == null) {
-            Resource resource =
-                    lines.size() < Readings.RESOURCES_MAX
-                            ? Resource.of(table, owner)
-                            : Resource.OTHERS;
-            TableId id = resource.equals(Resource.OTHERS) ? TableId.NONE : owner;
-            line = lines.computeIfAbsent(id, _ -> new Line(table, id, resource));
+    private OwnerCounts counts(TableDescriptor table, TableId owner) {
+        OwnerCounts counts =
+                last != null && last.owner.value() == owner.value() ? last : byOwner.get(owner);
+        if (counts == null) {
+            MeteredResource resource =
+                    byOwner.size() < MeterReadings.RESOURCES_MAX
+                            ? MeteredResource.of(table, owner)
+                            : MeteredResource.OTHERS;
+            TableId id = resource.equals(MeteredResource.OTHERS) ? TableId.NONE : owner;
+            counts = byOwner.computeIfAbsent(id, _ -> new OwnerCounts(table, id, resource));
         }
-        line.table = table;
-        last = line;
-        return line;
+        counts.table = table;
+        last = counts;
+        return counts;
     }
 
     private static int partitionKeyValues(TableDescriptor table, TableId owner) {

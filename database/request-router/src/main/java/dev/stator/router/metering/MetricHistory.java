@@ -33,7 +33,7 @@ public final class MetricHistory {
             return Math.max(0, nowSecond / stepSeconds - steps + 1) * stepSeconds;
         }
 
-        private int place(long second) {
+        private int slot(long second) {
             return offset + Math.floorMod(second / stepSeconds, steps);
         }
 
@@ -47,13 +47,13 @@ public final class MetricHistory {
                     new Resolution(FINEST_STEP_SECONDS, 90, 0),
                     new Resolution(60, 60, 90),
                     new Resolution(900, 96, 150));
-    private static final int PLACES = RESOLUTIONS.stream().mapToInt(Resolution::steps).sum();
+    private static final int SLOTS = RESOLUTIONS.stream().mapToInt(Resolution::steps).sum();
 
     /** A place names the step that it holds, so a clock that jumps shows no value twice. */
     private static final class Rings {
-        final int[] numbers = new int[PLACES];
-        final float[] sums = new float[PLACES];
-        final char[] counts = new char[PLACES];
+        final int[] numbers = new int[SLOTS];
+        final float[] sums = new float[SLOTS];
+        final char[] counts = new char[SLOTS];
     }
 
     private final SortedMap<String, Rings> metrics = new TreeMap<>();
@@ -65,14 +65,14 @@ public final class MetricHistory {
     public void add(String name, long second, double value) {
         Rings rings = metrics.computeIfAbsent(name, _ -> new Rings());
         for (Resolution resolution : RESOLUTIONS) {
-            int place = resolution.place(second);
-            if (rings.numbers[place] != resolution.number(second)) {
-                rings.numbers[place] = resolution.number(second);
-                rings.sums[place] = 0;
-                rings.counts[place] = 0;
+            int slot = resolution.slot(second);
+            if (rings.numbers[slot] != resolution.number(second)) {
+                rings.numbers[slot] = resolution.number(second);
+                rings.sums[slot] = 0;
+                rings.counts[slot] = 0;
             }
-            rings.sums[place] += (float) value;
-            rings.counts[place] = (char) Math.min(rings.counts[place] + 1, Character.MAX_VALUE);
+            rings.sums[slot] += (float) value;
+            rings.counts[slot] = (char) Math.min(rings.counts[slot] + 1, Character.MAX_VALUE);
         }
     }
 
@@ -98,10 +98,10 @@ public final class MetricHistory {
             for (long second = resolution.fromSecond(nowSecond);
                     second <= nowSecond;
                     second += resolution.stepSeconds) {
-                int place = resolution.place(second);
-                if (rings.numbers[place] == resolution.number(second) && rings.counts[place] > 0) {
-                    double sum = rings.sums[place];
-                    points.add(new Datapoint(second, isAverage ? sum / rings.counts[place] : sum));
+                int slot = resolution.slot(second);
+                if (rings.numbers[slot] == resolution.number(second) && rings.counts[slot] > 0) {
+                    double sum = rings.sums[slot];
+                    points.add(new Datapoint(second, isAverage ? sum / rings.counts[slot] : sum));
                 }
             }
             all.add(new MetricSeries(name, index, points));

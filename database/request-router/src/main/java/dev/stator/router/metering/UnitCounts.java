@@ -33,8 +33,8 @@ public final class UnitCounts {
     }
 
     void throttle(Access access, Limit limit, double units) {
-        throttledUnits[place(access, limit)] += units;
-        throttledCalls[place(access, limit)]++;
+        throttledUnits[slot(access, limit)] += units;
+        throttledCalls[slot(access, limit)]++;
     }
 
     void noteBurst(Access access, double units) {
@@ -45,7 +45,7 @@ public final class UnitCounts {
         provisioned[access.ordinal()] = unitsPerSecond;
     }
 
-    Consumption.Units told(Access access) {
+    Consumption.Units toReport(Access access) {
         List<Consumption.Throttles> throttles = new ArrayList<>();
         for (Limit limit : Limit.values()) {
             if (throttledCalls(access, limit) > 0) {
@@ -63,16 +63,16 @@ public final class UnitCounts {
                 throttles);
     }
 
-    /** Takes what another process has {@linkplain #told told}. */
-    void take(Access access, Consumption.Units told) {
-        consume(access, told.consumed());
-        noteProvision(access, told.provisioned());
-        if (told.burst() >= 0) {
-            noteBurst(access, told.burst());
+    /** Takes what another process has {@linkplain #toReport told}. */
+    void addReport(Access access, Consumption.Units reported) {
+        consume(access, reported.consumed());
+        noteProvision(access, reported.provisioned());
+        if (reported.burst() >= 0) {
+            noteBurst(access, reported.burst());
         }
-        for (Consumption.Throttles throttles : told.throttles()) {
-            throttledUnits[place(access, throttles.limit())] += throttles.units();
-            throttledCalls[place(access, throttles.limit())] += throttles.calls();
+        for (Consumption.Throttles throttles : reported.throttles()) {
+            throttledUnits[slot(access, throttles.limit())] += throttles.units();
+            throttledCalls[slot(access, throttles.limit())] += throttles.calls();
         }
     }
 
@@ -95,11 +95,11 @@ public final class UnitCounts {
 
     /** Returns the least that the refused calls would have cost. */
     public double throttledUnits(Access access, Limit limit) {
-        return throttledUnits[place(access, limit)];
+        return throttledUnits[slot(access, limit)];
     }
 
     public long throttledCalls(Access access, Limit limit) {
-        return throttledCalls[place(access, limit)];
+        return throttledCalls[slot(access, limit)];
     }
 
     long throttledCalls(Access access) {
@@ -112,7 +112,7 @@ public final class UnitCounts {
         return Double.isNaN(units) ? OptionalDouble.empty() : OptionalDouble.of(units);
     }
 
-    private static int place(Access access, Limit limit) {
+    private static int slot(Access access, Limit limit) {
         return access.ordinal() * LIMITS + limit.ordinal();
     }
 }

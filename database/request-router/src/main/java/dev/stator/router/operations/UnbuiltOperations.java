@@ -34,34 +34,34 @@ final class UnbuiltOperations {
         String resource = request.resource().orElse("");
         switch (request.operation()) {
             case LIST_GLOBAL_TABLES -> {
-                context.bind(IamResource.Wildcard.ALL);
+                context.authorize(IamResource.Wildcard.ALL);
                 answer(Optional.empty());
             }
             case DESCRIBE_GLOBAL_TABLE,
                     UPDATE_GLOBAL_TABLE,
                     DESCRIBE_GLOBAL_TABLE_SETTINGS,
                     UPDATE_GLOBAL_TABLE_SETTINGS -> {
-                context.bind(new IamResource.GlobalTable(resource));
+                context.authorize(new IamResource.GlobalTable(resource));
                 fail(
                         new ApiError.GlobalTableNotFound(
                                 "Global table with name: '" + resource + "' does not exist."));
             }
             case CREATE_GLOBAL_TABLE -> {
-                context.bind(new IamResource.GlobalTable(resource));
+                context.authorize(new IamResource.GlobalTable(resource));
                 throw oldGlobalTables();
             }
             case DESCRIBE_KINESIS_STREAMING_DESTINATION ->
-                    ofTable(table -> answer(Optional.of(table.name())));
-            case ENABLE_KINESIS_STREAMING_DESTINATION -> ofTable(this::refuse);
+                    withTable(table -> answer(Optional.of(table.name())));
+            case ENABLE_KINESIS_STREAMING_DESTINATION -> withTable(this::refuse);
             case DISABLE_KINESIS_STREAMING_DESTINATION, UPDATE_KINESIS_STREAMING_DESTINATION ->
-                    ofTable(this::noKinesisDestination);
+                    withTable(this::noKinesisDestination);
             case DESCRIBE_TABLE_REPLICA_AUTO_SCALING, UPDATE_TABLE_REPLICA_AUTO_SCALING ->
                     fail(notGlobal());
             case START_BULK_PUT_ITEMS,
                     DESCRIBE_BULK_OPERATION,
                     LIST_BULK_OPERATIONS,
                     CANCEL_BULK_OPERATION -> {
-                context.bind(IamResource.Wildcard.ALL);
+                context.authorize(IamResource.Wildcard.ALL);
                 fail(unsupported());
             }
             default -> throw new IllegalArgumentException("built: " + request.operation());
@@ -93,15 +93,15 @@ final class UnbuiltOperations {
     }
 
     /** Goes on where there is the table that the request names. */
-    private void ofTable(Consumer<TableDescriptor> then) {
+    private void withTable(Consumer<TableDescriptor> then) {
         TableReference table = TableReference.parse(request.tableName().orElse(""));
-        context.bind(table);
-        table.checkControl(context);
+        context.authorize(table);
+        table.checkControlAccess(context);
         ControlPlane.find(context, table.name(), then, context::fail);
     }
 
     private ApiError notGlobal() {
-        String name = ControlPlane.bindTable(context, request.tableName().orElse(""));
+        String name = ControlPlane.authorizeTable(context, request.tableName().orElse(""));
         return new ApiError.ResourceNotFound(
                 "Global table with name: '" + name + "' does not exist.");
     }

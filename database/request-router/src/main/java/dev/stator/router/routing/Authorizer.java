@@ -20,13 +20,13 @@ public record Authorizer(
         Predicate<String> onlyLogs,
         BiFunction<String, String, Policy> reader,
         boolean isAnyRegion,
-        Review review) {
+        PolicyReview review) {
     /** Looks for the statements of resource-based policies that cannot mean what they say. */
-    public interface Review {
-        Review NONE =
-                new Review() {
+    public interface PolicyReview {
+        PolicyReview NONE =
+                new PolicyReview() {
                     @Override
-                    public void met(DescribeAccess resource) {}
+                    public void onPolicySeen(DescribeAccess resource) {}
 
                     @Override
                     public Optional<String> refusalOf(String json) {
@@ -35,7 +35,7 @@ public record Authorizer(
                 };
 
         /** The resource has a policy, or may be about to get one. */
-        void met(DescribeAccess resource);
+        void onPolicySeen(DescribeAccess resource);
 
         /** Returns why no table or stream may get this valid policy. */
         Optional<String> refusalOf(String json);
@@ -54,7 +54,7 @@ public record Authorizer(
             Predicate<String> onlyLogs,
             BiFunction<String, String, Policy> reader,
             boolean isAnyRegion) {
-        this(onlyLogs, reader, isAnyRegion, Review.NONE);
+        this(onlyLogs, reader, isAnyRegion, PolicyReview.NONE);
     }
 
     public static String nameOf(DescribeAccess resource) {

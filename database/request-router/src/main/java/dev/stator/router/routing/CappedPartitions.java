@@ -17,20 +17,20 @@ final class CappedPartitions {
     /** A raised cap or a split takes effect for transactions after this time at the latest. */
     static final int PAUSE_MILLIS_MAX = 5_000;
 
-    private record Bucket(GroupId group, Access access) {}
+    private record BucketKey(GroupId group, Access access) {}
 
-    private final SequencedMap<Bucket, Long> untilNanos = new LinkedHashMap<>();
+    private final SequencedMap<BucketKey, Long> untilNanos = new LinkedHashMap<>();
 
-    void note(GroupId group, Access access, int debtMillis, long nowNanos) {
+    void recordDebt(GroupId group, Access access, int debtMillis, long nowNanos) {
         long pauseNanos = TimeUnit.MILLISECONDS.toNanos(Math.min(debtMillis, PAUSE_MILLIS_MAX));
-        untilNanos.putLast(new Bucket(group, access), nowNanos + pauseNanos);
+        untilNanos.putLast(new BucketKey(group, access), nowNanos + pauseNanos);
         if (untilNanos.size() > PARTITIONS_MAX) {
             untilNanos.pollFirstEntry();
         }
     }
 
     boolean isInDebt(GroupId group, Access access, long nowNanos) {
-        Long until = untilNanos.get(new Bucket(group, access));
+        Long until = untilNanos.get(new BucketKey(group, access));
         return until != null && until - nowNanos > 0;
     }
 }

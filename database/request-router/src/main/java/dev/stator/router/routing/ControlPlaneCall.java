@@ -16,12 +16,12 @@ import java.util.function.Consumer;
  * One request to the auto-admin that leads: to the one known to lead, else to one after the other
  * until one does. As with partitions, what may have been done is not asked again.
  */
-final class ControlPlaneCall implements Question, Attempts.Owner {
+final class ControlPlaneCall implements PendingCall, CallAttempts.Owner {
     private final RouterCore core;
     private final AdminRequest request;
     private final Consumer<AdminResponse> receiver;
 
-    private final List<NodeId> asked = new ArrayList<>();
+    private final List<NodeId> tried = new ArrayList<>();
     private int redirects;
     private int waits;
     private boolean inFlight;
@@ -52,19 +52,19 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
     }
 
     void start() {
-        asked.clear();
+        tried.clear();
         redirects = 0;
         callNext();
     }
 
     private void callNext() {
         Optional<NodeId> leader = core.adminLeader();
-        if (leader.isPresent() && !asked.contains(leader.get())) {
+        if (leader.isPresent() && !tried.contains(leader.get())) {
             call(leader.get());
             return;
         }
         for (ClusterNode node : core.storageNodes()) {
-            if (!asked.contains(node.node())) {
+            if (!tried.contains(node.node())) {
                 call(node.node());
                 return;
             }
@@ -83,7 +83,7 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
     }
 
     private void call(NodeId target) {
-        asked.add(target);
+        tried.add(target);
         inFlight = true;
         long callId = core.adminAttempts(!isAnsweredAtOnce()).begin(target, this, core.nowNanos());
         core.send(new Envelope(core.self(), Address.admin(target), new AdminCall(callId, request)));
@@ -99,7 +99,7 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
             core.noteAdminLeader(Optional.of(from));
             end(response);
         } else if (leader.isPresent()
-                && !asked.contains(leader.get())
+                && !tried.contains(leader.get())
                 && redirects++ < RouterLimits.MAX_REDIRECTS) {
             core.noteAdminLeader(leader);
             call(leader.get());
@@ -119,7 +119,7 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
         if (onlyReads() || certainlyLost) {
             callNext();
         } else {
-            end(new AdminResponse.Failed(Failures.CONTROL_PLANE_OUTCOME_UNKNOWN));
+            end(new AdminResponse.Failed(RouterErrors.CONTROL_PLANE_OUTCOME_UNKNOWN));
         }
     }
 
@@ -133,7 +133,7 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
         ended = true;
         if (request instanceof AdminRequest.DeleteTable
                 && response instanceof AdminResponse.Table deleted) {
-            core.directory().forget(deleted.table());
+            core.metadataCache().invalidate(deleted.table());
         }
         receiver.accept(response);
     }
@@ -145,8 +145,8 @@ final class ControlPlaneCall implements Question, Attempts.Owner {
             end(
                     new AdminResponse.Failed(
                             unknown
-                                    ? Failures.CONTROL_PLANE_OUTCOME_UNKNOWN
-                                    : Failures.NO_CONTROL_PLANE));
+                                    ? RouterErrors.CONTROL_PLANE_OUTCOME_UNKNOWN
+                                    : RouterErrors.NO_CONTROL_PLANE));
         }
     }
 }

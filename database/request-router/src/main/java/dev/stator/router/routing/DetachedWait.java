@@ -3,14 +3,14 @@ package dev.stator.router.routing;
 import java.util.function.Consumer;
 
 /** Waits for work that goes on when the request is given up, such as a transaction. */
-final class DetachedWait<T> implements Question, Consumer<T> {
+final class DetachedWait<T> implements PendingCall, Consumer<T> {
     private final Consumer<T> answer;
-    private final T late;
+    private final T timeoutOutcome;
     private boolean ended;
 
-    DetachedWait(Consumer<T> answer, T late) {
+    DetachedWait(Consumer<T> answer, T timeoutOutcome) {
         this.answer = answer;
-        this.late = late;
+        this.timeoutOutcome = timeoutOutcome;
     }
 
     @Override
@@ -23,6 +23,6 @@ final class DetachedWait<T> implements Question, Consumer<T> {
 
     @Override
     public void expire() {
-        accept(late);
+        accept(timeoutOutcome);
     }
 }

@@ -22,7 +22,7 @@ public final class ErrorReasons {
     private ErrorReasons() {}
 
     public static ErrorReason of(ApiError error) {
-        if (error.equals(Failures.NO_CONTROL_PLANE)) {
+        if (error.equals(RouterErrors.NO_CONTROL_PLANE)) {
             return ErrorReason.NO_QUORUM;
         }
         boolean isOfLevel =

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Looks up the partition that a group holds, once: who asks has another way to it. */
-final class GroupSearch implements Question, Directory.Found<PartitionDescriptor> {
+final class GroupSearch implements PendingCall, MetadataCache.Callback<PartitionDescriptor> {
     private final Consumer<Optional<PartitionDescriptor>> then;
     private boolean ended;
 
@@ -15,9 +15,9 @@ final class GroupSearch implements Question, Directory.Found<PartitionDescriptor
         this.then = then;
     }
 
-    void start(Directory directory, TableDescriptor table, GroupId group) {
+    void start(MetadataCache metadataCache, TableDescriptor table, GroupId group) {
         if (table.partitions().isEmpty()) {
-            directory.findGroup(table.id(), group, this);
+            metadataCache.findGroup(table.id(), group, this);
         } else { // Below feature level 6 MemDS tells all partitions, and knows no other question.
             found(
                     table.partitions().stream()

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A request that another one runs and waits for. The other's client pays for it. */
-final class InternalRequest implements ApiRequest, Router.Requester, Question {
+final class InternalRequest implements ApiRequest, Router.Requester, PendingCall {
     private final Operation operation;
     private final Consumer<OperationContext> start;
     private final Router.Requester client;
@@ -61,7 +61,7 @@ final class InternalRequest implements ApiRequest, Router.Requester, Question {
 
     @Override
     public void expire() {
-        fail(Failures.NO_ANSWER_IN_TIME);
+        fail(RouterErrors.NO_ANSWER_IN_TIME);
     }
 
     private void end(Runnable step) {

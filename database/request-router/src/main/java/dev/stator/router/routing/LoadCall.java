@@ -20,11 +20,11 @@ import java.util.function.Consumer;
  */
 final class LoadCall {
     private final Consumer<Outcome> then;
-    private int open;
+    private int pending;
     private Outcome outcome = new Loaded();
 
     private LoadCall(int rows, Consumer<Outcome> then) {
-        this.open = rows;
+        this.pending = rows;
         this.then = then;
     }
 
@@ -58,8 +58,8 @@ final class LoadCall {
         if (outcome instanceof Loaded || ofRow instanceof Rejected) {
             outcome = ofRow;
         }
-        open--;
-        if (open == 0) {
+        pending--;
+        if (pending == 0) {
             then.accept(outcome);
         }
     }

@@ -54,7 +54,7 @@ final class NodeHealth {
     }
 
     /** How long the node has not answered, whenever it was asked. */
-    long silentNanos(NodeId node, long nowNanos) {
+    long unresponsiveNanos(NodeId node, long nowNanos) {
         Suspicion suspicion = suspects.get(node);
         return suspicion == null ? 0 : nowNanos - suspicion.sinceNanos();
     }

@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** One question to nodes of the cluster, each of which answers for itself. */
-final class NodePoll implements Question, Attempts.Owner {
+final class NodePoll implements PendingCall, CallAttempts.Owner {
     /** Twice a lease: a node that takes longer leads nothing. */
-    static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final RouterCore core;
     private final List<ClusterNode> nodes;
@@ -45,19 +45,19 @@ final class NodePoll implements Question, Attempts.Owner {
                             Address.admin(node.node()),
                             new AdminCall(callId, request)));
         }
-        core.agenda().after(PATIENCE_NANOS, () -> end(Optional.empty()));
+        core.taskQueue().after(TIMEOUT_NANOS, () -> end(Optional.empty()));
     }
 
     void answered(NodeId node, AdminResponse response) {
-        note(node, Optional.of(response));
+        record(node, Optional.of(response));
     }
 
     @Override
     public void unanswered(NodeId node, boolean certainlyLost) {
-        note(node, Optional.empty());
+        record(node, Optional.empty());
     }
 
-    private void note(NodeId node, Optional<AdminResponse> answer) {
+    private void record(NodeId node, Optional<AdminResponse> answer) {
         answers.put(node, answer);
         if (answers.size() == nodes.size()) {
             end(Optional.empty());
@@ -67,7 +67,7 @@ final class NodePoll implements Question, Attempts.Owner {
     /** The request is out of time, which does not show that the remaining nodes are away. */
     @Override
     public void expire() {
-        end(Optional.of(new AdminResponse.Failed(Failures.NO_ANSWER_IN_TIME)));
+        end(Optional.of(new AdminResponse.Failed(RouterErrors.NO_ANSWER_IN_TIME)));
     }
 
     private void end(Optional<AdminResponse> ofTheRest) {

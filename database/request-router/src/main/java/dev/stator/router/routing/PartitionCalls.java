@@ -14,7 +14,7 @@ import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
 import dev.stator.router.operations.context.OperationContext.Outcome;
 import dev.stator.router.operations.context.OperationContext.RangeOutcome;
 import dev.stator.router.operations.context.ShardReadRules;
-import dev.stator.router.routing.RequestRun.Answer;
+import dev.stator.router.routing.RequestRun.Completion;
 import dev.stator.router.transactions.Transactions;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,32 +27,35 @@ import org.jspecify.annotations.Nullable;
 final class PartitionCalls {
     private final RouterCore core;
     private final RequestRun run;
-    private final RequestTolls tolls;
+    private final RequestCapacity capacity;
     private final Transactions transactions;
 
     /** Not null while an operation makes the calls of a batch. */
     private @Nullable WriteBatches batches;
 
-    PartitionCalls(RouterCore core, RequestRun run, RequestTolls tolls, Transactions transactions) {
+    PartitionCalls(
+            RouterCore core, RequestRun run, RequestCapacity capacity, Transactions transactions) {
         this.core = core;
         this.run = run;
-        this.tolls = tolls;
+        this.capacity = capacity;
         this.transactions = transactions;
     }
 
     <R extends PartitionResponse.Served> void call(
             TableDescriptor table,
             PlacementKey key,
-            PartitionRequest<R> asked,
-            Answer<Outcome<R>> answer) {
-        PartitionRequest<R> request = tolls.chargeable(table, asked);
-        RequestTolls.Call toll = tolls.new Call(table, table.id(), key, request);
-        RoutedCall.Receiver<R> receiver = new ItemReceiver<>(table, key, request, toll, answer);
+            PartitionRequest<R> requested,
+            Completion<Outcome<R>> answer) {
+        PartitionRequest<R> request = capacity.chargeable(table, requested);
+        RequestCapacity.CallCapacity callCapacity =
+                capacity.new CallCapacity(table, table.id(), key, request);
+        RoutedCall.Receiver<R> receiver =
+                new ItemReceiver<>(table, key, request, callCapacity, answer);
         RoutedCall<R> call =
                 new RoutedCall<>(
                         core, table.id(), new PartitionSelector.At(key), request, receiver);
-        if (answer.awaits(call)) {
-            admit(call, toll, receiver);
+        if (answer.register(call)) {
+            admit(call, callCapacity, receiver);
         }
     }
 
@@ -61,21 +64,22 @@ final class PartitionCalls {
             TableId read,
             PartitionRequest.Range request,
             PageUnits before,
-            Answer<RangeOutcome> answer) {
-        RequestTolls.Call toll = tolls.new Call(table, read, request, before);
+            Completion<RangeOutcome> answer) {
+        RequestCapacity.CallCapacity callCapacity =
+                capacity.new CallCapacity(table, read, request, before);
         if (request.range().isEmpty()) {
-            toll.readNothing(answer);
+            callCapacity.readNothing(answer);
             return;
         }
-        PartitionSelector spot =
+        PartitionSelector selector =
                 request.forward()
                         ? new PartitionSelector.At(request.range().from())
                         : new PartitionSelector.Below(Optional.ofNullable(request.range().to()));
 
-        RangeReceiver receiver = new RangeReceiver(table, request, toll, answer);
-        RoutedCall<ToRange> call = new RoutedCall<>(core, read, spot, request, receiver);
-        if (answer.awaits(call)) {
-            admit(call, toll, receiver);
+        RangeReceiver receiver = new RangeReceiver(table, request, callCapacity, answer);
+        RoutedCall<ToRange> call = new RoutedCall<>(core, read, selector, request, receiver);
+        if (answer.register(call)) {
+            admit(call, callCapacity, receiver);
         }
     }
 
@@ -83,7 +87,7 @@ final class PartitionCalls {
             PartitionDescriptor partition,
             PartitionRequest.ReadChanges request,
             ShardReadRules rules,
-            Answer<Outcome<PartitionResponse.ToReadChanges>> answer) {
+            Completion<Outcome<PartitionResponse.ToReadChanges>> answer) {
         StreamShardRead.Receiver receiver =
                 new StreamShardRead.Receiver() {
                     @Override
@@ -107,13 +111,13 @@ final class PartitionCalls {
         StreamShardRead read =
                 new StreamShardRead(
                         core, run.arrival().client(), partition, request, rules, receiver);
-        if (answer.awaits(read)) {
+        if (answer.register(read)) {
             read.start();
         }
     }
 
     /** Gathers the calls that start meanwhile, so that writes to one partition travel together. */
-    void together(Runnable calls) {
+    void batchCalls(Runnable calls) {
         WriteBatches gathered = new WriteBatches(core, run.arrival().client());
         batches = gathered;
         try {
@@ -126,9 +130,11 @@ final class PartitionCalls {
 
     /** Starts the call once it has its tokens. */
     private void admit(
-            RoutedCall<?> call, RequestTolls.Call toll, RoutedCall.Receiver<?> receiver) {
-        if (toll.isLimited()) {
-            toll.admit(() -> start(call), error -> receiver.failed(error, true));
+            RoutedCall<?> call,
+            RequestCapacity.CallCapacity callCapacity,
+            RoutedCall.Receiver<?> receiver) {
+        if (callCapacity.isLimited()) {
+            callCapacity.admit(() -> start(call), error -> receiver.failed(error, true));
         } else {
             start(call);
         }
@@ -147,16 +153,16 @@ final class PartitionCalls {
         private final TableDescriptor table;
         private final PlacementKey key;
         private final boolean write;
-        private final RequestTolls.Call toll;
-        private final Answer<Outcome<R>> answer;
+        private final RequestCapacity.CallCapacity callCapacity;
+        private final Completion<Outcome<R>> answer;
 
         ItemReceiver(
                 TableDescriptor table,
                 PlacementKey key,
                 PartitionRequest<R> request,
-                RequestTolls.Call toll,
-                Answer<Outcome<R>> answer) {
-            this.toll = toll;
+                RequestCapacity.CallCapacity callCapacity,
+                Completion<Outcome<R>> answer) {
+            this.callCapacity = callCapacity;
             this.table = table;
             this.key = key;
             this.write = request instanceof PartitionRequest.Write;
@@ -165,7 +171,7 @@ final class PartitionCalls {
 
         @Override
         public void served(R response, PartitionRoute route) {
-            ApiError throttled = toll.served(response);
+            ApiError throttled = callCapacity.served(response);
             if (throttled != null) {
                 failed(throttled, true);
                 return;
@@ -180,14 +186,14 @@ final class PartitionCalls {
             }
 
             if (response instanceof PartitionResponse.Conflict conflict) {
-                transactions.met(table.id(), key, conflict);
+                transactions.onConflict(table.id(), key, conflict);
             }
             answer.accept(new Outcome.Served<>(response));
         }
 
         @Override
         public void failed(ApiError error, boolean nothingDone) {
-            toll.failed(error, nothingDone);
+            callCapacity.failed(error, nothingDone);
             if (!nothingDone) {
                 run.notePossibleWrite();
             }
@@ -197,28 +203,28 @@ final class PartitionCalls {
 
         @Override
         public void overCap() {
-            toll.overCap();
+            callCapacity.overCap();
         }
 
         @Override
-        public void gone() {
-            toll.failed(Failures.NO_SUCH_TABLE, true);
-            run.gone(table, () -> failed(Failures.NO_SUCH_TABLE, true));
+        public void tableDeleted() {
+            callCapacity.failed(RouterErrors.NO_SUCH_TABLE, true);
+            run.onTableDeleted(table, () -> failed(RouterErrors.NO_SUCH_TABLE, true));
         }
     }
 
     private final class RangeReceiver implements RoutedCall.Receiver<ToRange> {
         private final TableDescriptor table;
         private final PartitionRequest.Range request;
-        private final RequestTolls.Call toll;
-        private final Answer<RangeOutcome> answer;
+        private final RequestCapacity.CallCapacity callCapacity;
+        private final Completion<RangeOutcome> answer;
 
         RangeReceiver(
                 TableDescriptor table,
                 PartitionRequest.Range request,
-                RequestTolls.Call toll,
-                Answer<RangeOutcome> answer) {
-            this.toll = toll;
+                RequestCapacity.CallCapacity callCapacity,
+                Completion<RangeOutcome> answer) {
+            this.callCapacity = callCapacity;
             this.table = table;
             this.request = request;
             this.answer = answer;
@@ -226,7 +232,7 @@ final class PartitionCalls {
 
         @Override
         public void served(ToRange response, PartitionRoute route) {
-            ApiError throttled = toll.served(response);
+            ApiError throttled = callCapacity.served(response);
             if (throttled != null) {
                 failed(throttled, true);
                 return;
@@ -248,20 +254,20 @@ final class PartitionCalls {
 
         @Override
         public void failed(ApiError error, boolean nothingDone) {
-            toll.failed(error, nothingDone);
+            callCapacity.failed(error, nothingDone);
 
             answer.accept(new RangeOutcome.Failed(error));
         }
 
         @Override
         public void overCap() {
-            toll.overCap();
+            callCapacity.overCap();
         }
 
         @Override
-        public void gone() {
-            toll.failed(Failures.NO_SUCH_TABLE, true);
-            run.gone(table, () -> failed(Failures.NO_SUCH_TABLE, true));
+        public void tableDeleted() {
+            callCapacity.failed(RouterErrors.NO_SUCH_TABLE, true);
+            run.onTableDeleted(table, () -> failed(RouterErrors.NO_SUCH_TABLE, true));
         }
     }
 }

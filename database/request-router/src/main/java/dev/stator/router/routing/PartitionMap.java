@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * What it says may be out of date; the replicas know better.
  */
 final class PartitionMap {
-    private record Located(TableId table, PartitionRoute route) {}
+    private record CachedRoute(TableId table, PartitionRoute route) {}
 
     private final int bound;
     private final Map<TableId, TreeMap<PlacementKey, PartitionRoute>> tables = new HashMap<>();
-    private final LinkedHashMap<GroupId, Located> leastRecentFirst =
+    private final LinkedHashMap<GroupId, CachedRoute> leastRecentFirst =
             new LinkedHashMap<>(16, 0.75f, true);
 
     PartitionMap(int bound) {
@@ -36,20 +36,20 @@ final class PartitionMap {
         return leastRecentFirst.size();
     }
 
-    @Nullable PartitionRoute find(TableId table, PartitionSelector spot) {
+    @Nullable PartitionRoute find(TableId table, PartitionSelector selector) {
         TreeMap<PlacementKey, PartitionRoute> partitions = tables.get(table);
         if (partitions == null) {
             return null;
         }
         Map.Entry<PlacementKey, PartitionRoute> found =
-                switch (spot) {
+                switch (selector) {
                     case PartitionSelector.At(PlacementKey key) -> partitions.floorEntry(key);
                     case PartitionSelector.Below(Optional<PlacementKey> key) ->
                             key.isPresent()
                                     ? partitions.lowerEntry(key.get())
                                     : partitions.lastEntry();
                 };
-        if (found == null || !reaches(found.getValue(), spot)) {
+        if (found == null || !covers(found.getValue(), selector)) {
             return null;
         }
         leastRecentFirst.get(found.getValue().group());
@@ -57,10 +57,10 @@ final class PartitionMap {
     }
 
     /** Partitions may be missing between the cached ones. */
-    private static boolean reaches(PartitionRoute route, PartitionSelector spot) {
+    private static boolean covers(PartitionRoute route, PartitionSelector selector) {
         PlacementKey to = route.range().to();
         return to == null
-                || switch (spot) {
+                || switch (selector) {
                     case PartitionSelector.At(PlacementKey key) -> key.compareTo(to) < 0;
                     case PartitionSelector.Below(Optional<PlacementKey> key) ->
                             key.isPresent() && key.get().compareTo(to) <= 0;
@@ -71,12 +71,12 @@ final class PartitionMap {
      * Takes over what MemDS says, unless a later leader is known already. Of one leader's time, a
      * replica's word on who leads is newer than that of MemDS. Ranges only shrink.
      */
-    void put(TableId table, PartitionRoute told) {
-        Located known = leastRecentFirst.get(told.group());
-        if (known != null && known.route.equals(told)) {
+    void put(TableId table, PartitionRoute reported) {
+        CachedRoute known = leastRecentFirst.get(reported.group());
+        if (known != null && known.route.equals(reported)) {
             return; // As after nearly every request.
         }
-        PartitionRoute route = known == null ? told : narrowed(told, known.route.range());
+        PartitionRoute route = known == null ? reported : narrowed(reported, known.route.range());
         if (known == null || known.route.ballotRound() < route.ballotRound()) {
             replace(table, route);
         } else if (known.route.ballotRound() == route.ballotRound()
@@ -107,7 +107,7 @@ final class PartitionMap {
     private void replace(TableId table, PartitionRoute route) {
         removeOverlapping(table, route);
         tables.computeIfAbsent(table, id -> new TreeMap<>()).put(route.range().from(), route);
-        leastRecentFirst.put(route.group(), new Located(table, route));
+        leastRecentFirst.put(route.group(), new CachedRoute(table, route));
         if (leastRecentFirst.size() > bound) {
             remove(leastRecentFirst.firstEntry().getKey());
         }
@@ -131,7 +131,7 @@ final class PartitionMap {
 
     /** A replica says that another one leads. */
     void noteLeader(GroupId group, NodeId leader) {
-        Located known = leastRecentFirst.get(group);
+        CachedRoute known = leastRecentFirst.get(group);
         if (known != null && !known.route.leader().equals(Optional.of(leader))) {
             replace(known.table, withLeader(known.route, leader));
         }
@@ -147,7 +147,7 @@ final class PartitionMap {
     }
 
     void remove(GroupId group) {
-        Located known = leastRecentFirst.remove(group);
+        CachedRoute known = leastRecentFirst.remove(group);
         if (known == null) {
             return;
         }
@@ -169,8 +169,8 @@ final class PartitionMap {
     }
 
     /** MemDS knows no such partition. */
-    void remove(TableId table, PartitionSelector spot) {
-        PartitionRoute route = find(table, spot);
+    void remove(TableId table, PartitionSelector selector) {
+        PartitionRoute route = find(table, selector);
         if (route != null) {
             remove(route.group());
         }

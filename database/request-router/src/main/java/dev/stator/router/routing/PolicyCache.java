@@ -10,7 +10,7 @@ import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.router.operations.context.IamResource;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,13 +50,13 @@ final class PolicyCache {
      *
      * @param table null if the resource is missing
      */
-    record Resource(
+    record AccessMetadata(
             @Nullable TableDescriptor table, Map<String, String> tags, @Nullable Policy policy) {
-        static final Resource NONE = new Resource(null, Map.of(), null);
+        static final AccessMetadata NONE = new AccessMetadata(null, Map.of(), null);
     }
 
-    private static final class Entry {
-        Resource fetched = Resource.NONE;
+    private static final class CacheEntry {
+        AccessMetadata fetched = AccessMetadata.NONE;
 
         /** When the last fetch began. */
         long fetchNanos;
@@ -65,26 +65,26 @@ final class PolicyCache {
         long checkedNanos;
 
         /** Null unless a fetch is under way. */
-        @Nullable List<Consumer<Optional<Resource>>> waiters;
+        @Nullable List<Consumer<Optional<AccessMetadata>>> callbacks;
 
-        Entry(long longAgoNanos) {
+        CacheEntry(long longAgoNanos) {
             checkedNanos = longAgoNanos;
         }
     }
 
     private final RouterCore core;
     private final Authorizer authorizer;
-    private final Supplier<Peers> peers;
-    private final LinkedHashMap<DescribeAccess, Entry> entries =
+    private final Supplier<RemoteRegions> remotes;
+    private final LinkedHashMap<DescribeAccess, CacheEntry> entries =
             new LinkedHashMap<>(16, 0.75f, true);
 
     private @Nullable Long tickedNanos;
     private @Nullable Long resumedNanos;
 
-    PolicyCache(RouterCore core, Authorizer authorizer, Supplier<Peers> peers) {
+    PolicyCache(RouterCore core, Authorizer authorizer, Supplier<RemoteRegions> remotes) {
         this.core = core;
         this.authorizer = authorizer;
-        this.peers = peers;
+        this.remotes = remotes;
     }
 
     void tick() {
@@ -106,46 +106,47 @@ final class PolicyCache {
     /**
      * Returns a table that MemDS has named, or its latest stream.
      *
-     * @param isSure whether MemDS vouched for the table when it named it
+     * @param isConfirmed whether MemDS vouched for the table when it named it
      * @param again is run later if the result is null, perhaps twice
      */
-    @Nullable Resource find(
-            DescribeAccess name, TableDescriptor table, boolean isSure, Runnable again) {
+    @Nullable AccessMetadata find(
+            DescribeAccess name, TableDescriptor table, boolean isConfirmed, Runnable again) {
         boolean isStream = name.streamLabel().isPresent();
-        PolicyRevisions told = table.settings().policies();
-        boolean isPlain = told.agreesWith(PolicyRevisions.NONE, isStream);
+        PolicyRevisions reported = table.settings().policies();
+        boolean hasNoPolicy = reported.agreesWith(PolicyRevisions.NONE, isStream);
 
         Map<String, String> tags = isStream ? Map.of() : table.settings().tags();
-        if (isPlain && isSure) {
-            return new Resource(table, tags, null);
+        if (hasNoPolicy && isConfirmed) {
+            return new AccessMetadata(table, tags, null);
         }
-        Entry entry = entryOf(name);
-        if (!isSure
+        CacheEntry entry = entryOf(name);
+        if (!isConfirmed
                 && core.featureLevel() >= FeatureLevel.POLICIES
                 && awaitsRecheck(name, entry, table, again)) {
             return null;
         }
-        Resource fetched = entry.fetched;
+        AccessMetadata fetched = entry.fetched;
         TableDescriptor of = fetched.table();
         if (of != null && of.id().equals(table.id())) {
             PolicyRevisions known = of.settings().policies();
-            if (known.version() >= told.version() || known.agreesWith(told, isStream)) {
-                return new Resource(table, isStream ? fetched.tags() : tags, fetched.policy());
+            if (known.version() >= reported.version() || known.agreesWith(reported, isStream)) {
+                return new AccessMetadata(
+                        table, isStream ? fetched.tags() : tags, fetched.policy());
             }
         }
-        if (isPlain) {
-            return new Resource(table, tags, null);
+        if (hasNoPolicy) {
+            return new AccessMetadata(table, tags, null);
         }
         fetch(name, _ -> again.run());
         return null;
     }
 
     private boolean awaitsRecheck(
-            DescribeAccess name, Entry entry, TableDescriptor table, Runnable again) {
+            DescribeAccess name, CacheEntry entry, TableDescriptor table, Runnable again) {
         long now = core.nowNanos();
         long unconfirmedNanos =
-                Math.min(now - entry.checkedNanos, core.directory().unconfirmedNanos(table));
-        if (entry.waiters == null && unconfirmedNanos >= RECHECK_NANOS) {
+                Math.min(now - entry.checkedNanos, core.metadataCache().unconfirmedNanos(table));
+        if (entry.callbacks == null && unconfirmedNanos >= RECHECK_NANOS) {
             fetch(name, _ -> {});
         }
         long leftNanos = followsPause() ? RECHECK_NANOS : entry.fetchNanos + RECHECK_NANOS - now;
@@ -153,31 +154,31 @@ final class PolicyCache {
             return false;
         }
         fetch(name, _ -> again.run());
-        core.agenda().after(leftNanos, again);
+        core.taskQueue().after(leftNanos, again);
         return true;
     }
 
     /** Asks auto-admin, or joins a question that is under way. Empty means that it did not tell. */
-    void fetch(DescribeAccess name, Consumer<Optional<Resource>> then) {
-        Entry entry = entryOf(name);
-        if (entry.waiters != null) {
-            entry.waiters.add(then);
+    void fetch(DescribeAccess name, Consumer<Optional<AccessMetadata>> then) {
+        CacheEntry entry = entryOf(name);
+        if (entry.callbacks != null) {
+            entry.callbacks.add(then);
             return;
         }
-        List<Consumer<Optional<Resource>>> waiters = new ArrayList<>(List.of(then));
-        entry.waiters = waiters;
+        List<Consumer<Optional<AccessMetadata>>> callbacks = new ArrayList<>(List.of(then));
+        entry.callbacks = callbacks;
         entry.fetchNanos = core.nowNanos();
         new ControlPlaneCall(
                         core,
                         name,
                         response -> {
-                            entry.waiters = null;
-                            Optional<Resource> fetched = read(name, response);
+                            entry.callbacks = null;
+                            Optional<AccessMetadata> fetched = read(name, response);
                             if (fetched.isPresent() || !followsPause()) {
                                 entry.checkedNanos = core.nowNanos();
                             }
                             fetched.ifPresent(resource -> entry.fetched = resource);
-                            waiters.forEach(waiter -> waiter.accept(fetched));
+                            callbacks.forEach(callback -> callback.accept(fetched));
                         })
                 .startOneRound();
     }
@@ -186,53 +187,54 @@ final class PolicyCache {
     void fetch(
             String accountId,
             IamResource.Replica replica,
-            Consumer<Resource> then,
+            Consumer<AccessMetadata> then,
             Consumer<ApiError> failed) {
-        if (!peers.get().regionsOf(accountId).contains(replica.region())) {
-            then.accept(Resource.NONE);
+        if (!remotes.get().regionsOf(accountId).contains(replica.region())) {
+            then.accept(AccessMetadata.NONE);
             return;
         }
         DescribeAccess name = new DescribeAccess(accountId, replica.name(), Optional.empty());
-        peers.get()
+        remotes.get()
                 .call(
                         replica.region(),
                         new RemoteCall.DescribeAccess(
                                 new RemoteCall.Target(accountId, replica.name(), "", "")),
-                        told ->
+                        reported ->
                                 read(
                                                 name,
                                                 new AdminResponse.Access(
                                                         Optional.empty(),
-                                                        told.tags(),
-                                                        told.policy()))
+                                                        reported.tags(),
+                                                        reported.policy()))
                                         .ifPresentOrElse(
-                                                then, () -> failed.accept(Failures.NO_POLICY)),
+                                                then, () -> failed.accept(RouterErrors.NO_POLICY)),
                         error ->
                                 failed.accept(
                                         ReplicaRules.unreachable(replica.region(), error).error()));
     }
 
-    private Optional<Resource> read(DescribeAccess name, AdminResponse response) {
+    private Optional<AccessMetadata> read(DescribeAccess name, AdminResponse response) {
         if (!(response instanceof AdminResponse.Access access)) {
             return Optional.empty();
         }
         try {
             Policy policy = access.policy().map(json -> compile(name, json)).orElse(null);
-            return Optional.of(new Resource(access.table().orElse(null), access.tags(), policy));
+            return Optional.of(
+                    new AccessMetadata(access.table().orElse(null), access.tags(), policy));
         } catch (IllegalArgumentException unreadable) {
             return Optional.empty();
         }
     }
 
     Policy compile(DescribeAccess name, String json) {
-        authorizer.review().met(name);
+        authorizer.review().onPolicySeen(name);
         return authorizer.reader().apply(Authorizer.nameOf(name), json);
     }
 
-    private Entry entryOf(DescribeAccess name) {
-        Entry entry = entries.get(name);
+    private CacheEntry entryOf(DescribeAccess name) {
+        CacheEntry entry = entries.get(name);
         if (entry == null) {
-            entry = new Entry(core.nowNanos() - UNCONFIRMED_NANOS_MAX);
+            entry = new CacheEntry(core.nowNanos() - UNCONFIRMED_NANOS_MAX);
             entries.put(name, entry);
             if (entries.size() > RESOURCES_MAX) {
                 entries.pollFirstEntry();

@@ -4,6 +4,6 @@ import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.replication.NodeId;
 
 /** Waits for the answer of a storage node. */
-interface ReplicaCaller extends Attempts.Owner {
+interface ReplicaCaller extends CallAttempts.Owner {
     void answered(NodeId from, PartitionResponse response);
 }

@@ -7,7 +7,7 @@ import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.PolicyRevisions;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.replication.Invariants;
-import dev.stator.router.operations.context.BoundResources;
+import dev.stator.router.operations.context.DeclaredResources;
 import dev.stator.router.operations.context.IamResource;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.OperationContext.Denial;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells whether the caller of one request may go on. Most requests meet no policy, and must not pay
  * for the evaluation of one. So this class only collects the actions and resources, and creates a
- * {@link Gate} to decide on them once a policy may apply.
+ * {@link PolicyGate} to decide on them once a policy may apply.
  *
  * <p>A request is <i>undecided</i> after each new action. It becomes <i>clear</i> if its caller has
  * no policies and all its tables were found without one, or if it is exempt. Otherwise it becomes
@@ -36,7 +36,7 @@ final class RequestAuthorization {
     private final GatedRequest request;
     private final RouterCore core;
     private final PolicyCache policies;
-    private final BoundResources bound;
+    private final DeclaredResources resources;
 
     /** Whether every binding has to be evaluated, whatever its resource. */
     private final boolean isRestricted;
@@ -44,7 +44,7 @@ final class RequestAuthorization {
     private IamAction firstAction = IamAction.OF_MEMBERS;
     private @Nullable IamResource firstResource;
     private RequestKeys firstKeys = RequestKeys.NONE;
-    private List<Binding> later = List.of();
+    private List<AccessCheck> later = List.of();
 
     /** Whether a table was found that has a policy, or for which MemDS could not vouch. */
     private boolean mayMeetPolicy;
@@ -52,18 +52,18 @@ final class RequestAuthorization {
     /** Whether no policy applies to the bindings so far. */
     private boolean isClear = true;
 
-    private @Nullable Gate gate;
+    private @Nullable PolicyGate gate;
 
     RequestAuthorization(
             GatedRequest request,
             Arrival arrival,
             RouterCore core,
             PolicyCache policies,
-            BoundResources bound) {
+            DeclaredResources resources) {
         this.request = request;
         this.core = core;
         this.policies = policies;
-        this.bound = bound;
+        this.resources = resources;
         Principal declared = arrival.caller().declared();
         isRestricted =
                 arrival.requester().isDryRun()
@@ -75,7 +75,7 @@ final class RequestAuthorization {
     void add(IamAction action, IamResource resource, RequestKeys keys) {
         isClear = false;
         if (gate != null) {
-            gate.add(new Binding(action, resource, keys));
+            gate.add(new AccessCheck(action, resource, keys));
         }
         if (firstResource == null) {
             firstAction = action;
@@ -83,7 +83,7 @@ final class RequestAuthorization {
             firstKeys = keys;
         } else if (gate == null) {
             later = later.isEmpty() ? new ArrayList<>() : later;
-            later.add(new Binding(action, resource, keys));
+            later.add(new AccessCheck(action, resource, keys));
         }
     }
 
@@ -99,7 +99,10 @@ final class RequestAuthorization {
 
     /** Makes a call when all bindings are allowed. A dry run ends in its place. */
     void hold(Runnable call) {
-        gate().whenOpen(request.isDryRun() ? () -> request.refuse(Failures.DRY_RUN_ENDED) : call);
+        gate().whenOpen(
+                        request.isDryRun()
+                                ? () -> request.refuse(RouterErrors.DRY_RUN_ENDED)
+                                : call);
     }
 
     /** Stops a call or an answer that has bypassed {@link #isHeld}. */
@@ -119,12 +122,12 @@ final class RequestAuthorization {
     void deliver(
             String tableName,
             Optional<TableDescriptor> found,
-            boolean isSure,
+            boolean isConfirmed,
             Consumer<Optional<TableDescriptor>> then) {
         if (found.isPresent()) {
             PolicyRevisions revisions = found.get().settings().policies();
             mayMeetPolicy |=
-                    !isSure
+                    !isConfirmed
                             || revisions.ofTable() != 0
                             || (revisions.ofStream() != 0
                                     && !request.operation().metering().consumesCapacity());
@@ -132,7 +135,7 @@ final class RequestAuthorization {
         if (gate == null && !isRestricted && (!mayMeetPolicy || isExempt())) {
             then.accept(found);
         } else {
-            gate().found(tableName, found, isSure);
+            gate().found(tableName, found, isConfirmed);
             gate().whenDecided(() -> then.accept(found));
         }
     }
@@ -166,7 +169,8 @@ final class RequestAuthorization {
 
     /** See {@link OperationContext#wouldRefuse}. */
     boolean wouldRefuse(IamAction action, IamResource.Bucket objects) {
-        return isRestricted && gate().wouldRefuse(new Binding(action, objects, RequestKeys.NONE));
+        return isRestricted
+                && gate().wouldRefuse(new AccessCheck(action, objects, RequestKeys.NONE));
     }
 
     boolean awaitsPolicy() {
@@ -186,13 +190,13 @@ final class RequestAuthorization {
         return !isRestricted
                 && (request.caller().accessKeyId().equals(Caller.INTERNAL_KEY)
                         || request.caller().accountId().equals(CanaryAccount.ID)
-                        || request.operation().isOfPeers()
+                        || request.operation().isForReplicators()
                         || request.operation().isForOperators());
     }
 
     private boolean areAllFound() {
         if (later.isEmpty() && firstResource instanceof TableReference) {
-            return bound.foundCount() == 1; // The look-up has compared the name.
+            return resources.foundCount() == 1; // The look-up has compared the name.
         }
         boolean areAll = isFound(first());
         for (int i = 0; areAll && i < later.size(); i++) {
@@ -201,31 +205,32 @@ final class RequestAuthorization {
         return areAll;
     }
 
-    private boolean isFound(Binding binding) {
-        TableReference table = binding.table();
-        for (int i = 0; table != null && i < bound.foundCount(); i++) {
-            if (bound.found(i).name().equals(table.name())) {
-                return binding.isDescribedBy(bound.found(i));
+    private boolean isFound(AccessCheck check) {
+        TableReference table = check.table();
+        for (int i = 0; table != null && i < resources.foundCount(); i++) {
+            if (resources.found(i).name().equals(table.name())) {
+                return check.isDescribedBy(resources.found(i));
             }
         }
         return table == null;
     }
 
-    private Binding first() {
-        return new Binding(firstAction, Objects.requireNonNull(firstResource), firstKeys);
+    private AccessCheck first() {
+        return new AccessCheck(firstAction, Objects.requireNonNull(firstResource), firstKeys);
     }
 
-    private Gate gate() {
+    private PolicyGate gate() {
         if (gate == null) {
-            Gate made = new Gate(request, core, policies, request.caller().principal());
+            PolicyGate created =
+                    new PolicyGate(request, core, policies, request.caller().principal());
             if (firstResource != null) {
-                made.add(first());
+                created.add(first());
             }
-            later.forEach(made::add);
-            for (int i = 0; i < bound.foundCount(); i++) {
-                made.found(bound.found(i).name(), Optional.of(bound.found(i)), true);
+            later.forEach(created::add);
+            for (int i = 0; i < resources.foundCount(); i++) {
+                created.found(resources.found(i).name(), Optional.of(resources.found(i)), true);
             }
-            gate = made;
+            gate = created;
         }
         return gate;
     }

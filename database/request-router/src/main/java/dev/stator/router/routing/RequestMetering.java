@@ -11,7 +11,7 @@ import dev.stator.api.shapes.SearchVectorsResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.router.metering.Meter;
-import dev.stator.router.metering.RequestCounts;
+import dev.stator.router.metering.OperationCounts;
 import dev.stator.router.metering.RequestOutcome;
 
 /** Counts a request that has ended for the tables that it has used. */
@@ -27,7 +27,7 @@ final class RequestMetering {
         if (operation.metering() == Metering.NONE) {
             return;
         }
-        RequestCounts counts = meter.requests(table, operation);
+        OperationCounts counts = meter.requests(table, operation);
         counts.count(RequestOutcome.SUCCESS, nanos);
         if (response instanceof QueryResponse query) {
             counts.countReturned(query.count(), 0);

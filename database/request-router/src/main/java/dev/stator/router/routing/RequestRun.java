@@ -7,7 +7,7 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.Decision;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.router.operations.context.BoundResources;
+import dev.stator.router.operations.context.DeclaredResources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,13 +37,13 @@ final class RequestRun implements GatedRequest {
     private final boolean isDryRun;
 
     /** Whether this is the second run of its request. */
-    private final boolean again;
+    private final boolean isRestart;
 
-    private final BoundResources bound;
+    private final DeclaredResources resources;
     private final RequestAuthorization authorization;
 
     /** In the order in which they were asked; few, of which the eldest end first. */
-    private final List<Question> open = new ArrayList<>(2);
+    private final List<PendingCall> pending = new ArrayList<>(2);
 
     /** The failures of the open questions whose table is gone. */
     private final List<Runnable> heldBack = new ArrayList<>(0);
@@ -52,21 +52,21 @@ final class RequestRun implements GatedRequest {
     private boolean ended;
 
     /** A table was used of which no MemDS node could say whether it is still there. */
-    private boolean restsOnDoubt;
+    private boolean usedUnconfirmedTable;
 
     /** How long it has waited for a record of a stream. That is no latency. */
     private long parkedNanos;
 
-    RequestRun(Router router, RouterCore core, Arrival arrival, boolean again) {
+    RequestRun(Router router, RouterCore core, Arrival arrival, boolean isRestart) {
         this.router = router;
         this.core = core;
         this.arrival = arrival;
         this.operation = arrival.request().operation();
         this.isDryRun = arrival.requester().isDryRun();
-        this.again = again;
-        this.bound = new BoundResources(operation, accountId());
+        this.isRestart = isRestart;
+        this.resources = new DeclaredResources(operation, accountId());
         this.authorization =
-                new RequestAuthorization(this, arrival, core, router.policies(), bound);
+                new RequestAuthorization(this, arrival, core, router.policies(), resources);
     }
 
     /**
@@ -82,9 +82,10 @@ final class RequestRun implements GatedRequest {
             step.run();
         } catch (ApiException e) {
             // Another table may have the name by now, for which the request is right.
-            authorization.fail(restsOnDoubt && !mayHaveWritten ? Failures.NO_METADATA : e.error());
+            authorization.fail(
+                    usedUnconfirmedTable && !mayHaveWritten ? RouterErrors.NO_METADATA : e.error());
         } catch (RuntimeException e) {
-            refuse(Failures.INTERNAL);
+            refuse(RouterErrors.INTERNAL);
             throw e;
         }
     }
@@ -93,34 +94,37 @@ final class RequestRun implements GatedRequest {
      * Asks a question as soon as the request is authorized, which may be now or never.
      *
      * @param then the step that takes the answer
-     * @param send creates the question, and sends it if {@link Answer#awaits} agrees
+     * @param send creates the question, and sends it if {@link Completion#register} agrees
      */
-    <T> void ask(Consumer<T> then, Consumer<Answer<T>> send) {
+    <T> void call(Consumer<T> then, Consumer<Completion<T>> send) {
         if (authorization.isHeld()) {
-            authorization.hold(() -> ask(then, send));
+            authorization.hold(() -> call(then, send));
         } else {
-            send.accept(new Answer<>(then));
+            send.accept(new Completion<>(then));
         }
     }
 
     /** Looks a table up at once, since authorization needs it. Only the result is held back. */
     void findTable(String tableName, Consumer<Optional<TableDescriptor>> then) {
-        Answer<Optional<TableDescriptor>> answer =
-                new Answer<>(found -> {
+        Completion<Optional<TableDescriptor>> answer =
+                new Completion<>(found -> {
                     if (found.isPresent()) {
-                        restsOnDoubt |= !core.directory().isSureOf(found.get());
-                        bound.noteFound(found.get());
+                        usedUnconfirmedTable |= !core.metadataCache().isConfirmed(found.get());
+                        resources.noteFound(found.get());
                         arrival.requester().uses(tableName, found.get());
                     }
-                    authorization.deliver(tableName, found, !restsOnDoubt, then);
+                    authorization.deliver(tableName, found, !usedUnconfirmedTable, then);
                 });
         Runnable failed =
                 () -> {
                     arrival.requester().uses(tableName, null);
-                    refuse(mayHaveWritten ? Failures.NO_ANSWER_IN_TIME : Failures.NO_METADATA);
+                    refuse(
+                            mayHaveWritten
+                                    ? RouterErrors.NO_ANSWER_IN_TIME
+                                    : RouterErrors.NO_METADATA);
                 };
         TableSearch search = new TableSearch(core, accountId(), tableName, answer, failed);
-        if (answer.awaits(search)) {
+        if (answer.register(search)) {
             search.start();
         }
     }
@@ -133,9 +137,9 @@ final class RequestRun implements GatedRequest {
             authorization.checkAllowed();
             end();
             long nanos = core.nowNanos() - arrival.times().arrivedNanos() - parkedNanos;
-            for (int i = 0; i < bound.foundCount(); i++) {
+            for (int i = 0; i < resources.foundCount(); i++) {
                 RequestMetering.answered(
-                        core.meter(), bound.found(i), operation(), response, nanos);
+                        core.meter(), resources.found(i), operation(), response, nanos);
             }
             arrival.requester().answer(response);
         }
@@ -145,8 +149,8 @@ final class RequestRun implements GatedRequest {
     public void refuse(ApiError error) {
         if (!ended) {
             end();
-            for (int i = 0; i < bound.foundCount(); i++) {
-                RequestMetering.failed(core.meter(), bound.found(i), operation(), error);
+            for (int i = 0; i < resources.foundCount(); i++) {
+                RequestMetering.failed(core.meter(), resources.found(i), operation(), error);
             }
             arrival.requester().fail(error);
         }
@@ -154,15 +158,15 @@ final class RequestRun implements GatedRequest {
 
     /** The deadline has passed. An operation that then has nothing left to wait for must end. */
     void expire() {
-        if (open.isEmpty() && heldBack.isEmpty()) {
+        if (pending.isEmpty() && heldBack.isEmpty()) {
             refuse(
                     authorization.awaitsPolicy() && !mayHaveWritten
-                            ? Failures.NO_POLICY
-                            : Failures.NO_ANSWER_IN_TIME);
+                            ? RouterErrors.NO_POLICY
+                            : RouterErrors.NO_ANSWER_IN_TIME);
             return;
         }
         releaseHeldBack();
-        List.copyOf(open).forEach(Question::expire);
+        List.copyOf(pending).forEach(PendingCall::expire);
     }
 
     private void end() {
@@ -173,25 +177,25 @@ final class RequestRun implements GatedRequest {
     /** Nothing more is delivered to the operation, and nothing more done for it. */
     private void abandon() {
         ended = true;
-        List.copyOf(open).forEach(Question::expire);
+        List.copyOf(pending).forEach(PendingCall::expire);
     }
 
     /** A call has found its table deleted. The failure runs unless the request starts again. */
-    void gone(TableDescriptor table, Runnable failure) {
-        core.directory().forget(table);
+    void onTableDeleted(TableDescriptor table, Runnable failure) {
+        core.metadataCache().invalidate(table);
         heldBack.add(failure);
-        startAgainIfPossible();
+        restartIfPossible();
     }
 
-    private void startAgainIfPossible() {
+    private void restartIfPossible() {
         if (heldBack.isEmpty() || ended) {
             return;
         }
-        if (again || mayHaveWritten) {
+        if (isRestart || mayHaveWritten) {
             releaseHeldBack();
-        } else if (open.size() == heldBack.size()) {
+        } else if (pending.size() == heldBack.size()) {
             abandon();
-            router.startAgain(this);
+            router.restart(this);
         }
     }
 
@@ -229,8 +233,8 @@ final class RequestRun implements GatedRequest {
         return arrival;
     }
 
-    BoundResources bound() {
-        return bound;
+    DeclaredResources resources() {
+        return resources;
     }
 
     RequestAuthorization authorization() {
@@ -268,39 +272,39 @@ final class RequestRun implements GatedRequest {
     }
 
     /** Delivers one answer to the operation, after the current step. */
-    final class Answer<T> implements Consumer<T> {
+    final class Completion<T> implements Consumer<T> {
         private final Consumer<T> then;
-        private @Nullable Question question;
+        private @Nullable PendingCall call;
 
-        private Answer(Consumer<T> then) {
+        private Completion(Consumer<T> then) {
             this.then = then;
         }
 
         /** Registers the question as open. Returns false if it is too late to send it. */
-        boolean awaits(Question question) {
+        boolean register(PendingCall call) {
             if (ended) {
                 return false;
             }
-            if (!(question instanceof TableSearch)) {
+            if (!(call instanceof TableSearch)) {
                 authorization.checkAllowed();
             }
-            this.question = question;
-            open.add(question);
+            this.call = call;
+            pending.add(call);
             if (arrival.times().deadlineNanos() - core.nowNanos() > 0) {
                 return true;
             }
-            question.expire();
+            call.expire();
             return false;
         }
 
         @Override
         public void accept(T value) {
-            if (question != null) {
-                open.remove(question);
+            if (call != null) {
+                pending.remove(call);
             }
             if (!ended) {
-                core.agenda().next(() -> step(() -> then.accept(value)));
-                startAgainIfPossible();
+                core.taskQueue().next(() -> step(() -> then.accept(value)));
+                restartIfPossible();
             }
         }
     }

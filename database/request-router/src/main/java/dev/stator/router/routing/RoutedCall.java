@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * retries within the {@link RetryBudget}. Other calls finish what was begun, and do none of that.
  */
 final class RoutedCall<R extends PartitionResponse.Served>
-        implements Question, ReplicaCaller, Directory.Found<PartitionRoute> {
+        implements PendingCall, ReplicaCaller, MetadataCache.Callback<PartitionRoute> {
     /** What comes of a call; told once. */
     interface Receiver<R extends PartitionResponse.Served> {
         void served(R response, PartitionRoute route);
@@ -53,23 +53,23 @@ final class RoutedCall<R extends PartitionResponse.Served>
         void failed(ApiError error, boolean nothingDone);
 
         /** MemDS knows no such partition: the table is no more. */
-        void gone();
+        void tableDeleted();
     }
 
     private final RouterCore core;
     private final TableId table;
-    private final PartitionSelector spot;
+    private final PartitionSelector selector;
     private final PartitionRequest<R> request;
     private final Receiver<R> receiver;
 
-    private final List<NodeId> asked = new ArrayList<>();
+    private final List<NodeId> tried = new ArrayList<>();
     private @Nullable PartitionRoute route;
     private String lastReason = "none has answered in time";
     private int redirects;
     private int moves;
     private int waits;
-    private int strangers;
-    private boolean forgotten;
+    private int notHereAnswers;
+    private boolean hasInvalidatedRoute;
     private boolean inFlight;
     private boolean ended;
     private long callId;
@@ -78,7 +78,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
     private @Nullable WaitingClient client;
 
     /** The call that carries this write, until it has ended. */
-    private @Nullable Question batch;
+    private @Nullable PendingCall batch;
 
     /** A replica that was asked in this round, and has said that it cannot serve at the moment. */
     private @Nullable NodeId busy;
@@ -90,17 +90,17 @@ final class RoutedCall<R extends PartitionResponse.Served>
     private @Nullable List<Long> lateCallIds;
 
     /** The node that was last asked for this page in vain, while its answer may still come. */
-    private @Nullable NodeId pageAt;
+    private @Nullable NodeId latePageNode;
 
     RoutedCall(
             RouterCore core,
             TableId table,
-            PartitionSelector spot,
+            PartitionSelector selector,
             PartitionRequest<R> request,
             Receiver<R> receiver) {
         this.core = core;
         this.table = table;
-        this.spot = spot;
+        this.selector = selector;
         this.request = request;
         this.receiver = receiver;
     }
@@ -127,7 +127,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
     }
 
     /** Lets another call carry this write, in place of a start. */
-    void joinBatch(Question carrier) {
+    void joinBatch(PendingCall carrier) {
         batch = carrier;
     }
 
@@ -154,7 +154,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
     }
 
     void start() {
-        core.directory().findPartition(table, spot, this);
+        core.metadataCache().findPartition(table, selector, this);
     }
 
     @Override
@@ -164,15 +164,15 @@ final class RoutedCall<R extends PartitionResponse.Served>
         }
         if (known.isEmpty()) {
             end();
-            receiver.gone();
+            receiver.tableDeleted();
             return;
         }
         route = known.get();
-        asked.clear();
+        tried.clear();
         busy = null;
         isOtherBehind = false;
         redirects = 0;
-        strangers = 0;
+        notHereAnswers = 0;
         callNext(known.get());
     }
 
@@ -180,7 +180,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
     public void unavailable() {
         if (!ended) {
             lastReason = "the routing metadata cannot be reached";
-            waitAndLookAgain();
+            backOffAndRetry();
         }
     }
 
@@ -188,15 +188,15 @@ final class RoutedCall<R extends PartitionResponse.Served>
         NodeId target = nextTarget(current);
         if (target != null) {
             call(target, current);
-        } else if (strangers == asked.size() && !forgotten) {
-            forgotten = true;
-            core.directory().forget(current.group());
+        } else if (notHereAnswers == tried.size() && !hasInvalidatedRoute) {
+            hasInvalidatedRoute = true;
+            core.metadataCache().invalidate(current.group());
             start();
         } else {
-            if (strangers > 0) {
-                core.directory().forget(current.group());
+            if (notHereAnswers > 0) {
+                core.metadataCache().invalidate(current.group());
             }
-            waitAndLookAgain();
+            backOffAndRetry();
         }
     }
 
@@ -204,31 +204,32 @@ final class RoutedCall<R extends PartitionResponse.Served>
         if (client != null && !client.waits(core.nowNanos())) {
             // A read that a node still works on keeps its request's place in the router's window.
             if (lateCallIds == null) {
-                fail(Failures.noReplica(lastReason), true);
+                fail(RouterErrors.noReplica(lastReason), true);
             }
             return;
         }
-        asked.add(target);
+        tried.add(target);
         if (waitsInBacklog() && core.storageHealth().hasBacklog(target, core.nowNanos())) {
             callNext(current);
             return;
         }
         inFlight = true;
         callId = core.partitionAttempts(isWrite()).begin(target, this, core.nowNanos());
-        Tenant waiter = client == null ? Tenant.NONE : client.at(core.nowNanos());
+        Tenant tenant = client == null ? Tenant.NONE : client.tenantAt(core.nowNanos());
         core.send(
                 new Envelope(
                         core.self(),
                         Address.storage(target),
-                        new PartitionCall(callId, current.group(), within(current), waiter)));
+                        new PartitionCall(callId, current.group(), clippedTo(current), tenant)));
     }
 
     private boolean waitsInBacklog() {
-        return pageAt != null && core.storageHealth().hasBacklog(pageAt, core.nowNanos());
+        return latePageNode != null
+                && core.storageHealth().hasBacklog(latePageNode, core.nowNanos());
     }
 
     /** A replica that has less of a range than the route says has to know that, and to tell. */
-    private PartitionRequest<?> within(PartitionRoute current) {
+    private PartitionRequest<?> clippedTo(PartitionRoute current) {
         if (request instanceof PartitionRequest.Range range
                 && !current.range().contains(range.range())) {
             return range.of(current.range().intersect(range.range()).orElseThrow(), range.bounds());
@@ -245,7 +246,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
     private @Nullable NodeId nextTarget(PartitionRoute current) {
         NodeId suspect = null;
         for (NodeId candidate : candidates(current)) {
-            if (asked.contains(candidate) || !core.isStorageNode(candidate)) {
+            if (tried.contains(candidate) || !core.isStorageNode(candidate)) {
                 continue;
             }
             if (core.storageHealth().mayTry(candidate, core.nowNanos())) {
@@ -255,7 +256,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
                 suspect = candidate;
             }
         }
-        return asked.isEmpty() || isOtherBehind ? suspect : null;
+        return tried.isEmpty() || isOtherBehind ? suspect : null;
     }
 
     private List<NodeId> candidates(PartitionRoute current) {
@@ -290,7 +291,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
             case PartitionResponse.NotLeader(Optional<NodeId> leader) ->
                     redirected(current, leader);
             case PartitionResponse.NotHere _ -> {
-                strangers++;
+                notHereAnswers++;
                 lastReason = "no replica found where it was expected";
                 callNext(current);
             }
@@ -313,14 +314,14 @@ final class RoutedCall<R extends PartitionResponse.Served>
         if (request.answerType().isInstance(served)) {
             receiver.served(request.answerType().cast(served), current);
         } else {
-            receiver.failed(Failures.INTERNAL, false);
+            receiver.failed(RouterErrors.INTERNAL, false);
         }
     }
 
     private void servedOverCap(PartitionResponse.OverCap over, PartitionRoute current) {
         if (over.debtMillis() > 0) {
             Access access = isWrite() ? Access.WRITE : Access.READ;
-            core.capped().note(current.group(), access, over.debtMillis(), core.nowNanos());
+            core.capped().recordDebt(current.group(), access, over.debtMillis(), core.nowNanos());
         } else {
             receiver.overCap();
         }
@@ -329,25 +330,25 @@ final class RoutedCall<R extends PartitionResponse.Served>
 
     private void moved(PartitionRoute current, PartitionResponse.Moved moved) {
         lastReason = "its partition was split";
-        core.directory().noteSplit(table, current, moved);
+        core.metadataCache().noteSplit(table, current, moved);
         if (moves++ < RouterLimits.MAX_REDIRECTS) {
             start();
         } else {
-            waitAndLookAgain();
+            backOffAndRetry();
         }
     }
 
     private void redirected(PartitionRoute current, Optional<NodeId> leader) {
         if (leader.isPresent() && leader.get().equals(busy)) {
-            waitAndLookAgain(); // The leader is known and has said why it cannot serve.
+            backOffAndRetry(); // The leader is known and has said why it cannot serve.
             return;
         }
         lastReason = "it has no leader at the moment";
-        if (leader.isEmpty() || asked.contains(leader.get())) {
+        if (leader.isEmpty() || tried.contains(leader.get())) {
             callNext(current);
             return;
         }
-        core.directory().noteLeader(current.group(), leader.get());
+        core.metadataCache().noteLeader(current.group(), leader.get());
         if (redirects++ < RouterLimits.MAX_REDIRECTS) {
             call(leader.get(), current);
         } else {
@@ -373,40 +374,40 @@ final class RoutedCall<R extends PartitionResponse.Served>
             if (client.retries().tryTake(core.nowNanos())) {
                 callNext(current);
             } else {
-                waitAndLookAgain();
+                backOffAndRetry();
             }
         }
     }
 
     /** Without this, a node whose reads all take too long would serve them for nobody. */
-    private void awaitLate(NodeId node, PartitionRoute askedBy) {
+    private void awaitLate(NodeId node, PartitionRoute usedRoute) {
         if (lateCallIds == null) {
             lateCallIds = new ArrayList<>();
         }
         lateCallIds.add(callId);
-        pageAt = request instanceof PartitionRequest.Range ? node : null;
-        core.awaitLate(callId, node, new LateRead(askedBy));
+        latePageNode = request instanceof PartitionRequest.Range ? node : null;
+        core.awaitLate(callId, node, new LateRead(usedRoute));
     }
 
     /** Takes the answer to a read that was sent again meanwhile. */
     private final class LateRead implements ReplicaCaller {
-        private final PartitionRoute askedBy;
+        private final PartitionRoute usedRoute;
 
-        LateRead(PartitionRoute askedBy) {
-            this.askedBy = askedBy;
+        LateRead(PartitionRoute usedRoute) {
+            this.usedRoute = usedRoute;
         }
 
         @Override
         public void answered(NodeId from, PartitionResponse response) {
             core.storageHealth().answered(from);
-            pageAt = null;
+            latePageNode = null;
             if (response instanceof PartitionResponse.Page) {
                 core.storageHealth().servedPageLate(from, core.nowNanos());
             }
             if (response instanceof PartitionResponse.Served served) {
-                served(served, askedBy);
+                served(served, usedRoute);
             } else if (response instanceof PartitionResponse.OverCap over) {
-                servedOverCap(over, askedBy);
+                servedOverCap(over, usedRoute);
             } else if (response instanceof PartitionResponse.Overloaded) {
                 fail(Overload.NODE.error(), true);
             }
@@ -414,20 +415,20 @@ final class RoutedCall<R extends PartitionResponse.Served>
 
         @Override
         public void unanswered(NodeId node, boolean certainlyLost) {
-            pageAt = null;
+            latePageNode = null;
         }
     }
 
     /** Only a write can have such an outcome; a read is asked again elsewhere. */
     private void outcomeUnknown(PartitionRoute current) {
         if (isWrite()) {
-            fail(Failures.OUTCOME_UNKNOWN, false);
+            fail(RouterErrors.OUTCOME_UNKNOWN, false);
         } else {
             callNext(current);
         }
     }
 
-    private void waitAndLookAgain() {
+    private void backOffAndRetry() {
         if (client != null && busy == null && lateCallIds == null) {
             client.awaitLeader();
         }
@@ -442,7 +443,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
         if (client == null || client.retries().allows(waits, core.nowNanos())) {
             start();
         } else {
-            waitAndLookAgain();
+            backOffAndRetry();
         }
     }
 
@@ -468,9 +469,11 @@ final class RoutedCall<R extends PartitionResponse.Served>
         if (batch != null) {
             batch.expire();
         } else if (isWrite() && inFlight) {
-            fail(Failures.OUTCOME_UNKNOWN, false);
+            fail(RouterErrors.OUTCOME_UNKNOWN, false);
         } else {
-            fail(waitsInBacklog() ? Overload.NODE.error() : Failures.noReplica(lastReason), true);
+            fail(
+                    waitsInBacklog() ? Overload.NODE.error() : RouterErrors.noReplica(lastReason),
+                    true);
         }
     }
 }

@@ -18,14 +18,14 @@ import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.throttling.Quotas;
 import dev.stator.replication.GroupId;
-import dev.stator.router.operations.context.DelegatingPeers;
+import dev.stator.router.operations.context.DelegatingRegions;
 import dev.stator.router.operations.context.IamResource;
 import dev.stator.router.operations.context.OperationContext;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.router.operations.context.RequestKeys;
 import dev.stator.router.operations.context.ShardReadRules;
 import dev.stator.router.operations.context.TriggerRules;
-import dev.stator.router.routing.RequestRun.Answer;
+import dev.stator.router.routing.RequestRun.Completion;
 import dev.stator.router.transactions.ReadOutcome;
 import dev.stator.router.transactions.ReadTransaction;
 import dev.stator.router.transactions.WriteOutcome;
@@ -36,34 +36,34 @@ import java.util.function.Consumer;
 
 /**
  * The router as the operation of one request sees it. It turns each call of the operation into a
- * {@link Question}: it checks that the operation has declared the resource, and hands the question
- * to {@link RequestRun#ask}, which holds it back until the request is authorized.
+ * {@link PendingCall}: it checks that the operation has declared the resource, and hands the
+ * question to {@link RequestRun#call}, which holds it back until the request is authorized.
  */
 final class RoutedContext implements OperationContext {
     private final Router router;
     private final RouterCore core;
     private final RequestRun run;
-    private final RequestTolls tolls;
+    private final RequestCapacity capacity;
     private final PartitionCalls partitions;
 
     RoutedContext(Router router, RouterCore core, RequestRun run) {
         this.router = router;
         this.core = core;
         this.run = run;
-        this.tolls =
-                new RequestTolls(
+        this.capacity =
+                new RequestCapacity(
                         core, operation(), region(), arrivedAtMillis(), run.arrival().isOfSystem());
-        this.partitions = new PartitionCalls(core, run, tolls, router.transactions());
+        this.partitions = new PartitionCalls(core, run, capacity, router.transactions());
     }
 
     @Override
-    public void bind(IamResource resource) {
-        bind(operation().action(), resource);
+    public void authorize(IamResource resource) {
+        authorize(operation().action(), resource);
     }
 
     @Override
-    public void bind(IamAction action, IamResource resource, RequestKeys keys) {
-        run.bound().add(action, resource);
+    public void authorize(IamAction action, IamResource resource, RequestKeys keys) {
+        run.resources().add(action, resource);
         run.authorization().add(action, resource, keys);
     }
 
@@ -84,20 +84,20 @@ final class RoutedContext implements OperationContext {
 
     @Override
     public void findTable(String tableName, Consumer<Optional<TableDescriptor>> then) {
-        run.bound().checkLookup(tableName);
+        run.resources().checkLookup(tableName);
         run.findTable(tableName, then);
     }
 
     @Override
     public void findPartition(
             TableDescriptor table, GroupId group, Consumer<Optional<PartitionDescriptor>> then) {
-        run.bound().checkLookup(table.name());
-        run.ask(
+        run.resources().checkLookup(table.name());
+        run.call(
                 then,
                 answer -> {
                     GroupSearch search = new GroupSearch(answer);
-                    if (answer.awaits(search)) {
-                        search.start(core.directory(), table, group);
+                    if (answer.register(search)) {
+                        search.start(core.metadataCache(), table, group);
                     }
                 });
     }
@@ -108,13 +108,13 @@ final class RoutedContext implements OperationContext {
             PlacementKey key,
             PartitionRequest<R> request,
             Consumer<Outcome<R>> then) {
-        run.bound().checkItemCall(table);
-        run.ask(then, answer -> partitions.call(table, key, request, answer));
+        run.resources().checkItemCall(table);
+        run.call(then, answer -> partitions.call(table, key, request, answer));
     }
 
     @Override
-    public void together(Runnable calls) {
-        partitions.together(calls);
+    public void batchCalls(Runnable calls) {
+        partitions.batchCalls(calls);
     }
 
     @Override
@@ -124,8 +124,8 @@ final class RoutedContext implements OperationContext {
             PartitionRequest.Range request,
             PageUnits before,
             Consumer<RangeOutcome> then) {
-        run.bound().checkRangeCall(table);
-        run.ask(then, answer -> partitions.callRange(table, read, request, before, answer));
+        run.resources().checkRangeCall(table);
+        run.call(then, answer -> partitions.callRange(table, read, request, before, answer));
     }
 
     @Override
@@ -134,35 +134,35 @@ final class RoutedContext implements OperationContext {
             PartitionRequest.ReadChanges request,
             ShardReadRules rules,
             Consumer<Outcome<PartitionResponse.ToReadChanges>> then) {
-        run.bound().checkStreamCall();
-        run.ask(then, answer -> partitions.readStreamShard(partition, request, rules, answer));
+        run.resources().checkStreamCall();
+        run.call(then, answer -> partitions.readStreamShard(partition, request, rules, answer));
     }
 
     @Override
     public void write(WriteTransaction transaction, Consumer<WriteOutcome> then) {
-        transaction.writes().forEach(write -> run.bound().checkItemCall(write.table()));
-        run.ask(then, answer -> newTransactionCall().write(transaction, answer));
+        transaction.writes().forEach(write -> run.resources().checkItemCall(write.table()));
+        run.call(then, answer -> newTransactionCall().write(transaction, answer));
     }
 
     @Override
     public void read(ReadTransaction transaction, Consumer<ReadOutcome> then) {
-        transaction.reads().forEach(read -> run.bound().checkItemCall(read.table()));
-        run.ask(then, answer -> newTransactionCall().read(transaction, answer));
+        transaction.reads().forEach(read -> run.resources().checkItemCall(read.table()));
+        run.call(then, answer -> newTransactionCall().read(transaction, answer));
     }
 
     private TransactionCall newTransactionCall() {
         return new TransactionCall(
-                core, run, tolls, router.transactions(), router.transactionCalls());
+                core, run, capacity, router.transactions(), router.transactionCalls());
     }
 
     @Override
     public void callAdmin(AdminRequest request, Consumer<AdminResponse> then) {
-        run.bound().checkAdminCall(request);
-        run.ask(
+        run.resources().checkAdminCall(request);
+        run.call(
                 then,
                 answer -> {
                     ControlPlaneCall call = new ControlPlaneCall(core, request, answer);
-                    if (answer.awaits(call)) {
+                    if (answer.register(call)) {
                         call.start();
                     }
                 });
@@ -170,12 +170,13 @@ final class RoutedContext implements OperationContext {
 
     @Override
     public void askEachNode(AdminRequest.ToEachNode request, Consumer<List<NodeAnswer>> then) {
-        run.bound().checkAdminCall(request);
-        run.ask(
+        run.resources().checkAdminCall(request);
+        run.call(
                 then,
                 answer -> {
-                    NodePoll poll = new NodePoll(core, router.place().askedFor(request), answer);
-                    if (answer.awaits(poll)) {
+                    NodePoll poll =
+                            new NodePoll(core, router.environment().recipientsOf(request), answer);
+                    if (answer.register(poll)) {
                         poll.start(request);
                     }
                 });
@@ -188,13 +189,13 @@ final class RoutedContext implements OperationContext {
             Consumer<OperationContext> start,
             Consumer<ApiResponse> answered,
             Consumer<ApiError> failed) {
-        run.ask(
+        run.call(
                 Runnable::run,
-                (Answer<Runnable> answer) -> {
+                (Completion<Runnable> answer) -> {
                     Router.Requester client = run.arrival().requester();
                     InternalRequest request =
                             new InternalRequest(other, start, client, answer, answered, failed);
-                    if (answer.awaits(request)) {
+                    if (answer.register(request)) {
                         startInternally(accountId, request);
                     }
                 });
@@ -205,41 +206,41 @@ final class RoutedContext implements OperationContext {
             run.notePossibleWrite();
         }
         Caller caller = new Caller(accountId, Caller.INTERNAL_KEY, region());
-        core.agenda().next(() -> router.arrive(request, request, caller, arrivedAtMillis()));
+        core.taskQueue().next(() -> router.arrive(request, request, caller, arrivedAtMillis()));
     }
 
     @Override
-    public Peers peers() {
-        return new DelegatingPeers(router.peers()) {
+    public RemoteRegions remoteRegions() {
+        return new DelegatingRegions(router.remoteRegions()) {
             @Override
             public <R extends RemoteAnswer> void call(
                     String region,
                     RemoteCall<R> call,
                     Consumer<R> answered,
                     Consumer<ApiError> failed) {
-                run.ask(
+                run.call(
                         Runnable::run,
-                        (Answer<Runnable> answer) ->
-                                callPeer(region, call, answered, failed, answer));
+                        (Completion<Runnable> answer) ->
+                                callRemote(region, call, answered, failed, answer));
             }
         };
     }
 
-    private <R extends RemoteAnswer> void callPeer(
+    private <R extends RemoteAnswer> void callRemote(
             String region,
             RemoteCall<R> call,
             Consumer<R> answered,
             Consumer<ApiError> failed,
-            Answer<Runnable> answer) {
-        PeerQuestion question = new PeerQuestion(region, answer, failed);
-        if (answer.awaits(question)) {
+            Completion<Runnable> answer) {
+        PendingRemoteCall pending = new PendingRemoteCall(region, answer, failed);
+        if (answer.register(pending)) {
             run.notePossibleWrite();
-            router.peers()
+            router.remoteRegions()
                     .call(
                             region,
                             call,
-                            found -> question.end(() -> answered.accept(found)),
-                            question::fail);
+                            found -> pending.end(() -> answered.accept(found)),
+                            pending::fail);
         }
     }
 
@@ -252,7 +253,7 @@ final class RoutedContext implements OperationContext {
 
     @Override
     public void after(long nanos, Runnable then) {
-        core.agenda().after(nanos, () -> run.step(then));
+        core.taskQueue().after(nanos, () -> run.step(then));
     }
 
     @Override
@@ -311,7 +312,7 @@ final class RoutedContext implements OperationContext {
 
     @Override
     public boolean isOwnRegion(String region) {
-        return region.equals(region()) || region.equals(router.place().region());
+        return region.equals(region()) || region.equals(router.environment().region());
     }
 
     @Override
@@ -341,6 +342,6 @@ final class RoutedContext implements OperationContext {
 
     @Override
     public Optional<GroupId> knownGroup(TableDescriptor table, PlacementKey key) {
-        return core.directory().cachedGroup(table.id(), key);
+        return core.metadataCache().cachedGroup(table.id(), key);
     }
 }

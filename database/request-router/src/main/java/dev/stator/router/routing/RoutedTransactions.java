@@ -34,7 +34,7 @@ final class RoutedTransactions implements TransactionPort {
     }
 
     /** The wall clock at this moment. */
-    void clock(long nowMillis) {
+    void setWallClock(long nowMillis) {
         wallMillis = nowMillis;
         wallAtNanos = core.nowNanos();
     }
@@ -51,7 +51,7 @@ final class RoutedTransactions implements TransactionPort {
 
     @Override
     public void after(long nanos, Runnable task) {
-        core.agenda().after(nanos, task);
+        core.taskQueue().after(nanos, task);
     }
 
     @Override
@@ -87,8 +87,8 @@ final class RoutedTransactions implements TransactionPort {
             PartitionRequest<R> request,
             WaitingClient client,
             ClientReceiver then) {
-        Receiver<R> receiver =
-                new Receiver<>((reply, _) -> then.accept(reply)) {
+        ReplyReceiver<R> receiver =
+                new ReplyReceiver<>((reply, _) -> then.accept(reply)) {
                     @Override
                     public void overCap() {
                         then.overCap();
@@ -97,12 +97,12 @@ final class RoutedTransactions implements TransactionPort {
         RoutedCall<R> call =
                 new RoutedCall<>(core, table, new PartitionSelector.At(key), request, receiver);
         receiver.expiry.call = call;
-        core.agenda().after(client.deadlineNanos() - core.nowNanos(), receiver.expiry);
+        core.taskQueue().after(client.deadlineNanos() - core.nowNanos(), receiver.expiry);
         return call;
     }
 
     @Override
-    public void callRange(TableId table, PartitionRequest.Range request, RangeReceiver then) {
+    public void callRange(TableId table, PartitionRequest.Range request, RangeCallback then) {
         start(
                 table,
                 new PartitionSelector.At(request.range().from()),
@@ -115,19 +115,19 @@ final class RoutedTransactions implements TransactionPort {
 
     private <R extends PartitionResponse.Served> void start(
             TableId table,
-            PartitionSelector spot,
+            PartitionSelector selector,
             PartitionRequest<R> request,
             BiConsumer<Reply, Optional<PartitionRoute>> then) {
-        Receiver<R> receiver = new Receiver<>(then);
-        RoutedCall<R> call = new RoutedCall<>(core, table, spot, request, receiver);
+        ReplyReceiver<R> receiver = new ReplyReceiver<>(then);
+        RoutedCall<R> call = new RoutedCall<>(core, table, selector, request, receiver);
         receiver.expiry.call = call;
         call.start();
-        core.agenda().after(deadlineNanos, receiver.expiry);
+        core.taskQueue().after(deadlineNanos, receiver.expiry);
     }
 
     /** Lets go of a call that has ended: the agenda would keep its items until the deadline. */
     private static final class Expiry implements Runnable {
-        private @Nullable Question call;
+        private @Nullable PendingCall call;
 
         @Override
         public void run() {
@@ -145,47 +145,50 @@ final class RoutedTransactions implements TransactionPort {
                         core,
                         accountId,
                         tableName,
-                        found -> core.agenda().next(() -> then.accept(found)),
+                        found -> core.taskQueue().next(() -> then.accept(found)),
                         () -> then.accept(Optional.empty()));
         search.start();
-        core.agenda().after(deadlineNanos, search::expire);
+        core.taskQueue().after(deadlineNanos, search::expire);
     }
 
     @Override
     public void callAdmin(AdminRequest request, Consumer<AdminResponse> then) {
         ControlPlaneCall call =
                 new ControlPlaneCall(
-                        core, request, response -> core.agenda().next(() -> then.accept(response)));
+                        core,
+                        request,
+                        response -> core.taskQueue().next(() -> then.accept(response)));
         call.start();
-        core.agenda().after(deadlineNanos, call::expire);
+        core.taskQueue().after(deadlineNanos, call::expire);
     }
 
-    private class Receiver<R extends PartitionResponse.Served> implements RoutedCall.Receiver<R> {
+    private class ReplyReceiver<R extends PartitionResponse.Served>
+            implements RoutedCall.Receiver<R> {
         private final BiConsumer<Reply, Optional<PartitionRoute>> then;
         private final Expiry expiry = new Expiry();
 
-        Receiver(BiConsumer<Reply, Optional<PartitionRoute>> then) {
+        ReplyReceiver(BiConsumer<Reply, Optional<PartitionRoute>> then) {
             this.then = then;
         }
 
         @Override
         public void served(R response, PartitionRoute route) {
-            tell(new Reply.Served(response), Optional.of(route));
+            deliver(new Reply.Served(response), Optional.of(route));
         }
 
         @Override
         public void failed(ApiError error, boolean nothingDone) {
-            tell(new Reply.Failed(error, nothingDone), Optional.empty());
+            deliver(new Reply.Failed(error, nothingDone), Optional.empty());
         }
 
         @Override
-        public void gone() {
-            tell(new Reply.Gone(), Optional.empty());
+        public void tableDeleted() {
+            deliver(new Reply.Gone(), Optional.empty());
         }
 
-        private void tell(Reply reply, Optional<PartitionRoute> route) {
+        private void deliver(Reply reply, Optional<PartitionRoute> route) {
             expiry.call = null;
-            core.agenda().next(() -> then.accept(reply, route));
+            core.taskQueue().next(() -> then.accept(reply, route));
         }
     }
 }

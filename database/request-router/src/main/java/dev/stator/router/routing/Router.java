@@ -26,9 +26,9 @@ import dev.stator.protocol.messages.TokenMessage.AskTokens;
 import dev.stator.protocol.messages.TokenMessage.GrantTokens;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.NodeId;
-import dev.stator.router.metering.Reading;
+import dev.stator.router.metering.MeterReading;
 import dev.stator.router.operations.ApiRequest;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.router.operations.context.TriggerRules;
 import dev.stator.router.transactions.Transactions;
 import java.util.ArrayList;
@@ -93,9 +93,9 @@ public final class Router {
         boolean isDryRun();
     }
 
-    public static final ApiError DRY_RUN_ENDED = Failures.DRY_RUN_ENDED;
+    public static final ApiError DRY_RUN_ENDED = RouterErrors.DRY_RUN_ENDED;
 
-    private RouterPlace place;
+    private RouterEnvironment environment;
     private final RouterLimits limits;
     private final PolicyCache policies;
     private final Consumer<Envelope> sender;
@@ -108,32 +108,32 @@ public final class Router {
 
     private long arrivals;
     private TriggerRules triggerRules = TriggerRules.NO_FUNCTIONS;
-    private Peers peers = Peers.NONE;
+    private RemoteRegions remotes = RemoteRegions.NONE;
 
     /**
      * @param seed of the jitter of waits and of call identifiers; another one in each run of the
      *     process
      */
     public Router(
-            RouterPlace place,
+            RouterEnvironment environment,
             RouterLimits limits,
             long seed,
             Authorizer authorizer,
             Consumer<Envelope> sender) {
-        this.place = place;
+        this.environment = environment;
         this.limits = limits;
 
         this.sender = sender;
-        this.core = new RouterCore(place, limits, seed);
-        this.policies = new PolicyCache(core, authorizer, () -> peers);
+        this.core = new RouterCore(environment, limits, seed);
+        this.policies = new PolicyCache(core, authorizer, () -> remotes);
         this.transactionCalls = new RoutedTransactions(core, limits.deadlineMillis());
         this.transactions = new Transactions(transactionCalls, seed);
     }
 
     /** The cluster has these nodes from now on, the router's own among them. */
     public void onNodes(List<ClusterNode> nodes) {
-        place = place.among(nodes);
-        core.become(place);
+        environment = environment.withNodes(nodes);
+        core.setEnvironment(environment);
     }
 
     /**
@@ -142,7 +142,7 @@ public final class Router {
      * @param nanos zero for before each use
      */
     public void flushCachesEvery(long nanos) {
-        core.directory().flushEvery(nanos);
+        core.metadataCache().flushEvery(nanos);
     }
 
     /** Event source mappings may use this from now on. */
@@ -150,8 +150,8 @@ public final class Router {
         triggerRules = rules;
     }
 
-    public void use(Peers link) {
-        peers = link;
+    public void use(RemoteRegions link) {
+        remotes = link;
     }
 
     /** A request arrived at the given times. */
@@ -161,10 +161,10 @@ public final class Router {
             Caller caller,
             long nowNanos,
             long wallMillis) {
-        core.agenda().begin(nowNanos);
-        transactionCalls.clock(wallMillis);
+        core.taskQueue().begin(nowNanos);
+        transactionCalls.setWallClock(wallMillis);
         arrive(requester, request, caller, wallMillis);
-        core.agenda().finish();
+        core.taskQueue().finish();
     }
 
     /** Starts a request within the present event. */
@@ -187,10 +187,10 @@ public final class Router {
     /** Asks the control plane on behalf of an operator. */
     public void administer(
             AdminRequest request, Consumer<AdminResponse> then, long nowNanos, long wallMillis) {
-        core.agenda().begin(nowNanos);
-        transactionCalls.clock(wallMillis);
+        core.taskQueue().begin(nowNanos);
+        transactionCalls.setWallClock(wallMillis);
         transactionCalls.callAdmin(request, then);
-        core.agenda().finish();
+        core.taskQueue().finish();
     }
 
     /** Writes a batch of a loader, as {@link LoadPort#load} describes it. */
@@ -200,23 +200,23 @@ public final class Router {
             Consumer<LoadPort.Outcome> then,
             long nowNanos,
             long wallMillis) {
-        core.agenda().begin(nowNanos);
-        transactionCalls.clock(wallMillis);
+        core.taskQueue().begin(nowNanos);
+        transactionCalls.setWallClock(wallMillis);
         long deadline = core.nowNanos() + TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis());
         WaitingClient jobs =
                 new WaitingClient(Tenant.JOBS, deadline, core.retries().of(Tenant.JOBS), null);
         LoadCall.start(transactionCalls, table, rows, jobs, then);
-        core.agenda().finish();
+        core.taskQueue().finish();
     }
 
     /** Tells whether a MemDS node answers that knows which tables there are. */
-    public void askMemDs(Consumer<Boolean> then, long nowNanos) {
-        core.agenda().begin(nowNanos);
-        core.directory()
+    public void probeMemDs(Consumer<Boolean> then, long nowNanos) {
+        core.taskQueue().begin(nowNanos);
+        core.metadataCache()
                 .findTable(
                         "",
                         "",
-                        new Directory.Found<>() {
+                        new MetadataCache.Callback<>() {
                             @Override
                             public void found(Optional<TableDescriptor> none) {
                                 then.accept(true);
@@ -227,18 +227,18 @@ public final class Router {
                                 then.accept(false);
                             }
                         });
-        core.agenda().finish();
+        core.taskQueue().finish();
     }
 
-    private void start(Arrival arrival, boolean again) {
-        RequestRun run = new RequestRun(this, core, arrival, again);
+    private void start(Arrival arrival, boolean isRestart) {
+        RequestRun run = new RequestRun(this, core, arrival, isRestart);
         runs.put(arrival.number(), run);
         run.step(() -> arrival.request().start(new RoutedContext(this, core, run)));
     }
 
     /** A message for this router arrived. */
     public void receive(Envelope envelope, long nowNanos) {
-        core.agenda().begin(nowNanos);
+        core.taskQueue().begin(nowNanos);
         NodeId from = envelope.from().node();
         switch (envelope.message()) {
             case PartitionAnswer(long callId, var response) -> {
@@ -247,35 +247,35 @@ public final class Router {
                 }
             }
             case AdminAnswer(long callId, var response) -> {
-                Attempts.Owner owner = core.endAttempt(callId).orElse(null);
+                CallAttempts.Owner owner = core.endAttempt(callId).orElse(null);
                 if (owner instanceof ControlPlaneCall call) {
                     call.answered(from, response);
                 } else if (owner instanceof NodePoll poll) {
                     poll.answered(from, response);
                 }
             }
-            case TableFound answer -> core.directory().receive(from, answer);
-            case GroupFound answer -> core.directory().receive(from, answer);
-            case PartitionFound answer -> core.directory().receive(from, answer);
-            case GrantTokens answer -> core.allowances().receive(from, answer);
+            case TableFound answer -> core.metadataCache().receive(from, answer);
+            case GroupFound answer -> core.metadataCache().receive(from, answer);
+            case PartitionFound answer -> core.metadataCache().receive(from, answer);
+            case GrantTokens answer -> core.localBuckets().receive(from, answer);
             case Message other -> throw new IllegalArgumentException("not for a router: " + other);
         }
-        core.agenda().finish();
+        core.taskQueue().finish();
     }
 
     /** A message of this router certainly did not arrive, and will not. */
     public void undelivered(Envelope envelope, long nowNanos) {
-        core.agenda().begin(nowNanos);
+        core.taskQueue().begin(nowNanos);
         switch (envelope.message()) {
             case PartitionCall call -> core.lost(call.callId());
             case AdminCall call -> core.lost(call.callId());
-            case FindTable ask -> core.lost(ask.callId());
-            case FindGroup ask -> core.lost(ask.callId());
-            case FindPartition ask -> core.lost(ask.callId());
-            case AskTokens ask -> core.allowances().lost(ask.callId());
+            case FindTable query -> core.lost(query.callId());
+            case FindGroup query -> core.lost(query.callId());
+            case FindPartition query -> core.lost(query.callId());
+            case AskTokens query -> core.localBuckets().lost(query.callId());
             case Message other -> throw new IllegalArgumentException("not of a router: " + other);
         }
-        core.agenda().finish();
+        core.taskQueue().finish();
     }
 
     /** What was sent to the node and is not answered may have arrived, but nothing will come. */
@@ -285,9 +285,9 @@ public final class Router {
 
     /** The same for the calls that are at least this old. Younger ones have taken another path. */
     public void giveUp(NodeId node, long ageNanos, long nowNanos) {
-        core.agenda().begin(nowNanos);
+        core.taskQueue().begin(nowNanos);
         core.giveUp(node, core.nowNanos() - ageNanos);
-        core.agenda().finish();
+        core.taskQueue().finish();
     }
 
     /**
@@ -303,11 +303,11 @@ public final class Router {
      * waits and deadlines are as exact as the ticks; else now and then.
      */
     public void tick(long nowNanos, long wallMillis) {
-        core.agenda().begin(nowNanos);
+        core.taskQueue().begin(nowNanos);
         policies.tick();
-        transactionCalls.clock(wallMillis);
+        transactionCalls.setWallClock(wallMillis);
         core.expireAttempts();
-        core.agenda().finish();
+        core.taskQueue().finish();
         List<RequestRun> late = new ArrayList<>();
         for (RequestRun run : runs.values()) {
             if (run.arrival().times().deadlineNanos() - core.nowNanos() > 0) {
@@ -317,7 +317,7 @@ public final class Router {
         }
         late.forEach(RequestRun::expire);
         transactions.tick();
-        core.agenda().finish();
+        core.taskQueue().finish();
     }
 
     /** Returns the time of the last event. */
@@ -338,7 +338,7 @@ public final class Router {
     }
 
     /** Returns what the router has counted since the last call. */
-    public List<Reading> collectReadings() {
+    public List<MeterReading> collectReadings() {
         return core.meter().collect();
     }
 
@@ -357,8 +357,8 @@ public final class Router {
         return transactions.activity();
     }
 
-    Peers peers() {
-        return peers;
+    RemoteRegions remoteRegions() {
+        return remotes;
     }
 
     TriggerRules triggerRules() {
@@ -369,8 +369,8 @@ public final class Router {
         return policies;
     }
 
-    RouterPlace place() {
-        return place;
+    RouterEnvironment environment() {
+        return environment;
     }
 
     Transactions transactions() {
@@ -386,7 +386,7 @@ public final class Router {
     }
 
     /** The run is abandoned, and another one takes its place. */
-    void startAgain(RequestRun run) {
-        core.agenda().next(() -> start(run.arrival(), true));
+    void restart(RequestRun run) {
+        core.taskQueue().next(() -> start(run.arrival(), true));
     }
 }

@@ -26,75 +26,86 @@ import java.util.stream.Collectors;
 
 /** What the requests of one router share. */
 final class RouterCore {
-    private RouterPlace place;
+    private RouterEnvironment environment;
     private List<ClusterNode> storageNodes;
     private Set<NodeId> storageNodeIds;
     private final Deque<Envelope> unsent = new ArrayDeque<>();
-    private final TaskQueue agenda = new TaskQueue();
+    private final TaskQueue taskQueue = new TaskQueue();
     private final CappedPartitions capped = new CappedPartitions();
     private final Backoff backoff;
     private final TrackedAccounts<RetryBudget> retries =
             new TrackedAccounts<>(_ -> new RetryBudget(), _ -> true);
     private final Meter meter = new Meter();
-    private final LocalBuckets allowances;
-    private final Directory directory;
+    private final LocalBuckets localBuckets;
+    private final MetadataCache metadataCache;
     private final NodeHealth storageHealth;
-    private final Attempts asks;
-    private final Attempts reads;
-    private final Attempts writes;
-    private final Attempts parked;
+    private final CallAttempts memDsQueries;
+    private final CallAttempts reads;
+    private final CallAttempts writes;
+    private final CallAttempts parked;
     private final long roundTripNanos;
     private Optional<NodeId> adminLeader = Optional.empty();
     private boolean isOverloaded;
 
-    RouterCore(RouterPlace place, RouterLimits limits, long seed) {
-        this.place = place;
-        this.storageNodes = NodeList.with(NodeRole.STORAGE, place.nodes());
+    RouterCore(RouterEnvironment environment, RouterLimits limits, long seed) {
+        this.environment = environment;
+        this.storageNodes = NodeList.with(NodeRole.STORAGE, environment.nodes());
         this.storageNodeIds = idsOf(storageNodes);
         CallIds ids = new CallIds(seed);
         long suspicionNanos = TimeUnit.MILLISECONDS.toNanos(limits.suspicionMillis());
         backoff = new Backoff(seed);
 
         storageHealth = new NodeHealth(suspicionNanos);
-        asks = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.askMillis()));
-        reads = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.readMillis()));
-        writes = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()));
+        memDsQueries = new CallAttempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.memDsMillis()));
+        reads = new CallAttempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.readMillis()));
+        writes = new CallAttempts(ids, TimeUnit.MILLISECONDS.toNanos(limits.deadlineMillis()));
         int parkedMillis = ReadChanges.WAIT_MILLIS_MAX + 2 * limits.readMillis();
-        parked = new Attempts(ids, TimeUnit.MILLISECONDS.toNanos(parkedMillis));
-        directory = new Directory(place, agenda, this::send, asks, new NodeHealth(suspicionNanos));
-        allowances =
+        parked = new CallAttempts(ids, TimeUnit.MILLISECONDS.toNanos(parkedMillis));
+        metadataCache =
+                new MetadataCache(
+                        environment,
+                        taskQueue,
+                        this::send,
+                        memDsQueries,
+                        new NodeHealth(suspicionNanos));
+        localBuckets =
                 new LocalBuckets(
-                        place.address(), agenda, this::send, this::burstTold, this::lookUp, seed);
-        allowances.setNodes(place.nodes());
+                        environment.address(),
+                        taskQueue,
+                        this::send,
+                        this::onBalance,
+                        this::lookUp,
+                        seed);
+        localBuckets.setNodes(environment.nodes());
         roundTripNanos = limits.roundTripNanos();
-        allowances.expectRoundTrip(roundTripNanos);
+        localBuckets.expectRoundTrip(roundTripNanos);
     }
 
     private void lookUp(LocalBucket idle) {
         TableDescriptor known = idle.spec().table();
         var bucket = idle.spec().bucket();
-        directory.findTable(
+        metadataCache.findTable(
                 known.accountId(),
                 known.name(),
                 table ->
                         table.filter(it ->
                                         it.partitionsByOwner().containsKey(bucket.owner())
-                                                && directory.isSureOf(it))
+                                                && metadataCache.isConfirmed(it))
                                 .map(it -> LocalBucket.Spec.of(throttling(), it, bucket))
                                 .ifPresent(present -> idle.onLimitChanged(present, nowNanos())));
     }
 
-    private void burstTold(LocalBucket.Spec of, double units) {
+    private void onBalance(LocalBucket.Spec of, double units) {
         meter.burstLeft(of.table(), of.bucket().owner(), of.bucket().access(), units);
     }
 
     /** The cluster has other nodes from now on. */
-    void become(RouterPlace present) {
-        place = present;
+    void setEnvironment(RouterEnvironment present) {
+        environment = present;
         storageNodes = NodeList.with(NodeRole.STORAGE, present.nodes());
         storageNodeIds = idsOf(storageNodes);
-        directory.become(present);
-        allowances.setNodes(present.nodes());
+        metadataCache.setEnvironment(present);
+        localBuckets.setNodes(present.nodes());
     }
 
     private static Set<NodeId> idsOf(List<ClusterNode> nodes) {
@@ -115,7 +126,7 @@ final class RouterCore {
     }
 
     Address self() {
-        return place.address();
+        return environment.address();
     }
 
     /** Those that store items, and lead groups: the nearest first. */
@@ -129,11 +140,11 @@ final class RouterCore {
     }
 
     Throttling throttling() {
-        return place.throttling().get();
+        return environment.throttling().get();
     }
 
     int featureLevel() {
-        return place.featureLevel().getAsInt();
+        return environment.featureLevel().getAsInt();
     }
 
     long roundTripNanos() {
@@ -144,24 +155,24 @@ final class RouterCore {
         return capped;
     }
 
-    TaskQueue agenda() {
-        return agenda;
+    TaskQueue taskQueue() {
+        return taskQueue;
     }
 
     long nowNanos() {
-        return agenda.nowNanos();
+        return taskQueue.nowNanos();
     }
 
     Meter meter() {
         return meter;
     }
 
-    LocalBuckets allowances() {
-        return allowances;
+    LocalBuckets localBuckets() {
+        return localBuckets;
     }
 
-    Directory directory() {
-        return directory;
+    MetadataCache metadataCache() {
+        return metadataCache;
     }
 
     NodeHealth storageHealth() {
@@ -179,14 +190,14 @@ final class RouterCore {
 
     /** Hands over what was sent, in its order. */
     void flush(Consumer<Envelope> network) {
-        directory.sent();
+        metadataCache.onFlushed();
         for (Envelope next = unsent.poll(); next != null; next = unsent.poll()) {
             network.accept(next);
         }
     }
 
     void backOff(int earlierWaits, Runnable then) {
-        agenda.after(backoff.nanos(earlierWaits), then);
+        taskQueue.after(backoff.nanos(earlierWaits), then);
     }
 
     /** A read whose time is over goes on waiting for its answer, as long as a write does. */
@@ -194,22 +205,22 @@ final class RouterCore {
         writes.resume(callId, node, caller, nowNanos());
     }
 
-    Attempts partitionAttempts(boolean write) {
+    CallAttempts partitionAttempts(boolean write) {
         return write ? writes : reads;
     }
 
     /** The reads that wait at a leader for a record. They need no ticks until they time out. */
-    Attempts parkedAttempts() {
+    CallAttempts parkedAttempts() {
         return parked;
     }
 
-    Attempts adminAttempts(boolean mayTakeLong) {
+    CallAttempts adminAttempts(boolean mayTakeLong) {
         return mayTakeLong ? writes : reads;
     }
 
     /** The call that waits for an answer under this identifier, which then waits no more. */
-    Optional<Attempts.Owner> endAttempt(long callId) {
-        Attempts.Owner owner = reads.end(callId);
+    Optional<CallAttempts.Owner> endAttempt(long callId) {
+        CallAttempts.Owner owner = reads.end(callId);
         owner = owner != null ? owner : writes.end(callId);
         return Optional.ofNullable(owner != null ? owner : parked.end(callId));
     }
@@ -218,16 +229,16 @@ final class RouterCore {
     long idleNanos(long nowNanos) {
         return attempts() > parked.size()
                 ? 0
-                : Math.min(agenda.idleNanos(nowNanos), parked.idleNanos(nowNanos));
+                : Math.min(taskQueue.idleNanos(nowNanos), parked.idleNanos(nowNanos));
     }
 
     /** Messages that wait for their answers. */
     int attempts() {
-        return asks.size() + reads.size() + writes.size() + parked.size();
+        return memDsQueries.size() + reads.size() + writes.size() + parked.size();
     }
 
     void expireAttempts() {
-        asks.expire(nowNanos());
+        memDsQueries.expire(nowNanos());
         reads.expire(nowNanos());
         writes.expire(nowNanos());
         parked.expire(nowNanos());
@@ -235,16 +246,16 @@ final class RouterCore {
 
     void lost(long callId) {
         if (!reads.lost(callId) && !writes.lost(callId) && !parked.lost(callId)) {
-            asks.lost(callId);
+            memDsQueries.lost(callId);
         }
     }
 
     void giveUp(NodeId node, long sentUntilNanos) {
-        asks.giveUp(node, sentUntilNanos);
+        memDsQueries.giveUp(node, sentUntilNanos);
         reads.giveUp(node, sentUntilNanos);
         writes.giveUp(node, sentUntilNanos);
         parked.giveUp(node, sentUntilNanos);
-        allowances.disconnected(node);
+        localBuckets.disconnected(node);
     }
 
     Optional<NodeId> adminLeader() {
@@ -257,7 +268,7 @@ final class RouterCore {
 
     /** Whether a replica elsewhere is asked as cheaply as one on the router's own node. */
     boolean allNodesAreNear() {
-        return place.inOneProcess();
+        return environment.inOneProcess();
     }
 
     /** Adds the nodes of storage replicas: this node, its zone, the others. */

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * @param deadlineMillis what a request may take. It is above the time in which a group gets a new
  *     leader (about 2.5 s), so that requests ride that out. At the bound: ServiceUnavailable if
  *     nothing was done, else InternalServerError
- * @param askMillis what a MemDS node may take before another one is asked
+ * @param memDsMillis what a MemDS node may take before another one is asked
  * @param readMillis what a replica may take for a read before another one is asked. A write is
  *     waited for until the deadline, since it is not tried again unless nothing was done
  * @param suspicionMillis how long a node that did not answer is only asked when there is no other
@@ -18,14 +18,14 @@ import java.util.concurrent.TimeUnit;
  */
 public record RouterLimits(
         int deadlineMillis,
-        int askMillis,
+        int memDsMillis,
         int readMillis,
         int suspicionMillis,
         int roundTripMillis) {
     public static final RouterLimits DEFAULT = across(0);
 
     /** Asks of MemDS in flight. At the bound a hit is used without asking, and a miss waits. */
-    static final int MAX_ASKS = 65_536;
+    static final int MAX_MEMDS_QUERIES = 65_536;
 
     /** At the bound the least recently used one is forgotten. */
     static final int MAX_CACHED_TABLES = 10_000;

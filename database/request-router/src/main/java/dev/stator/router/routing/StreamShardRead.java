@@ -19,7 +19,7 @@ import dev.stator.replication.Invariants;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.router.operations.context.ShardReadRules;
-import dev.stator.router.operations.context.ShardReadRules.UnknownRest;
+import dev.stator.router.operations.context.ShardReadRules.MissingTail;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,17 +48,17 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * A page vouches only for the entries up to its {@code readToLsn}. If no node vouches for the rest
- * of a closed shard, {@link UnknownRest} says what that means.
+ * of a closed shard, {@link MissingTail} says what that means.
  *
  * <p>An answer that comes after its call has timed out serves the next round. Without this, a node
  * whose reads all take too long would serve them for nobody.
  */
-final class StreamShardRead implements Question, ReplicaCaller {
+final class StreamShardRead implements PendingCall, ReplicaCaller {
     /**
      * A node that has been silent for this long is not waited for. An exact reader must continue
      * within the 15 minutes for which its iterator is valid, or begin again.
      */
-    private static final long GONE_NANOS = TimeUnit.MINUTES.toNanos(15);
+    private static final long DEAD_AFTER_NANOS = TimeUnit.MINUTES.toNanos(15);
 
     /** Receives the outcome of a read, exactly once. */
     interface Receiver {
@@ -70,7 +70,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
         void failed(ApiError error);
     }
 
-    private record Call(NodeId node, ReadChanges wanted) {}
+    private record NodeCall(NodeId node, ReadChanges wanted) {}
 
     private final RouterCore core;
     private final WaitingClient client;
@@ -88,21 +88,21 @@ final class StreamShardRead implements Question, ReplicaCaller {
     private final Receiver receiver;
 
     /** The request that every node gets while pages are gathered. */
-    private ReadChanges gathered;
+    private ReadChanges gatherRequest;
 
-    private final List<NodeId> asked = new ArrayList<>();
+    private final List<NodeId> tried = new ArrayList<>();
 
     /** The nodes whose pages were gathered. */
-    private final List<NodeId> heard = new ArrayList<>();
+    private final List<NodeId> gatheredFrom = new ArrayList<>();
 
     /** The calls that have timed out, with their answers once these are here. Never iterated. */
-    private final Map<Call, Optional<ToReadChanges>> late = new HashMap<>();
+    private final Map<NodeCall, Optional<ToReadChanges>> late = new HashMap<>();
 
     private @Nullable ChangesRead best;
     private long callId;
-    private String obstacle = "its leader has not answered";
+    private String lastReason = "its leader has not answered";
     private boolean gathering;
-    private int strangers;
+    private int notHereAnswers;
     private int waits;
     private boolean ended;
 
@@ -120,7 +120,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
                 core.featureLevel() < FeatureLevel.WAITING_READS ? request.plain() : request;
         this.request = allowed.from(request.afterLsn(), 0);
         this.waitMillis = allowed.waitMillis();
-        this.gathered = this.request;
+        this.gatherRequest = this.request;
         this.rules = rules;
         this.receiver = receiver;
         for (Member member : Members.of(partition)) {
@@ -136,10 +136,10 @@ final class StreamShardRead implements Question, ReplicaCaller {
     }
 
     void start() {
-        asked.clear();
+        tried.clear();
         best = null;
-        strangers = 0;
-        heard.clear();
+        notHereAnswers = 0;
+        gatheredFrom.clear();
         gathering = false;
         callNext();
     }
@@ -148,11 +148,11 @@ final class StreamShardRead implements Question, ReplicaCaller {
         NodeId next = next();
         if (next != null) {
             call(next);
-        } else if (!gathering && !isOpen() && (strangers > 0 || areMembersGone())) {
+        } else if (!gathering && !isOpen() && (notHereAnswers > 0 || areMembersGone())) {
             gather(request.untilLsn());
-        } else if (best != null && !isAwaited(best)) {
+        } else if (best != null && !mustWait(best)) {
             ended = true;
-            receiver.answered(isRestUnknown(best) ? restOf(best) : best, 0);
+            receiver.answered(isTailMissing(best) ? resolveTail(best) : best, 0);
         } else {
             core.backOff(waits++, this::retry);
         }
@@ -173,7 +173,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
     private @Nullable NodeId next() {
         NodeId suspect = null;
         for (NodeId member : members) {
-            if (asked.contains(member)) {
+            if (tried.contains(member)) {
                 continue;
             }
             if (core.storageHealth().mayTry(member, core.nowNanos())) {
@@ -183,16 +183,16 @@ final class StreamShardRead implements Question, ReplicaCaller {
         }
         boolean asksOthers =
                 gathering
-                        ? best == null ? areMembersGone() : lacks(best) || isRestUnknown(best)
-                        : strangers > 0 && isOpen();
+                        ? best == null ? areMembersGone() : hasGap(best) || isTailMissing(best)
+                        : notHereAnswers > 0 && isOpen();
         if (asksOthers) {
             for (NodeId other : others) {
-                if (!asked.contains(other) && core.storageHealth().mayTry(other, core.nowNanos())) {
+                if (!tried.contains(other) && core.storageHealth().mayTry(other, core.nowNanos())) {
                     return other;
                 }
             }
         }
-        return best == null || best.isEmpty() || lacks(best) ? suspect : null;
+        return best == null || best.isEmpty() || hasGap(best) ? suspect : null;
     }
 
     /** Returns whether the shard may still grow. Only a leader can then say what belongs to it. */
@@ -200,54 +200,55 @@ final class StreamShardRead implements Question, ReplicaCaller {
         return request.untilLsn() == StreamBounds.OPEN;
     }
 
-    private boolean lacks(ChangesRead page) {
+    private boolean hasGap(ChangesRead page) {
         return page.missingToLsn() > request.afterLsn();
     }
 
     /** Returns whether a node that currently does not answer may have what the page lacks. */
-    private boolean isAwaited(ChangesRead page) {
+    private boolean mustWait(ChangesRead page) {
         boolean waits =
-                lacks(page)
-                        ? rules.isPatient()
-                        : isRestUnknown(page) && rules.unknownRest() == UnknownRest.LOST;
-        return waits && isAnySilent();
+                hasGap(page)
+                        ? rules.awaitsUnresponsive()
+                        : isTailMissing(page) && rules.missingTail() == MissingTail.LOST;
+        return waits && isAnyUnresponsive();
     }
 
     /** A deleted table keeps its list of members, also when their nodes have left the cluster. */
     private boolean areMembersGone() {
-        return rules.unknownRest() == UnknownRest.LOST
+        return rules.missingTail() == MissingTail.LOST
                 && members.stream()
-                        .allMatch(member -> !heard.contains(member) && !isSilent(member));
+                        .allMatch(member ->
+                                !gatheredFrom.contains(member) && !isUnresponsive(member));
     }
 
-    private boolean isAnySilent() {
-        return members.stream().anyMatch(this::isSilent)
-                || others.stream().anyMatch(this::isSilent);
+    private boolean isAnyUnresponsive() {
+        return members.stream().anyMatch(this::isUnresponsive)
+                || others.stream().anyMatch(this::isUnresponsive);
     }
 
-    private boolean isSilent(NodeId node) {
-        return !heard.contains(node)
-                && core.storageHealth().silentNanos(node, core.nowNanos()) < GONE_NANOS;
+    private boolean isUnresponsive(NodeId node) {
+        return !gatheredFrom.contains(node)
+                && core.storageHealth().unresponsiveNanos(node, core.nowNanos()) < DEAD_AFTER_NANOS;
     }
 
     /** Returns whether the shard is closed, and the page says nothing about what is left of it. */
-    private boolean isRestUnknown(ChangesRead page) {
-        return !isOpen() && !tells(page) && !lacks(page);
+    private boolean isTailMissing(ChangesRead page) {
+        return !isOpen() && !advances(page) && !hasGap(page);
     }
 
-    private ChangesRead restOf(ChangesRead page) {
-        return switch (rules.unknownRest()) {
+    private ChangesRead resolveTail(ChangesRead page) {
+        return switch (rules.missingTail()) {
             case PENDING -> page;
             case LOST -> {
                 Invariants.check(
-                        !isAnySilent(),
+                        !isAnyUnresponsive(),
                         "records count as lost only if no node is left to ask",
                         group,
-                        heard);
+                        gatheredFrom);
                 yield new ChangesRead(List.of(), page.readToLsn(), request.untilLsn());
             }
             case EMPTY ->
-                    heard.containsAll(members)
+                    gatheredFrom.containsAll(members)
                             ? new ChangesRead(List.of(), request.untilLsn(), 0)
                             : page;
         };
@@ -256,15 +257,15 @@ final class StreamShardRead implements Question, ReplicaCaller {
     /** Asks the nodes for their changes, up to an LSN that is known to belong to the shard. */
     private void gather(long untilLsn) {
         gathering = true;
-        obstacle = "no node has answered that has all records";
-        gathered = request.ofNode(untilLsn);
-        asked.clear();
+        lastReason = "no node has answered that has all records";
+        gatherRequest = request.ofNode(untilLsn);
+        tried.clear();
         callNext();
     }
 
     private void call(NodeId target) {
-        asked.add(target);
-        Call call = callOf(target);
+        tried.add(target);
+        NodeCall call = callOf(target);
         Optional<ToReadChanges> answer = late.getOrDefault(call, Optional.empty());
         if (answer.isPresent()) {
             answered(target, answer.get());
@@ -277,8 +278,8 @@ final class StreamShardRead implements Question, ReplicaCaller {
         }
     }
 
-    private Call callOf(NodeId target) {
-        return new Call(target, gathering ? gathered : request);
+    private NodeCall callOf(NodeId target) {
+        return new NodeCall(target, gathering ? gatherRequest : request);
     }
 
     private void send(NodeId target, ReadChanges wanted) {
@@ -286,7 +287,8 @@ final class StreamShardRead implements Question, ReplicaCaller {
                 new Envelope(
                         core.self(),
                         Address.storage(target),
-                        new PartitionCall(callId, group, wanted, client.at(core.nowNanos()))));
+                        new PartitionCall(
+                                callId, group, wanted, client.tenantAt(core.nowNanos()))));
     }
 
     @Override
@@ -296,10 +298,10 @@ final class StreamShardRead implements Question, ReplicaCaller {
             return;
         }
         switch (response) {
-            case ChangesRead page when !gathering && !lacks(page) -> {
+            case ChangesRead page when !gathering && !hasGap(page) -> {
                 ended = true;
                 if (mayPark(page)) {
-                    new Parked(page).call(from);
+                    new ParkedRead(page).call(from);
                 } else {
                     receiver.answered(page, 0);
                 }
@@ -310,10 +312,10 @@ final class StreamShardRead implements Question, ReplicaCaller {
             }
             case ChangesRead page -> {
                 if (gathering) {
-                    heard.add(from);
+                    gatheredFrom.add(from);
                 }
                 if (best == null
-                        || ((tells(page) || members.contains(from)) && isBetter(page, best))) {
+                        || ((advances(page) || members.contains(from)) && isBetter(page, best))) {
                     best = page;
                 }
                 if (gathering) {
@@ -323,10 +325,10 @@ final class StreamShardRead implements Question, ReplicaCaller {
                 }
             }
             case PartitionResponse.NotLeader(Optional<NodeId> leader)
-                    when leader.isPresent() && !asked.contains(leader.get()) ->
+                    when leader.isPresent() && !tried.contains(leader.get()) ->
                     call(leader.get());
             case PartitionResponse.NotHere _ -> {
-                strangers++;
+                notHereAnswers++;
                 callNext();
             }
             case PartitionResponse.Overloaded _ -> {
@@ -346,11 +348,11 @@ final class StreamShardRead implements Question, ReplicaCaller {
     }
 
     /** The second call to a leader that had no record. */
-    private final class Parked implements ReplicaCaller {
+    private final class ParkedRead implements ReplicaCaller {
         private final ChangesRead empty;
         private final long sinceNanos = core.nowNanos();
 
-        Parked(ChangesRead empty) {
+        ParkedRead(ChangesRead empty) {
             this.empty = empty;
         }
 
@@ -364,7 +366,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
             core.storageHealth().answered(from);
             end(
                     switch (response) {
-                        case ChangesRead page when !lacks(page) -> page;
+                        case ChangesRead page when !hasGap(page) -> page;
                         case StreamShardEnded over -> over;
                         default -> empty;
                     });
@@ -385,7 +387,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
      * Returns false for the page of a node that was never a member, or whose changes end at the
      * reader's position.
      */
-    private boolean tells(ChangesRead page) {
+    private boolean advances(ChangesRead page) {
         return !page.isEmpty() || page.readToLsn() > request.afterLsn();
     }
 
@@ -397,9 +399,9 @@ final class StreamShardRead implements Question, ReplicaCaller {
      * and then the one that reaches further.
      */
     private boolean isBetter(ChangesRead page, ChangesRead than) {
-        boolean goesOn = tells(page) && !lacks(page);
-        if (goesOn != (tells(than) && !lacks(than))) {
-            return goesOn;
+        boolean continues = advances(page) && !hasGap(page);
+        if (continues != (advances(than) && !hasGap(than))) {
+            return continues;
         }
         if (precedes(page, than) != precedes(than, page)) {
             return precedes(page, than);
@@ -407,8 +409,8 @@ final class StreamShardRead implements Question, ReplicaCaller {
         if (page.isEmpty() != than.isEmpty()) {
             return than.isEmpty();
         }
-        if (lacks(page) != lacks(than) && rules.unknownRest() != UnknownRest.PENDING) {
-            return lacks(page);
+        if (hasGap(page) != hasGap(than) && rules.missingTail() != MissingTail.PENDING) {
+            return hasGap(page);
         }
         return page.missingToLsn() != than.missingToLsn()
                 ? page.missingToLsn() < than.missingToLsn()
@@ -433,9 +435,9 @@ final class StreamShardRead implements Question, ReplicaCaller {
     }
 
     private final class LateRead implements ReplicaCaller {
-        private final Call call;
+        private final NodeCall call;
 
-        LateRead(Call call) {
+        LateRead(NodeCall call) {
             this.call = call;
             late.putIfAbsent(call, Optional.empty());
         }
@@ -461,7 +463,7 @@ final class StreamShardRead implements Question, ReplicaCaller {
     public void expire() {
         if (!ended) {
             ended = true;
-            receiver.failed(Failures.noReplica(obstacle));
+            receiver.failed(RouterErrors.noReplica(lastReason));
         }
     }
 }

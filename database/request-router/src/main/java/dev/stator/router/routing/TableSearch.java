@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Looks a table up until MemDS answers. */
-final class TableSearch implements Question, Directory.Found<TableDescriptor> {
+final class TableSearch implements PendingCall, MetadataCache.Callback<TableDescriptor> {
     private final RouterCore core;
     private final String accountId;
     private final String tableName;
@@ -28,7 +28,7 @@ final class TableSearch implements Question, Directory.Found<TableDescriptor> {
     }
 
     void start() {
-        core.directory().findTable(accountId, tableName, this);
+        core.metadataCache().findTable(accountId, tableName, this);
     }
 
     @Override

@@ -4,10 +4,10 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
-import dev.stator.router.routing.RequestRun.Answer;
-import dev.stator.router.transactions.Client;
+import dev.stator.router.routing.RequestRun.Completion;
 import dev.stator.router.transactions.ReadOutcome;
 import dev.stator.router.transactions.ReadTransaction;
+import dev.stator.router.transactions.TransactionCaller;
 import dev.stator.router.transactions.TransactionPort.Reply;
 import dev.stator.router.transactions.Transactions;
 import dev.stator.router.transactions.WriteOutcome;
@@ -22,58 +22,61 @@ import java.util.function.Consumer;
 final class TransactionCall {
     private final RouterCore core;
     private final RequestRun run;
-    private final RequestTolls tolls;
+    private final RequestCapacity capacity;
     private final Transactions transactions;
     private final RoutedTransactions calls;
 
     TransactionCall(
             RouterCore core,
             RequestRun run,
-            RequestTolls tolls,
+            RequestCapacity capacity,
             Transactions transactions,
             RoutedTransactions calls) {
         this.core = core;
         this.run = run;
-        this.tolls = tolls;
+        this.capacity = capacity;
         this.transactions = transactions;
         this.calls = calls;
     }
 
-    void write(WriteTransaction transaction, Answer<WriteOutcome> answer) {
+    void write(WriteTransaction transaction, Completion<WriteOutcome> answer) {
         DetachedWait<WriteOutcome> wait =
                 new DetachedWait<>(
                         answer,
-                        new WriteOutcome.Failed(Failures.TRANSACTION_OUTCOME_UNKNOWN, false));
-        if (answer.awaits(wait)) {
+                        new WriteOutcome.Failed(RouterErrors.TRANSACTION_OUTCOME_UNKNOWN, false));
+        if (answer.register(wait)) {
             run.notePossibleWrite();
-            TransactionToll toll = TransactionToll.of(core, tolls, transaction);
-            Client client = new TransactionClient(toll);
-            Consumer<WriteOutcome> done = outcome -> wait.accept(toll.ended(outcome));
-            toll.admit(
+            TransactionCapacity transactionCapacity =
+                    TransactionCapacity.of(core, capacity, transaction);
+            TransactionCaller client = new RequestClient(transactionCapacity);
+            Consumer<WriteOutcome> done =
+                    outcome -> wait.accept(transactionCapacity.ended(outcome));
+            transactionCapacity.admit(
                     () -> transactions.write(transaction, client, done),
-                    errors -> wait.accept(TransactionToll.canceled(errors)));
+                    errors -> wait.accept(TransactionCapacity.canceled(errors)));
         }
     }
 
-    void read(ReadTransaction transaction, Answer<ReadOutcome> answer) {
+    void read(ReadTransaction transaction, Completion<ReadOutcome> answer) {
         DetachedWait<ReadOutcome> wait =
-                new DetachedWait<>(answer, new ReadOutcome.Failed(Failures.NO_ANSWER_IN_TIME));
-        if (answer.awaits(wait)) {
-            TransactionToll toll = TransactionToll.of(core, tolls, transaction);
-            Client client = new TransactionClient(toll);
-            Consumer<ReadOutcome> done = outcome -> wait.accept(toll.ended(outcome));
-            toll.admit(
+                new DetachedWait<>(answer, new ReadOutcome.Failed(RouterErrors.NO_ANSWER_IN_TIME));
+        if (answer.register(wait)) {
+            TransactionCapacity transactionCapacity =
+                    TransactionCapacity.of(core, capacity, transaction);
+            TransactionCaller client = new RequestClient(transactionCapacity);
+            Consumer<ReadOutcome> done = outcome -> wait.accept(transactionCapacity.ended(outcome));
+            transactionCapacity.admit(
                     () -> transactions.read(transaction, client, done),
                     errors -> wait.accept(new ReadOutcome.Throttled(errors)));
         }
     }
 
     /** This request as the client of a transaction. */
-    private final class TransactionClient implements Client {
-        private final TransactionToll toll;
+    private final class RequestClient implements TransactionCaller {
+        private final TransactionCapacity transactionCapacity;
 
-        TransactionClient(TransactionToll toll) {
-            this.toll = toll;
+        RequestClient(TransactionCapacity transactionCapacity) {
+            this.transactionCapacity = transactionCapacity;
         }
 
         @Override
@@ -88,7 +91,8 @@ final class TransactionCall {
                 PartitionRequest<?> request,
                 Consumer<Reply> then) {
             if (!waits()) {
-                core.agenda().next(() -> then.accept(new Reply.Failed(Failures.GIVEN_UP, true)));
+                core.taskQueue()
+                        .next(() -> then.accept(new Reply.Failed(RouterErrors.GIVEN_UP, true)));
                 return;
             }
             calls.callForClient(
@@ -99,13 +103,13 @@ final class TransactionCall {
                     new RoutedTransactions.ClientReceiver() {
                         @Override
                         public void accept(Reply reply) {
-                            toll.note(table, key, reply);
+                            transactionCapacity.onReply(table, key, reply);
                             then.accept(reserved(reply));
                         }
 
                         @Override
                         public void overCap() {
-                            toll.overCap(table, key);
+                            transactionCapacity.overCap(table, key);
                         }
                     });
         }

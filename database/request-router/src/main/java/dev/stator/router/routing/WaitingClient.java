@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 record WaitingClient(
         long account, long deadlineNanos, RetryBudget retries, @Nullable CallOwner requester) {
     /** Returns what a call says of its client. The time left is at least one millisecond. */
-    Tenant at(long nowNanos) {
+    Tenant tenantAt(long nowNanos) {
         long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);
         return new Tenant(account, Math.clamp(leftMillis, 1, Integer.MAX_VALUE));
     }

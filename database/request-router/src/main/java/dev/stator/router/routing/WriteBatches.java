@@ -43,7 +43,7 @@ final class WriteBatches {
             return;
         }
         TableId table = call.table();
-        Optional<GroupId> group = core.directory().cachedGroup(table, write.key());
+        Optional<GroupId> group = core.metadataCache().cachedGroup(table, write.key());
         if (group.isEmpty()) {
             call.startForClient(client);
             return;
@@ -101,7 +101,7 @@ final class WriteBatches {
         @Override
         public void served(BatchAnswered response, PartitionRoute route) {
             if (response.answers().size() != calls.size()) {
-                failed(Failures.INTERNAL, false);
+                failed(RouterErrors.INTERNAL, false);
                 return;
             }
             for (int i = 0; i < calls.size(); i++) {
@@ -115,7 +115,7 @@ final class WriteBatches {
         }
 
         @Override
-        public void gone() {
+        public void tableDeleted() {
             calls.forEach(call -> call.found(Optional.empty()));
         }
     }

@@ -12,7 +12,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.items.TransactionId;
-import dev.stator.router.transactions.WriteOutcome.Sizes;
+import dev.stator.router.transactions.WriteOutcome.ItemSizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +45,7 @@ public record LedgerRecord(
         long changedMillis,
         Bytes fingerprint,
         List<Participant> items,
-        List<Sizes> sizes) {
+        List<ItemSizes> sizes) {
     static final String KEY = "transaction";
     static final String ATTEMPT = "attempt";
     static final String STATE = "state";
@@ -71,7 +71,7 @@ public record LedgerRecord(
     /** An item of the transaction. */
     public record Participant(TableId table, PlacementKey key) {}
 
-    LedgerRecord committed(List<Sizes> itsSizes, long nowMillis) {
+    LedgerRecord committed(List<ItemSizes> itsSizes, long nowMillis) {
         return new LedgerRecord(
                 key, attempt, State.COMMITTED, nowMillis, fingerprint, items, itsSizes);
     }
@@ -149,7 +149,7 @@ public record LedgerRecord(
     private Bytes encodeSizes() {
         BinaryWriter writer = new BinaryWriter();
         writer.writeVarint(sizes.size());
-        for (Sizes size : sizes) {
+        for (ItemSizes size : sizes) {
             writer.writeVarint(size.beforeBytes());
             writer.writeVarint(size.afterBytes());
         }
@@ -191,10 +191,10 @@ public record LedgerRecord(
         return items;
     }
 
-    private static List<Sizes> decodeSizes(BinaryReader reader) {
-        List<Sizes> sizes = new ArrayList<>();
+    private static List<ItemSizes> decodeSizes(BinaryReader reader) {
+        List<ItemSizes> sizes = new ArrayList<>();
         for (int left = reader.readCount(2); left > 0; left--) {
-            sizes.add(new Sizes(reader.readVarint32(), reader.readVarint32()));
+            sizes.add(new ItemSizes(reader.readVarint32(), reader.readVarint32()));
         }
         reader.expectEnd();
         return sizes;

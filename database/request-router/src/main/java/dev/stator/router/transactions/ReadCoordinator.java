@@ -7,7 +7,7 @@ import dev.stator.protocol.items.PartitionResponse.Conflict;
 import dev.stator.protocol.items.PartitionResponse.GotVersion;
 import dev.stator.protocol.items.PartitionResponse.Refused;
 import dev.stator.router.transactions.LedgerRecord.Participant;
-import dev.stator.router.transactions.ReadOutcome.Got;
+import dev.stator.router.transactions.ReadOutcome.ItemResult;
 import dev.stator.router.transactions.ReadTransaction.Read;
 import dev.stator.router.transactions.TransactionPort.Reply;
 import java.util.ArrayList;
@@ -29,20 +29,20 @@ final class ReadCoordinator {
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final TransactionPort port;
-    private final Recovery recovery;
+    private final TransactionRecovery recovery;
     private final ReadTransaction transaction;
-    private final Client client;
+    private final TransactionCaller client;
     private final Consumer<ReadOutcome> then;
     private List<GotVersion> before = List.of();
     private List<@Nullable Reply> replies = new ArrayList<>();
-    private int open;
+    private int pending;
     private int rounds;
 
     ReadCoordinator(
             TransactionPort port,
-            Recovery recovery,
+            TransactionRecovery recovery,
             ReadTransaction transaction,
-            Client client,
+            TransactionCaller client,
             Consumer<ReadOutcome> then) {
         this.port = port;
         this.recovery = recovery;
@@ -54,7 +54,7 @@ final class ReadCoordinator {
     void start() {
         rounds++;
         replies = new ArrayList<>();
-        open = transaction.reads().size();
+        pending = transaction.reads().size();
         for (int i = 0; i < transaction.reads().size(); i++) {
             replies.add(null);
         }
@@ -65,17 +65,17 @@ final class ReadCoordinator {
                     read.table().id(),
                     read.key(),
                     new PartitionRequest.ReadVersion(read.key(), read.projection()),
-                    reply -> got(item, reply));
+                    reply -> onReply(item, reply));
         }
     }
 
-    private void got(int item, Reply reply) {
+    private void onReply(int item, Reply reply) {
         replies.set(item, reply);
         if (reply instanceof Reply.Served(Conflict conflict) && conflict.stalled()) {
             Read read = transaction.reads().get(item);
             recovery.resolve(new Participant(read.table().id(), read.key()), conflict.with());
         }
-        if (--open == 0) {
+        if (--pending == 0) {
             roundDone();
         }
     }
@@ -111,12 +111,12 @@ final class ReadCoordinator {
         }
         if (versions.size() < replies.size()) {
             before = List.of();
-            againOrConflict(conflicts);
+            retryOrCancel(conflicts);
         } else if (isSame(versions)) {
             then.accept(
-                    new ReadOutcome.Read(
+                    new ReadOutcome.Succeeded(
                             versions.stream()
-                                    .map(each -> new Got(each.item(), each.sizeBytes()))
+                                    .map(each -> new ItemResult(each.item(), each.sizeBytes()))
                                     .toList()));
         } else {
             List<Boolean> changed = changedSince(versions);
@@ -129,7 +129,7 @@ final class ReadCoordinator {
         }
     }
 
-    private void againOrConflict(List<Boolean> conflicts) {
+    private void retryOrCancel(List<Boolean> conflicts) {
         if (rounds < ROUNDS_MAX) {
             port.after(WAIT_NANOS * rounds, this::start);
         } else {

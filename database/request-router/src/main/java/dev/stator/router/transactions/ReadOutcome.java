@@ -8,8 +8,8 @@ import java.util.Optional;
 /** What became of a {@link ReadTransaction}. */
 public sealed interface ReadOutcome {
     /** One for each read, in their order. */
-    record Read(List<Got> items) implements ReadOutcome {
-        public Read {
+    record Succeeded(List<ItemResult> items) implements ReadOutcome {
+        public Succeeded {
             items = List.copyOf(items);
         }
     }
@@ -36,5 +36,5 @@ public sealed interface ReadOutcome {
      * @param item after the projection
      * @param sizeBytes before the projection; zero where there is no item
      */
-    record Got(Optional<Item> item, int sizeBytes) {}
+    record ItemResult(Optional<Item> item, int sizeBytes) {}
 }

@@ -11,7 +11,7 @@ final class TransactionClock {
     static final long TOKEN_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     /** Clocks that work differ by less, from each other and from the monotonic clock. */
-    private static final long WRONG_MILLIS = TimeUnit.SECONDS.toMillis(20);
+    private static final long SKEW_MILLIS_MAX = TimeUnit.SECONDS.toMillis(20);
 
     /** Timestamps rise from one to the next unless the clock goes back by more than this. */
     private static final long SET_BACK_MICROS = TimeUnit.SECONDS.toMicros(1);
@@ -20,9 +20,9 @@ final class TransactionClock {
 
     private final TransactionPort port;
     private long lastMicros;
-    private boolean hasLooked;
-    private long lookedAtMillis;
-    private long lookedAtNanos;
+    private boolean hasChecked;
+    private long checkedAtMillis;
+    private long checkedAtNanos;
     private boolean keepsTokens;
     private long jumpedAtNanos;
 
@@ -44,33 +44,33 @@ final class TransactionClock {
     }
 
     /** Compares the wall clock with the monotonic one, to notice a jump ahead. */
-    void look() {
+    void checkForJump() {
         long millis = port.wallMillis();
         long nanos = port.nowNanos();
-        long passedMillis = TimeUnit.NANOSECONDS.toMillis(nanos - lookedAtNanos);
-        if (hasLooked && millis - lookedAtMillis - passedMillis > WRONG_MILLIS) {
+        long passedMillis = TimeUnit.NANOSECONDS.toMillis(nanos - checkedAtNanos);
+        if (hasChecked && millis - checkedAtMillis - passedMillis > SKEW_MILLIS_MAX) {
             keepsTokens = true;
             jumpedAtNanos = nanos;
         } else if (nanos - jumpedAtNanos > TimeUnit.MILLISECONDS.toNanos(TOKEN_MILLIS)) {
             keepsTokens = false;
         }
-        hasLooked = true;
-        lookedAtMillis = millis;
-        lookedAtNanos = nanos;
+        hasChecked = true;
+        checkedAtMillis = millis;
+        checkedAtNanos = nanos;
     }
 
     /**
      * Returns the time before which a transaction must have ended for its token to count no more.
      * After a jump ahead all tokens look old, so none expires until they really are.
      */
-    long tokensUntilMillis() {
-        look();
-        return keepsTokens ? 0 : lookedAtMillis - TOKEN_MILLIS;
+    long tokenCutoffMillis() {
+        checkForJump();
+        return keepsTokens ? 0 : checkedAtMillis - TOKEN_MILLIS;
     }
 
     /** Whether a record has not changed for so long, or a clock that was far ahead has dated it. */
-    boolean hasRested(LedgerRecord record, long millis) {
+    boolean isUnchangedFor(LedgerRecord record, long millis) {
         long ageMillis = port.wallMillis() - record.changedMillis();
-        return ageMillis >= millis || ageMillis < -WRONG_MILLIS;
+        return ageMillis >= millis || ageMillis < -SKEW_MILLIS_MAX;
     }
 }

@@ -48,23 +48,23 @@ public final class TransactionLedger {
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** How often a call has failed, and whether another try is of use. */
-    private record Tries(int made, BooleanSupplier isWanted) {}
+    private record RetryState(int failures, BooleanSupplier isWanted) {}
 
     private final TransactionPort port;
     private @Nullable TableId table;
 
     /** What came of a change of a record. */
-    sealed interface Result {
-        record Done() implements Result {}
+    sealed interface ChangeResult {
+        record Done() implements ChangeResult {}
 
         /**
          * The condition did not hold.
          *
          * @param present the record as it is; empty where there is none
          */
-        record Otherwise(Optional<LedgerRecord> present) implements Result {}
+        record ConditionFailed(Optional<LedgerRecord> present) implements ChangeResult {}
 
-        record Unreachable(ApiError error) implements Result {}
+        record Unreachable(ApiError error) implements ChangeResult {}
     }
 
     TransactionLedger(TransactionPort port) {
@@ -95,9 +95,9 @@ public final class TransactionLedger {
      */
     void begin(
             LedgerRecord record,
-            long tokensUntilMillis,
+            long tokenCutoffMillis,
             BooleanSupplier isWanted,
-            Consumer<Result> then) {
+            Consumer<ChangeResult> then) {
         Condition notOwn = new Condition.Not(isOf(record));
         Condition free =
                 new Condition.Or(
@@ -106,7 +106,7 @@ public final class TransactionLedger {
                                 new Condition.And(
                                         List.of(
                                                 is(State.FINISHED),
-                                                changedBefore(tokensUntilMillis),
+                                                changedBefore(tokenCutoffMillis),
                                                 notOwn)),
                                 new Condition.And(List.of(isOf(record), is(State.BEGUN)))));
         change(record.key(), new Change.Put(record.toItem()), free, isWanted, then);
@@ -116,7 +116,7 @@ public final class TransactionLedger {
      * Keeps a canceled transaction under a key of its own as well: whoever looks after the ledger
      * still finds the names of its items, and the token is free for {@link #beginAfter}.
      */
-    void setAside(LedgerRecord canceled, Consumer<Result> then) {
+    void copyToOwnKey(LedgerRecord canceled, Consumer<ChangeResult> then) {
         Condition own =
                 new Condition.Or(
                         List.of(
@@ -126,7 +126,7 @@ public final class TransactionLedger {
     }
 
     /** Writes that a transaction begins in the place of a canceled one, which is set aside. */
-    void beginAfter(LedgerRecord canceled, LedgerRecord record, Consumer<Result> then) {
+    void beginAfter(LedgerRecord canceled, LedgerRecord record, Consumer<ChangeResult> then) {
         Condition free =
                 new Condition.Or(
                         List.of(
@@ -136,7 +136,7 @@ public final class TransactionLedger {
     }
 
     /** Takes the decision, or notes it once more. */
-    void decide(LedgerRecord record, Consumer<Result> then) {
+    void decide(LedgerRecord record, Consumer<ChangeResult> then) {
         Condition undecided =
                 new Condition.And(
                         List.of(
@@ -146,18 +146,18 @@ public final class TransactionLedger {
     }
 
     /** Notes that a decided transaction is carried through. */
-    void finish(LedgerRecord record, Consumer<Result> then) {
+    void finish(LedgerRecord record, Consumer<ChangeResult> then) {
         Condition committed = new Condition.Or(List.of(is(State.COMMITTED), is(State.FINISHED)));
         put(record, new Condition.And(List.of(isOf(record), committed)), then);
     }
 
     /** Removes a record, if it is still as it was. */
-    void remove(LedgerRecord record, Consumer<Result> then) {
+    void remove(LedgerRecord record, Consumer<ChangeResult> then) {
         Condition same = new Condition.And(List.of(isOf(record), is(record.state())));
         change(record.key(), new Change.Delete(), same, () -> true, then);
     }
 
-    private void put(LedgerRecord record, Condition condition, Consumer<Result> then) {
+    private void put(LedgerRecord record, Condition condition, Consumer<ChangeResult> then) {
         change(record.key(), new Change.Put(record.toItem()), condition, () -> true, then);
     }
 
@@ -166,7 +166,7 @@ public final class TransactionLedger {
             Change change,
             Condition condition,
             BooleanSupplier isWanted,
-            Consumer<Result> then) {
+            Consumer<ChangeResult> then) {
         PartitionRequest.Write write =
                 new PartitionRequest.Write(
                         LedgerRecord.placement(key),
@@ -175,17 +175,17 @@ public final class TransactionLedger {
                         false,
                         false,
                         true);
-        ask(new Tries(0, isWanted), write, reply -> then.accept(result(reply)));
+        call(new RetryState(0, isWanted), write, reply -> then.accept(result(reply)));
     }
 
-    private static Result result(Reply reply) {
+    private static ChangeResult result(Reply reply) {
         return switch (reply) {
-            case Reply.Served(PartitionResponse.Written _) -> new Result.Done();
+            case Reply.Served(PartitionResponse.Written _) -> new ChangeResult.Done();
             case Reply.Served(PartitionResponse.ConditionFailed(var item, var _)) ->
-                    new Result.Otherwise(item.map(LedgerRecord::of));
+                    new ChangeResult.ConditionFailed(item.map(LedgerRecord::of));
             case Reply.Served(PartitionResponse.Refused(ApiError error, var _)) ->
-                    new Result.Unreachable(error);
-            case Reply.Failed(ApiError error, var _) -> new Result.Unreachable(error);
+                    new ChangeResult.Unreachable(error);
+            case Reply.Failed(ApiError error, var _) -> new ChangeResult.Unreachable(error);
             case Reply.Served(var other) ->
                     throw new IllegalStateException("of the ledger: " + other);
             case Reply.Gone() -> throw new IllegalStateException("asked again where it is gone");
@@ -196,8 +196,8 @@ public final class TransactionLedger {
     void read(String key, Consumer<@Nullable Optional<LedgerRecord>> then) {
         PartitionRequest.Get get =
                 new PartitionRequest.Get(LedgerRecord.placement(key), true, Optional.empty());
-        ask(
-                new Tries(0, () -> true),
+        call(
+                new RetryState(0, () -> true),
                 get,
                 reply ->
                         then.accept(
@@ -206,10 +206,10 @@ public final class TransactionLedger {
                                         : null));
     }
 
-    private void ask(Tries tries, PartitionRequest<?> request, Consumer<Reply> then) {
+    private void call(RetryState tries, PartitionRequest<?> request, Consumer<Reply> then) {
         TableId known = table;
         if (known == null) {
-            make(tries, request, then);
+            createTable(tries, request, then);
             return;
         }
         PartitionRequest.OnItem<?> write =
@@ -222,10 +222,10 @@ public final class TransactionLedger {
                 reply -> {
                     switch (reply) {
                         case Reply.Served _ -> then.accept(reply);
-                        case Reply.Failed _ -> againOr(reply, tries, request, then);
+                        case Reply.Failed _ -> retryOrFail(reply, tries, request, then);
                         case Reply.Gone() -> {
                             table = null;
-                            againOr(new Reply.Failed(UNREACHABLE, true), tries, request, then);
+                            retryOrFail(new Reply.Failed(UNREACHABLE, true), tries, request, then);
                         }
                     }
                 });
@@ -235,27 +235,31 @@ public final class TransactionLedger {
             new ApiError.ServiceUnavailable(
                     "The ledger of transactions cannot be reached. Nothing was done; try again.");
 
-    private void againOr(
-            Reply failure, Tries tries, PartitionRequest<?> request, Consumer<Reply> then) {
-        if (tries.made() >= TRIES_MAX || !tries.isWanted().getAsBoolean()) {
+    private void retryOrFail(
+            Reply failure, RetryState tries, PartitionRequest<?> request, Consumer<Reply> then) {
+        if (tries.failures() >= TRIES_MAX || !tries.isWanted().getAsBoolean()) {
             then.accept(failure);
         } else {
             port.after(
                     WAIT_NANOS,
-                    () -> ask(new Tries(tries.made() + 1, tries.isWanted()), request, then));
+                    () ->
+                            call(
+                                    new RetryState(tries.failures() + 1, tries.isWanted()),
+                                    request,
+                                    then));
         }
     }
 
-    private void make(Tries tries, PartitionRequest<?> request, Consumer<Reply> then) {
+    private void createTable(RetryState tries, PartitionRequest<?> request, Consumer<Reply> then) {
         find(found -> {
             if (found.isPresent()) {
-                ask(tries, request, then);
+                call(tries, request, then);
                 return;
             }
             port.callAdmin(
                     new AdminRequest.CreateTable(wanted()),
                     (AdminResponse _) -> // That it is there already is as good.
-                    againOr(new Reply.Failed(UNREACHABLE, true), tries, request, then));
+                    retryOrFail(new Reply.Failed(UNREACHABLE, true), tries, request, then));
         });
     }
 

@@ -21,10 +21,10 @@ public interface TransactionPort {
     void call(TableId table, PlacementKey key, PartitionRequest<?> request, Consumer<Reply> then);
 
     /** Sends a range read to the partition of a table where it begins. */
-    void callRange(TableId table, PartitionRequest.Range request, RangeReceiver then);
+    void callRange(TableId table, PartitionRequest.Range request, RangeCallback then);
 
     /** Takes what comes of a range read. */
-    interface RangeReceiver {
+    interface RangeCallback {
         /**
          * @param continueAt where the next partition of the range begins, if there is one
          */

@@ -51,7 +51,7 @@ public final class Transactions {
     private final TransactionPort port;
     private final TransactionLedger ledger;
     private final TransactionClock clock;
-    private final Recovery recovery;
+    private final TransactionRecovery recovery;
     private final long idsHigh;
     private long idsLow;
     private int open;
@@ -63,12 +63,13 @@ public final class Transactions {
         this.port = port;
         this.ledger = new TransactionLedger(port);
         this.clock = new TransactionClock(port);
-        this.recovery = new Recovery(port, ledger, clock, seed);
+        this.recovery = new TransactionRecovery(port, ledger, clock, seed);
         this.idsHigh = seed;
     }
 
     /** Writes several items, all of them or none. */
-    public void write(WriteTransaction transaction, Client client, Consumer<WriteOutcome> then) {
+    public void write(
+            WriteTransaction transaction, TransactionCaller client, Consumer<WriteOutcome> then) {
         if (open >= OPEN_MAX) {
             then.accept(new WriteOutcome.Failed(TOO_MANY, true));
             return;
@@ -86,12 +87,13 @@ public final class Transactions {
     }
 
     /** Reads several items as they are at one moment. */
-    public void read(ReadTransaction transaction, Client client, Consumer<ReadOutcome> then) {
+    public void read(
+            ReadTransaction transaction, TransactionCaller client, Consumer<ReadOutcome> then) {
         new ReadCoordinator(port, recovery, transaction, client, then).start();
     }
 
     /** Somebody met an item that a transaction has prepared. */
-    public void met(TableId table, PlacementKey key, Conflict conflict) {
+    public void onConflict(TableId table, PlacementKey key, Conflict conflict) {
         if (conflict.stalled()) {
             recovery.resolve(new LedgerRecord.Participant(table, key), conflict.with());
         }
@@ -99,7 +101,7 @@ public final class Transactions {
 
     /** Time passed. */
     public void tick() {
-        clock.look();
+        clock.checkForJump();
         recovery.tick();
     }
 
@@ -108,13 +110,13 @@ public final class Transactions {
      *
      * @param open transactions under way
      * @param recovering transactions of others that are being ended
-     * @param restedAtNanos when the walk over the ledger last found nothing more to do; every ten
+     * @param idleAtNanos when the walk over the ledger last found nothing more to do; every ten
      *     seconds, where nothing is wrong
      */
-    public record Activity(int open, int recovering, long restedAtNanos) {}
+    public record Activity(int open, int recovering, long idleAtNanos) {}
 
     public Activity activity() {
-        return new Activity(open, recovery.open(), recovery.restedAtNanos());
+        return new Activity(open, recovery.recovering(), recovery.idleAtNanos());
     }
 
     TransactionPort port() {
@@ -125,7 +127,7 @@ public final class Transactions {
         return ledger;
     }
 
-    Recovery recovery() {
+    TransactionRecovery recovery() {
         return recovery;
     }
 

@@ -9,10 +9,10 @@ import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.router.transactions.LedgerRecord.Participant;
 import dev.stator.router.transactions.LedgerRecord.State;
-import dev.stator.router.transactions.TransactionLedger.Result;
+import dev.stator.router.transactions.TransactionLedger.ChangeResult;
 import dev.stator.router.transactions.TransactionPort.Reply;
-import dev.stator.router.transactions.WriteOutcome.Answer;
-import dev.stator.router.transactions.WriteOutcome.Sizes;
+import dev.stator.router.transactions.WriteOutcome.ItemSizes;
+import dev.stator.router.transactions.WriteOutcome.Vote;
 import dev.stator.router.transactions.WriteTransaction.Token;
 import dev.stator.router.transactions.WriteTransaction.Write;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class WriteCoordinator {
     private final Transactions transactions;
     private final TransactionPort port;
     private final WriteTransaction transaction;
-    private final Client client;
+    private final TransactionCaller client;
     private final Consumer<WriteOutcome> then;
     private final Bytes fingerprint;
     private final List<Participant> items = new ArrayList<>();
@@ -69,12 +69,12 @@ final class WriteCoordinator {
     /** By item. */
     private final List<@Nullable Reply> replies = new ArrayList<>();
 
-    private int open;
+    private int pending;
 
     WriteCoordinator(
             Transactions transactions,
             WriteTransaction transaction,
-            Client client,
+            TransactionCaller client,
             Consumer<WriteOutcome> then) {
         this.transactions = transactions;
         this.port = transactions.port();
@@ -99,7 +99,7 @@ final class WriteCoordinator {
         LedgerRecord fresh = newRecord();
         transactions
                 .ledger()
-                .begin(fresh, transactions.clock().tokensUntilMillis(), client::waits, this::begun);
+                .begin(fresh, transactions.clock().tokenCutoffMillis(), client::waits, this::begun);
     }
 
     private LedgerRecord newRecord() {
@@ -134,10 +134,10 @@ final class WriteCoordinator {
         }
         transactions
                 .ledger()
-                .setAside(
+                .copyToOwnKey(
                         canceled,
                         result -> {
-                            if (result instanceof Result.Done) {
+                            if (result instanceof ChangeResult.Done) {
                                 transactions
                                         .ledger()
                                         .beginAfter(canceled, newRecord(), this::begun);
@@ -151,27 +151,27 @@ final class WriteCoordinator {
         return "token/" + token.accountId() + "/" + token.text();
     }
 
-    private void begun(Result result) {
+    private void begun(ChangeResult result) {
         switch (result) {
-            case Result.Done() -> prepare();
-            case Result.Unreachable(ApiError error) ->
+            case ChangeResult.Done() -> prepare();
+            case ChangeResult.Unreachable(ApiError error) ->
                     then.accept(new WriteOutcome.Failed(error, true));
-            case Result.Otherwise(Optional<LedgerRecord> present) ->
-                    present.ifPresentOrElse(this::namedBefore, this::tryAgain);
+            case ChangeResult.ConditionFailed(Optional<LedgerRecord> present) ->
+                    present.ifPresentOrElse(this::onTokenInUse, this::retry);
         }
     }
 
     /** There is a transaction under the client's token. */
-    private void namedBefore(LedgerRecord other) {
+    private void onTokenInUse(LedgerRecord other) {
         if (!other.fingerprint().equals(fingerprint)) {
             then.accept(new WriteOutcome.TokenMismatch());
             return;
         }
         if (other.state() == State.FINISHED) {
-            then.accept(new WriteOutcome.Repeated(other.sizes()));
+            then.accept(new WriteOutcome.AlreadyCommitted(other.sizes()));
         } else if (other.state() == State.CANCELED) {
             beginAfter(other);
-        } else if (!transactions.clock().hasRested(other, STALLED_MILLIS)) {
+        } else if (!transactions.clock().isUnchangedFor(other, STALLED_MILLIS)) {
             then.accept(new WriteOutcome.InProgress());
         } else if (other.state() == State.COMMITTED) {
             transactions
@@ -181,14 +181,15 @@ final class WriteCoordinator {
                             all ->
                                     then.accept(
                                             all
-                                                    ? new WriteOutcome.Repeated(other.sizes())
+                                                    ? new WriteOutcome.AlreadyCommitted(
+                                                            other.sizes())
                                                     : new WriteOutcome.InProgress()));
         } else {
-            transactions.recovery().cancel(other, this::tryAgain);
+            transactions.recovery().cancel(other, this::retry);
         }
     }
 
-    private void tryAgain() {
+    private void retry() {
         if (attempts < ATTEMPTS_MAX) {
             begin();
         } else {
@@ -199,10 +200,10 @@ final class WriteCoordinator {
     private void prepare() {
         LedgerRecord begun = record();
         timestampMicros = transactions.clock().newTimestampMicros(aboveMicros);
-        TransactionIntent mark =
+        TransactionIntent intent =
                 new TransactionIntent(begun.attempt(), begun.key(), timestampMicros);
         replies.clear();
-        open = items.size();
+        pending = items.size();
         for (int i = 0; i < items.size(); i++) {
             replies.add(null);
         }
@@ -214,7 +215,7 @@ final class WriteCoordinator {
                     write.key(),
                     new PartitionRequest.Prepare(
                             write.key(),
-                            mark,
+                            intent,
                             write.change(),
                             write.condition(),
                             write.images(),
@@ -226,10 +227,10 @@ final class WriteCoordinator {
     private void prepared(int item, Reply reply) {
         replies.set(item, reply);
         if (reply instanceof Reply.Served(PartitionResponse.Conflict conflict)) {
-            Participant met = items.get(item);
-            transactions.met(met.table(), met.key(), conflict);
+            Participant participant = items.get(item);
+            transactions.onConflict(participant.table(), participant.key(), conflict);
         }
-        if (--open > 0) {
+        if (--pending > 0) {
             return;
         }
         boolean all =
@@ -246,11 +247,11 @@ final class WriteCoordinator {
     }
 
     private void commit() {
-        List<Sizes> sizes = new ArrayList<>();
+        List<ItemSizes> sizes = new ArrayList<>();
         List<Written> writes = new ArrayList<>();
         for (Reply reply : replies) {
             if (reply instanceof Reply.Served(PartitionResponse.Written written)) {
-                sizes.add(new Sizes(written.beforeSizeBytes(), written.afterSizeBytes()));
+                sizes.add(new ItemSizes(written.beforeSizeBytes(), written.afterSizeBytes()));
                 writes.add(written);
             }
         }
@@ -259,18 +260,18 @@ final class WriteCoordinator {
         transactions.ledger().decide(committed, result -> decided(result, committed, writes));
     }
 
-    private void decided(Result result, LedgerRecord committed, List<Written> writes) {
+    private void decided(ChangeResult result, LedgerRecord committed, List<Written> writes) {
         Optional<LedgerRecord> own =
-                result instanceof Result.Otherwise(Optional<LedgerRecord> present)
+                result instanceof ChangeResult.ConditionFailed(Optional<LedgerRecord> present)
                         ? present.filter(record -> record.attempt().equals(committed.attempt()))
                         : Optional.empty();
-        boolean noted =
-                result instanceof Result.Done
+        boolean isRecorded =
+                result instanceof ChangeResult.Done
                         || own.filter(record ->
                                         record.state() == State.COMMITTED
                                                 || record.state() == State.FINISHED)
                                 .isPresent();
-        if (noted) {
+        if (isRecorded) {
             finish(committed, writes); // Maybe once more: recovery may have been faster.
         } else if (own.filter(record -> record.state() == State.CANCELED).isPresent()) {
             cancel(new WriteOutcome.Canceled(conflicts()));
@@ -280,21 +281,21 @@ final class WriteCoordinator {
     }
 
     /** Of a transaction that took too long: it met somebody who ended it. */
-    private List<Answer> conflicts() {
-        List<Answer> answers = new ArrayList<>();
-        items.forEach(_ -> answers.add(new Answer.Conflict()));
+    private List<Vote> conflicts() {
+        List<Vote> answers = new ArrayList<>();
+        items.forEach(_ -> answers.add(new Vote.Conflict()));
         return answers;
     }
 
     private void finish(LedgerRecord committed, List<Written> writes) {
-        new Finishing(
+        new FinishPhase(
                         port,
                         committed.attempt(),
                         true,
                         all -> {
                             if (all) {
                                 then.accept(new WriteOutcome.Committed(writes));
-                                forget(committed.finished(endMillis()));
+                                closeRecord(committed.finished(endMillis()));
                             } else {
                                 then.accept(new WriteOutcome.Failed(OUTCOME_UNKNOWN, false));
                             }
@@ -308,7 +309,7 @@ final class WriteCoordinator {
     }
 
     /** Notes the end, where a client may ask once more; else nobody needs the record. */
-    private void forget(LedgerRecord finished) {
+    private void closeRecord(LedgerRecord finished) {
         if (transaction.token().isPresent()) {
             transactions.ledger().finish(finished, _ -> {});
         } else {
@@ -333,7 +334,7 @@ final class WriteCoordinator {
                 .decide(
                         canceled,
                         _ ->
-                                new Finishing(
+                                new FinishPhase(
                                                 port,
                                                 canceled.attempt(),
                                                 false,
@@ -377,8 +378,8 @@ final class WriteCoordinator {
      * else stands against it, since what an untimely item has to say is not known.
      */
     private @Nullable WriteOutcome outcomeOfRefusal() {
-        List<Answer> answers = new ArrayList<>();
-        boolean untimely = false;
+        List<Vote> answers = new ArrayList<>();
+        boolean isTimestampRejected = false;
         for (Reply reply : replies) {
             switch (reply) {
                 case Reply.Failed(ApiError error, var _) -> {
@@ -391,9 +392,9 @@ final class WriteCoordinator {
                     if (notAboveMicros == 0 && attempts >= ATTEMPTS_MAX) {
                         return new WriteOutcome.Failed(CLOCKS_DIFFER, true);
                     }
-                    untimely = true;
+                    isTimestampRejected = true;
                     aboveMicros = Math.max(aboveMicros, notAboveMicros);
-                    answers.add(new Answer.Conflict());
+                    answers.add(new Vote.Conflict());
                 }
                 case Reply.Served(
                                 PartitionResponse.Refused(
@@ -409,16 +410,18 @@ final class WriteCoordinator {
                 case null -> throw new IllegalStateException("a prepare without an answer");
             }
         }
-        return untimely && attempts < ATTEMPTS_MAX ? null : new WriteOutcome.Canceled(answers);
+        return isTimestampRejected && attempts < ATTEMPTS_MAX
+                ? null
+                : new WriteOutcome.Canceled(answers);
     }
 
-    private static Answer answer(PartitionResponse.Served response) {
+    private static Vote answer(PartitionResponse.Served response) {
         return switch (response) {
-            case PartitionResponse.Written _ -> new Answer.Fine();
+            case PartitionResponse.Written _ -> new Vote.Accepted();
             case PartitionResponse.ConditionFailed(var item, var _) ->
-                    new Answer.ConditionFailed(item);
-            case PartitionResponse.Refused(ApiError error, var _) -> new Answer.Refused(error);
-            case PartitionResponse.Conflict _ -> new Answer.Conflict();
+                    new Vote.ConditionFailed(item);
+            case PartitionResponse.Refused(ApiError error, var _) -> new Vote.Refused(error);
+            case PartitionResponse.Conflict _ -> new Vote.Conflict();
             case PartitionResponse.TimestampRejected _,
                     PartitionResponse.Finished _,
                     PartitionResponse.BatchAnswered _,

@@ -16,14 +16,14 @@ public sealed interface WriteOutcome {
     }
 
     /** It was done before, under the same token. One for each write, in their order. */
-    record Repeated(List<Sizes> writes) implements WriteOutcome {
-        public Repeated {
+    record AlreadyCommitted(List<ItemSizes> writes) implements WriteOutcome {
+        public AlreadyCommitted {
             writes = List.copyOf(writes);
         }
     }
 
     /** Nothing was done. One answer for each write, in their order; not all of them are fine. */
-    record Canceled(List<Answer> answers) implements WriteOutcome {
+    record Canceled(List<Vote> answers) implements WriteOutcome {
         public Canceled {
             answers = List.copyOf(answers);
         }
@@ -46,21 +46,21 @@ public sealed interface WriteOutcome {
      * The sizes of an item before and after, zero where there is none. Of an item that was only
      * checked they are the same.
      */
-    record Sizes(int beforeBytes, int afterBytes) {}
+    record ItemSizes(int beforeBytes, int afterBytes) {}
 
     /** What one item had to say. */
-    sealed interface Answer {
-        record Fine() implements Answer {}
+    sealed interface Vote {
+        record Accepted() implements Vote {}
 
         /**
          * @param item if it was asked for and there is one
          */
-        record ConditionFailed(Optional<Item> item) implements Answer {}
+        record ConditionFailed(Optional<Item> item) implements Vote {}
 
         /** Another transaction holds the item, or has changed it meanwhile. */
-        record Conflict() implements Answer {}
+        record Conflict() implements Vote {}
 
         /** The change cannot be applied to the item as it is. */
-        record Refused(ApiError error) implements Answer {}
+        record Refused(ApiError error) implements Vote {}
     }
 }

@@ -179,9 +179,9 @@ final class LoadModel {
             }
         }
 
-        void begin(WaitingRequests<Request>.Turn turn) {
+        void begin(WaitingRequests<Request>.Permit turn) {
             Invariants.check(!isTold, "a request is begun that was refused or given up");
-            turn.took(1_000);
+            turn.chargeStartTime(1_000);
             turn.charge((long) (clients.work * 1e9 / SLOWDOWN));
             at(
                     now + DEADLINE,
@@ -192,7 +192,7 @@ final class LoadModel {
             step(turn, STEPS);
         }
 
-        private void step(WaitingRequests<Request>.Turn turn, int left) {
+        private void step(WaitingRequests<Request>.Permit turn, int left) {
             if (left == 0) {
                 turn.end(RequestOutcome.SUCCESS, nanos());
                 tell(End.SERVED);

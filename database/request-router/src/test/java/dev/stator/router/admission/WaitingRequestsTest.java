@@ -24,7 +24,7 @@ class WaitingRequestsTest {
         List<String> served = new ArrayList<>();
         for (int i = 0; i < 1_100; i++) {
             var turn = Objects.requireNonNull(waiting.next(0));
-            turn.took(turn.request().equals("dear") ? 1_000 : 100);
+            turn.chargeStartTime(turn.request().equals("dear") ? 1_000 : 100);
             turn.end(RequestOutcome.SUCCESS, 0);
             served.add(turn.request());
         }

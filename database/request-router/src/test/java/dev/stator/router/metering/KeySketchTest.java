@@ -38,7 +38,7 @@ class KeySketchTest {
                 .isLessThanOrEqualTo(total / (KeySketch.KEYS + 1));
         assertThat(sketch.entries()).as(seed).hasSizeLessThanOrEqualTo(2 * KeySketch.KEYS);
         assertThat(sketch.entries().getFirst().key()).as(seed).isEqualTo(1);
-        for (KeySketch.Entry<Integer> entry : sketch.entries()) {
+        for (KeySketch.Counter<Integer> entry : sketch.entries()) {
             assertThat(truth.remove(entry.key()))
                     .as(seed)
                     .isBetween(entry.count(), entry.count() + entry.error());

@@ -26,30 +26,32 @@ class BatchStatementsTest {
 
     private final FakeCluster cluster = Requests.clusterWithTables();
 
-    private List<BatchExecuteStatementResponse.Of> run(StatementText... statements) {
+    private List<BatchExecuteStatementResponse.StatementResponse> run(StatementText... statements) {
         return cluster.run(batch(statements), BatchExecuteStatementResponse.class).responses();
     }
 
-    private static BatchExecuteStatementResponse.Of done(Item item) {
-        return new BatchExecuteStatementResponse.Of(
+    private static BatchExecuteStatementResponse.StatementResponse done(Item item) {
+        return new BatchExecuteStatementResponse.StatementResponse(
                 Optional.empty(), Optional.of(HASH), Optional.of(item));
     }
 
-    private static BatchExecuteStatementResponse.Of done() {
-        return new BatchExecuteStatementResponse.Of(
+    private static BatchExecuteStatementResponse.StatementResponse done() {
+        return new BatchExecuteStatementResponse.StatementResponse(
                 Optional.empty(), Optional.of(HASH), Optional.empty());
     }
 
-    private static BatchExecuteStatementResponse.Of refused(String code, String message) {
-        return new BatchExecuteStatementResponse.Of(
+    private static BatchExecuteStatementResponse.StatementResponse refused(
+            String code, String message) {
+        return new BatchExecuteStatementResponse.StatementResponse(
                 Optional.of(
                         new BatchExecuteStatementResponse.Failure(code, message, Optional.empty())),
                 Optional.empty(),
                 Optional.empty());
     }
 
-    private static BatchExecuteStatementResponse.Of failed(String code, String message) {
-        return new BatchExecuteStatementResponse.Of(
+    private static BatchExecuteStatementResponse.StatementResponse failed(
+            String code, String message) {
+        return new BatchExecuteStatementResponse.StatementResponse(
                 Optional.of(
                         new BatchExecuteStatementResponse.Failure(code, message, Optional.empty())),
                 Optional.of(HASH),
@@ -138,7 +140,7 @@ class BatchStatementsTest {
         cluster.put(HASH, item("a", "k", "x", 1));
         assertThat(run(wantingItem("UPDATE " + HASH + " SET y = 1 WHERE a = 'k' AND x = 2")))
                 .containsExactly(
-                        new BatchExecuteStatementResponse.Of(
+                        new BatchExecuteStatementResponse.StatementResponse(
                                 Optional.of(
                                         new BatchExecuteStatementResponse.Failure(
                                                 "ConditionalCheckFailed",
@@ -255,7 +257,7 @@ class BatchStatementsTest {
     @Test
     void whatCanNotBeReachedFailsAlone() {
         cluster.unreachable.add(cluster.descriptor(HASH).key().placementKey(item("a", "far")));
-        List<BatchExecuteStatementResponse.Of> responses =
+        List<BatchExecuteStatementResponse.StatementResponse> responses =
                 run(
                         text("SELECT * FROM " + HASH + " WHERE a = 'far'"),
                         text("SELECT * FROM " + HASH + " WHERE a = 'near'"));

@@ -30,13 +30,13 @@ import dev.stator.protocol.messages.Compatibility;
 import dev.stator.protocol.tables.TableContents;
 import dev.stator.protocol.throttling.Quotas;
 import dev.stator.replication.GroupId;
-import dev.stator.router.operations.context.BoundResources;
+import dev.stator.router.operations.context.DeclaredResources;
 import dev.stator.router.operations.context.IamResource;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.OperationContext.NodeAnswer;
 import dev.stator.router.operations.context.OperationContext.Outcome;
 import dev.stator.router.operations.context.OperationContext.RangeOutcome;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.router.operations.context.RequestKeys;
 import dev.stator.router.operations.context.ShardReadRules;
 import dev.stator.router.operations.context.TriggerRules;
@@ -227,7 +227,7 @@ public final class FakeCluster {
     }
 
     private final class Running implements OperationContext {
-        final BoundResources bound;
+        final DeclaredResources bound;
         final Operation operation;
         final Deque<Runnable> questions = new ArrayDeque<>();
         @Nullable Ending ending;
@@ -235,16 +235,16 @@ public final class FakeCluster {
 
         Running(Operation operation) {
             this.operation = operation;
-            this.bound = new BoundResources(operation, caller);
+            this.bound = new DeclaredResources(operation, caller);
         }
 
         @Override
-        public void bind(IamResource resource) {
-            bind(operation.action(), resource);
+        public void authorize(IamResource resource) {
+            authorize(operation.action(), resource);
         }
 
         @Override
-        public void bind(IamAction action, IamResource resource, RequestKeys keys) {
+        public void authorize(IamAction action, IamResource resource, RequestKeys keys) {
             bound.add(action, resource);
         }
 
@@ -290,8 +290,8 @@ public final class FakeCluster {
         }
 
         @Override
-        public Peers peers() {
-            return Peers.NONE;
+        public RemoteRegions remoteRegions() {
+            return RemoteRegions.NONE;
         }
 
         /**
@@ -434,7 +434,7 @@ public final class FakeCluster {
             questions.add(() ->
                     then.accept(
                             new Outcome.Served<>(
-                                    streams.read(partition, request, rules.isPatient()))));
+                                    streams.read(partition, request, rules.awaitsUnresponsive()))));
         }
 
         private void begin() {
@@ -590,7 +590,10 @@ public final class FakeCluster {
                     FakeTable table = existing(name);
                     TableDescriptor changing =
                             TableChanges.apply(table.descriptor, change, NOW_MILLIS);
-                    table.descriptor = placed(TableChanges.updated(TableChanges.settled(changing)));
+                    table.descriptor =
+                            placed(
+                                    TableChanges.withUpdateDone(
+                                            TableChanges.withIndexChangeDone(changing)));
                     streams.defined(table.descriptor, table.partitions);
                     yield new AdminResponse.Table(changing, TableContents.NONE);
                 }

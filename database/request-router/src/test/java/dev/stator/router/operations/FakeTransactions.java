@@ -9,7 +9,7 @@ import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.router.transactions.ReadOutcome;
 import dev.stator.router.transactions.ReadTransaction;
 import dev.stator.router.transactions.WriteOutcome;
-import dev.stator.router.transactions.WriteOutcome.Answer;
+import dev.stator.router.transactions.WriteOutcome.Vote;
 import dev.stator.router.transactions.WriteTransaction;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ final class FakeTransactions {
 
     private final Map<WriteTransaction.Token, Done> done = new HashMap<>();
 
-    private record Done(List<WriteTransaction.Write> writes, List<WriteOutcome.Sizes> sizes) {}
+    private record Done(List<WriteTransaction.Write> writes, List<WriteOutcome.ItemSizes> sizes) {}
 
     /** Calls a partition. */
     interface Partitions {
@@ -41,17 +41,17 @@ final class FakeTransactions {
         Done before = token.map(done::get).orElse(null);
         if (before != null) {
             return before.writes().equals(transaction.writes())
-                    ? new WriteOutcome.Repeated(before.sizes())
+                    ? new WriteOutcome.AlreadyCommitted(before.sizes())
                     : new WriteOutcome.TokenMismatch();
         }
         if (token.isPresent() && underWay.contains(token.get())) {
             return new WriteOutcome.InProgress();
         }
-        List<Answer> answers = new ArrayList<>();
+        List<Vote> answers = new ArrayList<>();
         for (WriteTransaction.Write write : transaction.writes()) {
             answers.add(answer(write, partitions));
         }
-        if (!answers.stream().allMatch(answer -> answer instanceof Answer.Fine)) {
+        if (!answers.stream().allMatch(answer -> answer instanceof Vote.Accepted)) {
             return new WriteOutcome.Canceled(answers);
         }
         List<PartitionResponse.Written> written = new ArrayList<>();
@@ -65,20 +65,20 @@ final class FakeTransactions {
                                 transaction.writes(),
                                 written.stream()
                                         .map(each ->
-                                                new WriteOutcome.Sizes(
+                                                new WriteOutcome.ItemSizes(
                                                         each.beforeSizeBytes(),
                                                         each.afterSizeBytes()))
                                         .toList())));
         return new WriteOutcome.Committed(written);
     }
 
-    private Answer answer(WriteTransaction.Write write, Partitions partitions) {
+    private Vote answer(WriteTransaction.Write write, Partitions partitions) {
         if (held.contains(write.key())) {
-            return new Answer.Conflict();
+            return new Vote.Conflict();
         }
         Optional<Item> item = get(write, partitions).item();
         if (write.condition().isPresent() && !write.condition().get().matches(item.orElse(null))) {
-            return new Answer.ConditionFailed(write.itemOnFailure() ? item : Optional.empty());
+            return new Vote.ConditionFailed(write.itemOnFailure() ? item : Optional.empty());
         }
         try {
             if (write.change().isPresent()
@@ -86,9 +86,9 @@ final class FakeTransactions {
                 update.update().apply(item.orElse(null), update.key());
             }
         } catch (ApiException refused) {
-            return new Answer.Refused(refused.error());
+            return new Vote.Refused(refused.error());
         }
-        return new Answer.Fine();
+        return new Vote.Accepted();
     }
 
     private static PartitionResponse.Got get(WriteTransaction.Write write, Partitions partitions) {
@@ -115,18 +115,18 @@ final class FakeTransactions {
     }
 
     ReadOutcome read(ReadTransaction transaction, Partitions partitions) {
-        List<ReadOutcome.Got> items = new ArrayList<>();
+        List<ReadOutcome.ItemResult> items = new ArrayList<>();
         List<Boolean> conflicts = new ArrayList<>();
         for (ReadTransaction.Read read : transaction.reads()) {
             PartitionRequest.Get get =
                     new PartitionRequest.Get(read.key(), true, read.projection());
             PartitionResponse.Got got =
                     (PartitionResponse.Got) partitions.call(read.table().name(), read.key(), get);
-            items.add(new ReadOutcome.Got(got.item(), got.sizeBytes()));
+            items.add(new ReadOutcome.ItemResult(got.item(), got.sizeBytes()));
             conflicts.add(held.contains(read.key()));
         }
         return conflicts.contains(true)
                 ? new ReadOutcome.Canceled(conflicts)
-                : new ReadOutcome.Read(items);
+                : new ReadOutcome.Succeeded(items);
     }
 }

@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.api.shapes.AttributeAction;
 import dev.stator.api.shapes.AttributeValueUpdate;
-import dev.stator.api.shapes.Choice;
+import dev.stator.api.shapes.EnumChoice;
 import dev.stator.api.shapes.ExpressionAttributes;
 import dev.stator.api.shapes.ItemUpdate;
 import dev.stator.api.shapes.ReadProjection;
@@ -104,7 +104,7 @@ class ItemRefusalsTest {
                 new WriteCondition(
                         Optional.of("x"),
                         Optional.of(new LinkedHashMap<>()),
-                        Optional.of(Choice.of(ConditionalOperator.OR)),
+                        Optional.of(EnumChoice.of(ConditionalOperator.OR)),
                         ReturnValuesOnConditionCheckFailure.NONE);
         return List.of(
                 Arguments.of(
@@ -223,7 +223,7 @@ class ItemRefusalsTest {
         return new WriteCondition(
                 condition.expression(),
                 condition.expected(),
-                Optional.of(Choice.of(ConditionalOperator.OR)),
+                Optional.of(EnumChoice.of(ConditionalOperator.OR)),
                 condition.returnValuesOnFailure());
     }
 

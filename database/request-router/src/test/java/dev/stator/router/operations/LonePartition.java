@@ -15,13 +15,13 @@ import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
-import dev.stator.storagenode.partition.ChangeReading;
 import dev.stator.storagenode.partition.ItemCache;
 import dev.stator.storagenode.partition.Partition;
 import dev.stator.storagenode.partition.PartitionHost.Caller;
 import dev.stator.storagenode.partition.PartitionHost.Collector;
 import dev.stator.storagenode.partition.PartitionHost.ScanEnd;
 import dev.stator.storagenode.partition.PlainPartitionHost;
+import dev.stator.storagenode.partition.StreamPageBuilder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -99,7 +99,7 @@ final class LonePartition implements PlainPartitionHost {
 
     /** The last shard of the table's stream, if it has one. */
     Optional<StreamBounds> lastShard() {
-        return partition.tableCatalog().flatMap(TableMetadata::stream);
+        return partition.tableMetadata().flatMap(TableMetadata::stream);
     }
 
     private void runAll() {
@@ -144,20 +144,21 @@ final class LonePartition implements PlainPartitionHost {
     }
 
     @Override
-    public long forgottenLsn() {
+    public long baseLsn() {
         return forgottenLsn;
     }
 
     @Override
-    public LogEntry remembered(long lsn) {
+    public LogEntry logEntry(long lsn) {
         return log.get((int) lsn - 1);
     }
 
     @Override
-    public void readLog(long afterLsn, long toLsn, ChangeReading page, LongConsumer then) {
+    public void readChangeLog(
+            long afterLsn, long toLsn, StreamPageBuilder page, LongConsumer then) {
         boolean more = true;
         for (long lsn = Math.max(afterLsn, trimmedLsn) + 1; more && lsn <= toLsn; lsn++) {
-            more = page.offer(remembered(lsn));
+            more = page.offer(logEntry(lsn));
         }
         then.accept(trimmedLsn);
     }
@@ -168,7 +169,7 @@ final class LonePartition implements PlainPartitionHost {
     }
 
     @Override
-    public boolean servesEventually() {
+    public boolean servesEventualReads() {
         return true;
     }
 

@@ -123,7 +123,7 @@ class MappingOperationsTest {
     private void write(String uuid, String update, AttributeValue value) {
         var key = MappingStore.key(FakeCluster.ACCOUNT, uuid);
         table.write(
-                new ConsumerTable.Write(key, update, "", Map.of(":v", value)),
+                new ConsumerTable.RowWrite(key, update, "", Map.of(":v", value)),
                 () -> {},
                 errors::add);
     }
@@ -449,7 +449,7 @@ class MappingOperationsTest {
         List<StoredMapping> read = new ArrayList<>();
         afterCalls(2, () -> read.add(get(uuid)));
         run(update(uuid, "g", ""));
-        List<MappingStore.Outcome> outcomes = new ArrayList<>();
+        List<MappingStore.SaveResult> outcomes = new ArrayList<>();
 
         store.save(
                 Optional.of(read.getFirst()),
@@ -457,7 +457,7 @@ class MappingOperationsTest {
                 outcomes::add,
                 errors::add);
 
-        assertThat(outcomes).containsExactly(new MappingStore.Outcome.Contended());
+        assertThat(outcomes).containsExactly(new MappingStore.SaveResult.Contended());
     }
 
     @ParameterizedTest

@@ -144,7 +144,7 @@ class PathsIntoKeysTest {
     void aBatchTellsHowFarItCame() {
         String update = "UPDATE " + HASH + " SET x = 1 WHERE a = 'k'";
         String tooLong = "k".repeat(2_049);
-        List<BatchExecuteStatementResponse.Of> responses =
+        List<BatchExecuteStatementResponse.StatementResponse> responses =
                 cluster.run(
                                 batch(
                                         text(update + " AND a.x = 1"),
@@ -172,9 +172,9 @@ class PathsIntoKeysTest {
                 .containsExactly(refused(Messages.PARTITION_KEY_TOO_LONG, Optional.of(HASH)));
     }
 
-    private static BatchExecuteStatementResponse.Of refused(
+    private static BatchExecuteStatementResponse.StatementResponse refused(
             String message, Optional<String> table) {
-        return new BatchExecuteStatementResponse.Of(
+        return new BatchExecuteStatementResponse.StatementResponse(
                 Optional.of(
                         new BatchExecuteStatementResponse.Failure(
                                 "ValidationError", message, Optional.empty())),

@@ -31,11 +31,11 @@ import dev.stator.protocol.items.TransactionId;
 import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
-import dev.stator.router.operations.globaltables.PeerRequest;
-import dev.stator.router.operations.globaltables.PeerResponse;
 import dev.stator.router.operations.globaltables.PurgeRequest;
 import dev.stator.router.operations.globaltables.ReadItemsRequest;
 import dev.stator.router.operations.globaltables.ReadItemsRequest.ItemsPage;
+import dev.stator.router.operations.globaltables.RemoteRequest;
+import dev.stator.router.operations.globaltables.RemoteResponse;
 import dev.stator.router.operations.streams.DescribeStreamRequest;
 import dev.stator.router.operations.streams.GetRecordsRequest;
 import dev.stator.router.operations.streams.GetShardIteratorRequest;
@@ -92,12 +92,13 @@ class ReplicatedWritesTest {
         return new VersionedItem(key(a), DELETE, Optional.empty(), 0);
     }
 
-    private static PeerRequest applying(long round, List<VersionedItem> items) {
-        return new PeerRequest("there", new ApplyWrites(TARGET, round, items, false));
+    private static RemoteRequest applying(long round, List<VersionedItem> items) {
+        return new RemoteRequest("there", new ApplyWrites(TARGET, round, items, false));
     }
 
     private int apply(List<VersionedItem> items) {
-        return ((RemoteAnswer.Applied) cluster.run(applying(0, items), PeerResponse.class).answer())
+        return ((RemoteAnswer.Applied)
+                        cluster.run(applying(0, items), RemoteResponse.class).answer())
                 .changed();
     }
 
@@ -109,9 +110,9 @@ class ReplicatedWritesTest {
                     cluster.run(new ReadItemsRequest(TABLE, "ours", rest), ItemsPage.class);
             assertThat(
                             cluster.run(
-                                            new PeerRequest(
+                                            new RemoteRequest(
                                                     "there", new ListVersions(TARGET, rest)),
-                                            PeerResponse.class)
+                                            RemoteResponse.class)
                                     .answer())
                     .isEqualTo(
                             new RemoteAnswer.Versions(
@@ -150,15 +151,17 @@ class ReplicatedWritesTest {
                         new Target(FakeCluster.ACCOUNT, "other", "theirs", "ours"))) {
             assertThat(
                             cluster.refuse(
-                                    new PeerRequest(
+                                    new RemoteRequest(
                                             "there", new ListVersions(target, KeyRange.ALL))))
                     .isInstanceOf(ApiError.ResourceNotFound.class);
         }
-        assertThat(cluster.refuse(new PeerRequest("third", new ListVersions(TARGET, KeyRange.ALL))))
+        assertThat(
+                        cluster.refuse(
+                                new RemoteRequest("third", new ListVersions(TARGET, KeyRange.ALL))))
                 .isInstanceOf(ApiError.ResourceNotFound.class);
         assertThat(
                         cluster.refuse(
-                                new PeerRequest(
+                                new RemoteRequest(
                                         "there",
                                         new ListVersions(
                                                 new Target("1", TABLE, "theirs", "ours"),
@@ -220,7 +223,7 @@ class ReplicatedWritesTest {
                 .isInstanceOf(ApiError.Validation.class);
         assertThat(
                         cluster.refuse(
-                                new PeerRequest(
+                                new RemoteRequest(
                                         "there",
                                         new ListVersions(TARGET, new KeyRange(tooLong, null)))))
                 .isInstanceOf(ApiError.Validation.class);

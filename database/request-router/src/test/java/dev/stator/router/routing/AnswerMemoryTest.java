@@ -74,7 +74,7 @@ class AnswerMemoryTest {
             cluster.settle();
         }
 
-        assertThat(read.getFirst()).isInstanceOf(ReadOutcome.Read.class);
+        assertThat(read.getFirst()).isInstanceOf(ReadOutcome.Succeeded.class);
         assertThat(read.getLast()).isEqualTo(new ReadOutcome.Failed(Overload.MEMORY.error()));
     }
 }

@@ -75,7 +75,8 @@ class ControlPlaneCallTest {
     void withoutALeaderTheRequestFailsAtItsDeadline() {
         ask(DELETE);
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis() + 10);
-        assertThat(responses).containsExactly(new AdminResponse.Failed(Failures.NO_CONTROL_PLANE));
+        assertThat(responses)
+                .containsExactly(new AdminResponse.Failed(RouterErrors.NO_CONTROL_PLANE));
     }
 
     @Test
@@ -85,7 +86,8 @@ class ControlPlaneCallTest {
         ask(DELETE);
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis() + 10);
         assertThat(responses)
-                .containsExactly(new AdminResponse.Failed(Failures.CONTROL_PLANE_OUTCOME_UNKNOWN));
+                .containsExactly(
+                        new AdminResponse.Failed(RouterErrors.CONTROL_PLANE_OUTCOME_UNKNOWN));
         assertThat(asked()).containsExactly(NODE_A, NODE_C);
     }
 

@@ -50,7 +50,7 @@ class DeniedPartsTest {
                 new Script(
                         Operation.BATCH_EXECUTE_STATEMENT,
                         context -> {
-                            context.bind(
+                            context.authorize(
                                     IamAction.PARTIQL_SELECT,
                                     TableReference.named(ORDERS),
                                     new TwoParts());
@@ -83,7 +83,7 @@ class DeniedPartsTest {
     void aDenialThatIsNotTakenEndsTheRequest() {
         assertThat(run(NOBODY, context -> context.answer(LittleCluster.DONE)).error)
                 .isInstanceOf(ApiError.AccessDenied.class);
-        assertThat(run(NOBODY, context -> context.fail(Failures.NO_SUCH_TABLE)).error)
+        assertThat(run(NOBODY, context -> context.fail(RouterErrors.NO_SUCH_TABLE)).error)
                 .isInstanceOf(ApiError.AccessDenied.class);
     }
 

@@ -118,8 +118,8 @@ final class GatedWorld {
 
     /** Starts a router with empty caches. */
     void startRouter(NodeId node) {
-        RouterPlace place =
-                new RouterPlace(
+        RouterEnvironment place =
+                new RouterEnvironment(
                         new Address(node, Address.Role.ROUTER, 1),
                         SampleTables.NODES,
                         "eu-west-1",
@@ -174,13 +174,13 @@ final class GatedWorld {
         return new Script(
                 operation,
                 context -> {
-                    context.bind(resource);
+                    context.authorize(resource);
                     context.findTable(
                             tableName,
                             found ->
                                     found.ifPresentOrElse(
                                             _ -> context.answer(LittleCluster.DONE),
-                                            () -> context.fail(Failures.NO_SUCH_TABLE)));
+                                            () -> context.fail(RouterErrors.NO_SUCH_TABLE)));
                 });
     }
 

@@ -180,7 +180,7 @@ final class LittleCluster {
         }
         router =
                 new Router(
-                        new RouterPlace(
+                        new RouterEnvironment(
                                 new Address(SampleTables.NODE_A, Address.Role.ROUTER, 3),
                                 nodes,
                                 "local",
@@ -380,7 +380,7 @@ final class LittleCluster {
 
         @Override
         public void start(OperationContext context) {
-            bound.forEach(context::bind);
+            bound.forEach(context::authorize);
             steps.accept(context);
         }
     }

@@ -67,7 +67,7 @@ class OperatorListingsTest {
     private final Deque<Envelope> sent = new ArrayDeque<>();
     private final Router router =
             new Router(
-                    new RouterPlace(
+                    new RouterEnvironment(
                             new Address(NODES.get(1).node(), Address.Role.ROUTER, 0),
                             NODES,
                             "us-east-1",
@@ -395,7 +395,7 @@ class OperatorListingsTest {
         says("c");
         Object error =
                 run(new OperatorRequest(Operation.LIST_NODES, new NodeCall.ListNodes(false)));
-        assertThat(error).isEqualTo(Failures.NO_CONTROL_PLANE);
+        assertThat(error).isEqualTo(RouterErrors.NO_CONTROL_PLANE);
         assertThat(ErrorReasons.of((ApiError) error)).isEqualTo(ErrorReason.NO_QUORUM);
         assertThat(nodes(true))
                 .containsExactly("b ACTIVE leads 0", "a AWAY leads 0", "c AWAY leads 0");

@@ -125,8 +125,10 @@ class RouterLookupTest extends RouterFixture {
                                 });
         assertThat(cluster.start(refusing).error()).isEqualTo(mismatch);
         cluster.advance((int) TimeUnit.NANOSECONDS.toMillis(MemDs.LEASE_NANOS));
-        assertThat(cluster.start(refusing).error()).isEqualTo(Failures.NO_METADATA);
-        assertThat(cluster.start(refusing).error()).as("cached").isEqualTo(Failures.NO_METADATA);
+        assertThat(cluster.start(refusing).error()).isEqualTo(RouterErrors.NO_METADATA);
+        assertThat(cluster.start(refusing).error())
+                .as("cached")
+                .isEqualTo(RouterErrors.NO_METADATA);
         cluster.tables(entry("orders", 7, 1));
         cluster.advance((int) TimeUnit.NANOSECONDS.toMillis(TableCaching.MAX_TABLE_AGE_NANOS));
         assertThat(cluster.start(refusing).error()).isEqualTo(mismatch);
@@ -140,7 +142,7 @@ class RouterLookupTest extends RouterFixture {
         cluster.advance(1_000);
         List<TableDescriptor> found = found();
         assertThat(found).isEmpty();
-        cluster.advance(3 * RouterLimits.DEFAULT.askMillis());
+        cluster.advance(3 * RouterLimits.DEFAULT.memDsMillis());
         assertThat(found).containsExactly(active("orders", 7, 1));
     }
 
@@ -190,7 +192,7 @@ class RouterLookupTest extends RouterFixture {
         cluster.silentMemDs.add(NODE_A);
         Client client = cluster.start(calling(WRITE));
         assertThat(client.end()).isNull();
-        cluster.advance(RouterLimits.DEFAULT.askMillis());
+        cluster.advance(RouterLimits.DEFAULT.memDsMillis());
         assertDone(client);
     }
 
@@ -265,7 +267,7 @@ class RouterLookupTest extends RouterFixture {
         Client second = cluster.startOnly(calling(WRITE));
         cluster.settle();
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis());
-        assertThat(first.error()).isEqualTo(Failures.NO_METADATA);
-        assertThat(second.error()).isEqualTo(Failures.NO_METADATA);
+        assertThat(first.error()).isEqualTo(RouterErrors.NO_METADATA);
+        assertThat(second.error()).isEqualTo(RouterErrors.NO_METADATA);
     }
 }

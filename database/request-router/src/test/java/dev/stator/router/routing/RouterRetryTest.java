@@ -125,7 +125,8 @@ class RouterRetryTest extends RouterFixture {
         tableLedBy(NODE_B);
         cluster.replica = leaderAt(NODE_B, new Indeterminate());
         Client client = cluster.start(calling(WRITE));
-        assertThat(outcomes).containsExactly(new Outcome.Failed<>(Failures.OUTCOME_UNKNOWN, false));
+        assertThat(outcomes)
+                .containsExactly(new Outcome.Failed<>(RouterErrors.OUTCOME_UNKNOWN, false));
         assertThat(client.error()).isInstanceOf(ApiError.InternalServerError.class);
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis());
         assertThat(cluster.called()).containsExactly(NODE_B);
@@ -137,7 +138,7 @@ class RouterRetryTest extends RouterFixture {
         cluster.silent.add(NODE_B);
         Client client = cluster.start(calling(WRITE));
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis() + 10);
-        assertThat(client.error()).isEqualTo(Failures.OUTCOME_UNKNOWN);
+        assertThat(client.error()).isEqualTo(RouterErrors.OUTCOME_UNKNOWN);
         assertThat(cluster.called()).containsExactly(NODE_B);
     }
 
@@ -150,8 +151,9 @@ class RouterRetryTest extends RouterFixture {
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis() - 2_000);
         cluster.silent.addAll(List.of(NODE_A, NODE_B, NODE_C));
         cluster.advance(2_010);
-        assertThat(client.error()).isEqualTo(Failures.OUTCOME_UNKNOWN);
-        assertThat(outcomes).containsExactly(new Outcome.Failed<>(Failures.OUTCOME_UNKNOWN, false));
+        assertThat(client.error()).isEqualTo(RouterErrors.OUTCOME_UNKNOWN);
+        assertThat(outcomes)
+                .containsExactly(new Outcome.Failed<>(RouterErrors.OUTCOME_UNKNOWN, false));
     }
 
     @Test
@@ -162,7 +164,7 @@ class RouterRetryTest extends RouterFixture {
         Client write = cluster.start(calling(WRITE));
         Client read = cluster.start(calling(STRONG_GET));
         cluster.disconnect(NODE_B);
-        assertThat(write.error()).isEqualTo(Failures.OUTCOME_UNKNOWN);
+        assertThat(write.error()).isEqualTo(RouterErrors.OUTCOME_UNKNOWN);
         assertDone(read);
     }
 
@@ -177,7 +179,7 @@ class RouterRetryTest extends RouterFixture {
 
         cluster.giveUp(NODE_B, 600);
 
-        assertThat(early.error()).isEqualTo(Failures.OUTCOME_UNKNOWN);
+        assertThat(early.error()).isEqualTo(RouterErrors.OUTCOME_UNKNOWN);
         assertThat(outcomes).hasSize(1);
     }
 
@@ -200,7 +202,7 @@ class RouterRetryTest extends RouterFixture {
         for (int i = 0; i < 3; i++) {
             cluster.start(calling(EVENTUAL_GET));
         }
-        cluster.advance(RouterLimits.DEFAULT.askMillis() + 50);
+        cluster.advance(RouterLimits.DEFAULT.memDsMillis() + 50);
         assertThat(cluster.called()).containsExactly(NODE_A, NODE_B, NODE_B);
     }
 
@@ -259,8 +261,9 @@ class RouterRetryTest extends RouterFixture {
                             first ->
                                     context.call(gone, KEY, WRITE, second -> end(context, second)));
                 });
-        assertThat(client.error()).isEqualTo(Failures.NO_SUCH_TABLE);
-        assertThat(outcomes).containsExactly(new Outcome.Failed<>(Failures.NO_SUCH_TABLE, true));
+        assertThat(client.error()).isEqualTo(RouterErrors.NO_SUCH_TABLE);
+        assertThat(outcomes)
+                .containsExactly(new Outcome.Failed<>(RouterErrors.NO_SUCH_TABLE, true));
         assertThat(starts).hasSize(1);
     }
 
@@ -279,7 +282,7 @@ class RouterRetryTest extends RouterFixture {
         assertThat(client.end()).isNull();
         assertThat(events).as("a write is in flight").containsExactly("start");
         cluster.disconnect(NODE_B);
-        assertThat(client.error()).isIn(Failures.OUTCOME_UNKNOWN, Failures.NO_SUCH_TABLE);
+        assertThat(client.error()).isIn(RouterErrors.OUTCOME_UNKNOWN, RouterErrors.NO_SUCH_TABLE);
         assertThat(events).containsExactly("start");
     }
 }

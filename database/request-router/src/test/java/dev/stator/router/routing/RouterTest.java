@@ -37,7 +37,7 @@ class RouterTest extends RouterFixture {
         tableLedBy(NODE_B);
         cluster.replica = leaderAt(NODE_B, WRITTEN);
         Client client = cluster.start(calling(STRONG_GET));
-        assertThat(client.error()).isEqualTo(Failures.INTERNAL);
+        assertThat(client.error()).isEqualTo(RouterErrors.INTERNAL);
     }
 
     @Test
@@ -177,7 +177,7 @@ class RouterTest extends RouterFixture {
                 .isSameAs(mistake);
         assertThat(cluster.requestsInFlight()).isEqualTo(1);
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis());
-        assertThat(other.error()).isEqualTo(Failures.NO_METADATA);
+        assertThat(other.error()).isEqualTo(RouterErrors.NO_METADATA);
     }
 
     @Test
@@ -198,7 +198,7 @@ class RouterTest extends RouterFixture {
         Client client =
                 cluster.start(context -> assertThat(context.accountId()).isEqualTo(ACCOUNT));
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis() + 10);
-        assertThat(client.error()).isEqualTo(Failures.NO_ANSWER_IN_TIME);
+        assertThat(client.error()).isEqualTo(RouterErrors.NO_ANSWER_IN_TIME);
     }
 
     @Test

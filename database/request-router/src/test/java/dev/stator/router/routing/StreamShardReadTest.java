@@ -25,7 +25,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.OperationContext.Outcome;
 import dev.stator.router.operations.context.ShardReadRules;
-import dev.stator.router.operations.context.ShardReadRules.UnknownRest;
+import dev.stator.router.operations.context.ShardReadRules.MissingTail;
 import dev.stator.router.routing.LittleCluster.Client;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,7 @@ class StreamShardReadTest {
     private final List<ChangesRead> pages = new ArrayList<>();
     private boolean hasEnded;
     private int waitMillis;
-    private UnknownRest unknownRest = UnknownRest.PENDING;
+    private MissingTail unknownRest = MissingTail.PENDING;
     private PartitionDescriptor partition = active("orders", 7, 1).partitions().getFirst();
 
     private static ChangesRead page(long missingToLsn, long... lsns) {
@@ -82,7 +82,7 @@ class StreamShardReadTest {
 
     /** The table is deleted: no node has a replica. */
     private void dropped() {
-        unknownRest = UnknownRest.LOST;
+        unknownRest = MissingTail.LOST;
         cluster.replica =
                 (node, call) ->
                         ((ReadChanges) call.request()).ofAnyNode() ? logs.get(node) : new NotHere();
@@ -476,7 +476,7 @@ class StreamShardReadTest {
     @Test
     void aClosedShardOfATableThatExistsDoesNotEndBeforeAReplicaHasAppliedIt() {
         dropped();
-        unknownRest = UnknownRest.PENDING;
+        unknownRest = MissingTail.PENDING;
         logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, NOTHING));
         read(END, true);
         assertThat(pages).containsExactly(NOTHING);
@@ -485,7 +485,7 @@ class StreamShardReadTest {
     @Test
     void aShardOfATableDeletedBelowLevel11EndsWhereNobodyHasMore() {
         dropped();
-        unknownRest = UnknownRest.EMPTY;
+        unknownRest = MissingTail.EMPTY;
         logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, NOTHING));
         read(END, true);
         assertThat(pages).containsExactly(new ChangesRead(List.of(), END, 0));
@@ -494,7 +494,7 @@ class StreamShardReadTest {
     @Test
     void aClosedShardDoesNotEndWhileAMemberIsSilent() {
         dropped();
-        unknownRest = UnknownRest.EMPTY;
+        unknownRest = MissingTail.EMPTY;
         logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, WHOLE));
         cluster.silent.add(NODE_C);
         read(END, true);

@@ -147,7 +147,7 @@ class UnboundCallsTest extends RouterFixture {
 
     @Test
     void aMemberIsBoundWithAnActionOfItsOwn() {
-        assertCoveredOnlyBy(context -> context.bind(IamAction.OF_MEMBERS, TABLE));
+        assertCoveredOnlyBy(context -> context.authorize(IamAction.OF_MEMBERS, TABLE));
     }
 
     private void assertCoveredOnlyBy(Consumer<OperationContext> call, IamResource... covering) {

@@ -42,7 +42,8 @@ class WriteBatchesTest extends RouterFixture {
                                     new PartitionRequest.Change.Delete()))
                     .toList();
     private static final Outcome<?> DONE = new Outcome.Served<>(WRITTEN);
-    private static final Outcome<?> UNKNOWN = new Outcome.Failed<>(Failures.OUTCOME_UNKNOWN, false);
+    private static final Outcome<?> UNKNOWN =
+            new Outcome.Failed<>(RouterErrors.OUTCOME_UNKNOWN, false);
 
     private final Map<Integer, Outcome<?>> ends = new TreeMap<>();
 
@@ -59,7 +60,7 @@ class WriteBatchesTest extends RouterFixture {
                 context.findTable(
                         "orders",
                         table ->
-                                context.together(() -> {
+                                context.batchCalls(() -> {
                                     for (Write write : writes) {
                                         context.call(
                                                 table.orElseThrow(),
@@ -202,7 +203,7 @@ class WriteBatchesTest extends RouterFixture {
 
         assertThat(ends.values())
                 .hasSize(3)
-                .containsOnly(new Outcome.Failed<>(Failures.INTERNAL, false));
+                .containsOnly(new Outcome.Failed<>(RouterErrors.INTERNAL, false));
     }
 
     @Test

@@ -19,7 +19,7 @@ import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.router.transactions.LedgerRecord.State;
 import dev.stator.router.transactions.TransactedCluster.Coordinator;
 import dev.stator.router.transactions.TransactionPort.Reply;
-import dev.stator.router.transactions.WriteOutcome.Answer;
+import dev.stator.router.transactions.WriteOutcome.Vote;
 import dev.stator.router.transactions.WriteTransaction.Token;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,7 +142,7 @@ class InterruptedTransactionsTest {
         var again = ask(other, namedAddition);
         passSeconds(1);
         assertThat(first.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
-        assertThat(again.getFirst()).isInstanceOf(WriteOutcome.Repeated.class);
+        assertThat(again.getFirst()).isInstanceOf(WriteOutcome.AlreadyCommitted.class);
         assertThat(values()).containsExactly(1L, 1L);
         passSeconds(2 * 60);
         var anew = ask(other, namedAddition);
@@ -162,8 +162,8 @@ class InterruptedTransactionsTest {
         passSeconds(1);
         var third = ask(other, namedAddition);
         passSeconds(1);
-        assertThat(second.getFirst()).isInstanceOf(WriteOutcome.Repeated.class);
-        assertThat(third.getFirst()).isInstanceOf(WriteOutcome.Repeated.class);
+        assertThat(second.getFirst()).isInstanceOf(WriteOutcome.AlreadyCommitted.class);
+        assertThat(third.getFirst()).isInstanceOf(WriteOutcome.AlreadyCommitted.class);
         assertThat(values()).containsExactly(1L, 1L);
     }
 
@@ -194,7 +194,7 @@ class InterruptedTransactionsTest {
         late.forEach(Runnable::run);
         var repeated = ask(one, namedAddition);
         cluster.pass(RECOVERY_MILLIS);
-        assertThat(repeated.getFirst()).isInstanceOf(WriteOutcome.Repeated.class);
+        assertThat(repeated.getFirst()).isInstanceOf(WriteOutcome.AlreadyCommitted.class);
         assertThat(cluster.preparedItems()).isZero();
         assertThat(values()).containsExactly(1L, 1L);
     }
@@ -233,7 +233,7 @@ class InterruptedTransactionsTest {
         assertThat(values()).containsExactly(1L, 1L);
         var late = ask(other, namedAddition);
         passSeconds(1);
-        assertThat(late.getFirst()).isInstanceOf(WriteOutcome.Repeated.class);
+        assertThat(late.getFirst()).isInstanceOf(WriteOutcome.AlreadyCommitted.class);
     }
 
     @Test
@@ -254,10 +254,10 @@ class InterruptedTransactionsTest {
         assertThat(written.get(1).afterSizeBytes()).isZero();
         assertThat(again)
                 .containsExactly(
-                        new WriteOutcome.Repeated(
+                        new WriteOutcome.AlreadyCommitted(
                                 written.stream()
                                         .map(each ->
-                                                new WriteOutcome.Sizes(
+                                                new WriteOutcome.ItemSizes(
                                                         each.beforeSizeBytes(),
                                                         each.afterSizeBytes()))
                                         .toList()));
@@ -278,7 +278,7 @@ class InterruptedTransactionsTest {
         cluster.letArrive();
         passSeconds(1);
         assertThat(reader).containsExactly(new ReadOutcome.Canceled(List.of(true, false)));
-        assertThat(kinds(writer.getFirst())).containsExactly(Answer.Conflict.class);
+        assertThat(kinds(writer.getFirst())).containsExactly(Vote.Conflict.class);
         assertThat(first.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
     }
 
@@ -331,7 +331,7 @@ class InterruptedTransactionsTest {
         var second = ask(one, addition);
         passSeconds(1);
         assertThat(kinds(first.getFirst()))
-                .containsExactly(Answer.Fine.class, Answer.Conflict.class);
+                .containsExactly(Vote.Accepted.class, Vote.Conflict.class);
         assertThat(second.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
     }
 
@@ -342,7 +342,7 @@ class InterruptedTransactionsTest {
             passSeconds(5);
             var reader = read(one, "a", "b");
             passSeconds(3);
-            assertThat(reader.getFirst()).isInstanceOf(ReadOutcome.Read.class);
+            assertThat(reader.getFirst()).isInstanceOf(ReadOutcome.Succeeded.class);
         }
     }
 
@@ -355,7 +355,7 @@ class InterruptedTransactionsTest {
         passSeconds(5);
         var reader = read(one, "c");
         passSeconds(3);
-        assertThat(reader.getFirst()).isInstanceOf(ReadOutcome.Read.class);
+        assertThat(reader.getFirst()).isInstanceOf(ReadOutcome.Succeeded.class);
     }
 
     @Test
@@ -371,7 +371,7 @@ class InterruptedTransactionsTest {
         cluster.keepBackNothing();
         var reader = read(one, "b");
         passSeconds(3);
-        assertThat(reader.getFirst()).isInstanceOf(ReadOutcome.Read.class);
+        assertThat(reader.getFirst()).isInstanceOf(ReadOutcome.Succeeded.class);
     }
 
     @Test
@@ -383,7 +383,7 @@ class InterruptedTransactionsTest {
         passSeconds(1);
         cluster.letArrive();
         passSeconds(1);
-        var read = (ReadOutcome.Read) reader.getFirst();
+        var read = (ReadOutcome.Succeeded) reader.getFirst();
         assertThat(number(read.items().getFirst().item().orElseThrow(), "v")).isOne();
     }
 
@@ -408,7 +408,7 @@ class InterruptedTransactionsTest {
         });
         arrivals.forEach(Runnable::run);
         passSeconds(1);
-        assertThat(reader.getFirst()).isInstanceOf(ReadOutcome.Read.class);
+        assertThat(reader.getFirst()).isInstanceOf(ReadOutcome.Succeeded.class);
         assertThat(readings[0]).as("the second, and one more").isEqualTo(2);
     }
 
@@ -427,10 +427,10 @@ class InterruptedTransactionsTest {
         passSeconds(1);
         assertThat(kinds(told.getFirst()))
                 .containsExactly(
-                        Answer.Fine.class,
-                        Answer.ConditionFailed.class,
-                        Answer.Conflict.class,
-                        Answer.Fine.class);
+                        Vote.Accepted.class,
+                        Vote.ConditionFailed.class,
+                        Vote.Conflict.class,
+                        Vote.Accepted.class);
     }
 
     /** However many items are later than its clock, each by another time. */
@@ -459,7 +459,7 @@ class InterruptedTransactionsTest {
                                 Optional.empty()));
         passSeconds(1);
         assertThat(kinds(told.getFirst()))
-                .containsExactly(Answer.Fine.class, Answer.ConditionFailed.class);
+                .containsExactly(Vote.Accepted.class, Vote.ConditionFailed.class);
     }
 
     /** It may come while its timestamp is not too old; whenever the ledger is looked through. */

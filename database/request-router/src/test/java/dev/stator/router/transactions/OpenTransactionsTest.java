@@ -42,7 +42,7 @@ class OpenTransactionsTest {
         }
 
         @Override
-        public void callRange(TableId table, PartitionRequest.Range request, RangeReceiver then) {
+        public void callRange(TableId table, PartitionRequest.Range request, RangeCallback then) {
             throw new AssertionError("nobody looks through the ledger");
         }
 

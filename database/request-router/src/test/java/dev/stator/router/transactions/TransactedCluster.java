@@ -220,7 +220,7 @@ final class TransactedCluster {
         }
 
         @Override
-        public boolean servesEventually() {
+        public boolean servesEventualReads() {
             return true;
         }
 
@@ -340,7 +340,7 @@ final class TransactedCluster {
         }
 
         @Override
-        public void callRange(TableId table, PartitionRequest.Range request, RangeReceiver then) {
+        public void callRange(TableId table, PartitionRequest.Range request, RangeCallback then) {
             new Call(this, replicaOf(table, request.range().from()), request, then::accept).start();
         }
 
@@ -626,7 +626,7 @@ final class TransactedCluster {
                 .map(each -> each.transactions.activity())
                 .filter(activity ->
                         activity.open() + activity.recovering() > 0
-                                || nowNanos - activity.restedAtNanos() > WALK_NANOS_MAX)
+                                || nowNanos - activity.idleAtNanos() > WALK_NANOS_MAX)
                 .toList();
     }
 

@@ -18,7 +18,7 @@ import dev.stator.protocol.items.TransactionIntent;
 import dev.stator.router.transactions.LedgerRecord.Participant;
 import dev.stator.router.transactions.LedgerRecord.State;
 import dev.stator.router.transactions.TransactionPort.Reply;
-import dev.stator.router.transactions.WriteOutcome.Answer;
+import dev.stator.router.transactions.WriteOutcome.Vote;
 import dev.stator.router.transactions.WriteTransaction.Token;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ class TransactionAnswersTest {
     /** Answer at once; only who looks through the ledger waits. */
     private static final class Partitions extends ScriptedPort {
         private Function<PartitionRequest<?>, Reply> answers = TransactionAnswersTest::fine;
-        private final List<RangeReceiver> looks = new ArrayList<>();
+        private final List<RangeCallback> looks = new ArrayList<>();
         private long nanos;
         private long wallMillis;
 
@@ -66,7 +66,7 @@ class TransactionAnswersTest {
         }
 
         @Override
-        public void callRange(TableId table, PartitionRequest.Range request, RangeReceiver then) {
+        public void callRange(TableId table, PartitionRequest.Range request, RangeCallback then) {
             looks.add(then);
         }
 
@@ -165,8 +165,8 @@ class TransactionAnswersTest {
             states.add(record.state());
             return WRITTEN;
         });
-        Client leaving =
-                new Client() {
+        TransactionCaller leaving =
+                new TransactionCaller() {
                     private boolean hasLeft;
 
                     @Override
@@ -261,12 +261,12 @@ class TransactionAnswersTest {
     void noTokenExpiresByAJumpOfTheClock() {
         partitions.wallMillis = NOW_MILLIS;
         TransactionClock clock = transactions.clock();
-        assertThat(clock.tokensUntilMillis()).isEqualTo(NOW_MILLIS - TransactionClock.TOKEN_MILLIS);
+        assertThat(clock.tokenCutoffMillis()).isEqualTo(NOW_MILLIS - TransactionClock.TOKEN_MILLIS);
         partitions.wallMillis += HOUR_MILLIS;
-        assertThat(clock.tokensUntilMillis()).isZero();
+        assertThat(clock.tokenCutoffMillis()).isZero();
         partitions.wallMillis += TransactionClock.TOKEN_MILLIS + 1;
         partitions.nanos += (TransactionClock.TOKEN_MILLIS + 1) * 1_000_000;
-        assertThat(clock.tokensUntilMillis()).isEqualTo(NOW_MILLIS + HOUR_MILLIS + 1);
+        assertThat(clock.tokenCutoffMillis()).isEqualTo(NOW_MILLIS + HOUR_MILLIS + 1);
     }
 
     @Test
@@ -295,11 +295,11 @@ class TransactionAnswersTest {
                 record.state() == State.BEGUN
                         ? otherwise(record.committed(List.of(), HOUR_MILLIS))
                         : WRITTEN);
-        assertThat(write()).isInstanceOf(WriteOutcome.Repeated.class);
+        assertThat(write()).isInstanceOf(WriteOutcome.AlreadyCommitted.class);
     }
 
     private static WriteOutcome canceledByOthers() {
-        return new WriteOutcome.Canceled(List.of(new Answer.Conflict()));
+        return new WriteOutcome.Canceled(List.of(new Vote.Conflict()));
     }
 
     @Test
@@ -386,7 +386,8 @@ class TransactionAnswersTest {
                             : inLedger.apply(request);
                 };
         var mark = new TransactionIntent(attempt, "id/9", 1);
-        transactions.met(item.table(), item.key(), new PartitionResponse.Conflict(mark, true));
+        transactions.onConflict(
+                item.table(), item.key(), new PartitionResponse.Conflict(mark, true));
         assertThat(ends).containsExactly(true);
         assertThat(transactions.activity().recovering()).isZero();
     }

@@ -7,7 +7,7 @@ import dev.stator.model.Bytes;
 import dev.stator.protocol.items.TransactionId;
 import dev.stator.router.transactions.LedgerRecord.Participant;
 import dev.stator.router.transactions.LedgerRecord.State;
-import dev.stator.router.transactions.TransactionLedger.Result;
+import dev.stator.router.transactions.TransactionLedger.ChangeResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Which steps of a record the ledger lets happen, whoever comes late. */
 class TransactionLedgerTest {
     private static final long NOW = 1_700_000_000_000L;
-    private static final Result DONE = new Result.Done();
+    private static final ChangeResult DONE = new ChangeResult.Done();
 
     private final TransactedCluster cluster = new TransactedCluster(new Random(1), 0);
     private final TransactionLedger ledger = new TransactionLedger(cluster.newCoordinator(0));
@@ -35,33 +35,34 @@ class TransactionLedgerTest {
                 List.of());
     }
 
-    private Result begin(LedgerRecord record, long tokensUntilMillis) {
+    private ChangeResult begin(LedgerRecord record, long tokensUntilMillis) {
         return result(
                 (asked, then) -> ledger.begin(asked, tokensUntilMillis, () -> true, then), record);
     }
 
-    private Result decide(LedgerRecord record) {
+    private ChangeResult decide(LedgerRecord record) {
         return result(ledger::decide, record);
     }
 
-    private Result finish(LedgerRecord record) {
+    private ChangeResult finish(LedgerRecord record) {
         return result(ledger::finish, record);
     }
 
-    private Result remove(LedgerRecord record) {
+    private ChangeResult remove(LedgerRecord record) {
         return result(ledger::remove, record);
     }
 
-    private Result result(BiConsumer<LedgerRecord, Consumer<Result>> change, LedgerRecord record) {
-        List<Result> results = new ArrayList<>();
+    private ChangeResult result(
+            BiConsumer<LedgerRecord, Consumer<ChangeResult>> change, LedgerRecord record) {
+        List<ChangeResult> results = new ArrayList<>();
         change.accept(record, results::add);
         cluster.pass(1_000);
         assertThat(results).hasSize(1);
         return results.getFirst();
     }
 
-    private static Result otherwise(LedgerRecord present) {
-        return new Result.Otherwise(Optional.of(present));
+    private static ChangeResult otherwise(LedgerRecord present) {
+        return new ChangeResult.ConditionFailed(Optional.of(present));
     }
 
     @Test
@@ -78,7 +79,7 @@ class TransactionLedgerTest {
         }
         assertThat(remove(committed.finished(NOW))).isEqualTo(DONE);
         assertThat(remove(committed.finished(NOW)))
-                .isEqualTo(new Result.Otherwise(Optional.empty()));
+                .isEqualTo(new ChangeResult.ConditionFailed(Optional.empty()));
     }
 
     @Test
@@ -114,7 +115,7 @@ class TransactionLedgerTest {
         assertThat(beginAfter(canceled, begun(2))).isEqualTo(otherwise(begun(1)));
         decide(canceled);
         for (int i = 0; i < 2; i++) {
-            assertThat(result(ledger::setAside, canceled)).isEqualTo(DONE);
+            assertThat(result(ledger::copyToOwnKey, canceled)).isEqualTo(DONE);
             assertThat(beginAfter(canceled, begun(2))).isEqualTo(DONE);
         }
         assertThat(beginAfter(canceled, begun(3))).isEqualTo(otherwise(begun(2)));
@@ -123,7 +124,7 @@ class TransactionLedgerTest {
         assertThat(remove(canceled.underOwnKey())).isEqualTo(DONE);
     }
 
-    private Result beginAfter(LedgerRecord canceled, LedgerRecord record) {
+    private ChangeResult beginAfter(LedgerRecord canceled, LedgerRecord record) {
         return result((asked, then) -> ledger.beginAfter(canceled, asked, then), record);
     }
 

@@ -90,7 +90,7 @@ class TransactionsPropertyTest {
             return told.stream()
                     .anyMatch(each ->
                             each instanceof WriteOutcome.Committed
-                                    || each instanceof WriteOutcome.Repeated);
+                                    || each instanceof WriteOutcome.AlreadyCommitted);
         }
 
         boolean isGivenUp() {
@@ -237,7 +237,8 @@ class TransactionsPropertyTest {
                             new WriteTransaction(parts, used),
                             outcome -> {
                                 open--;
-                                assertThat(outcome).isNotInstanceOf(WriteOutcome.Repeated.class);
+                                assertThat(outcome)
+                                        .isNotInstanceOf(WriteOutcome.AlreadyCommitted.class);
                             });
         }
 
@@ -300,7 +301,7 @@ class TransactionsPropertyTest {
                             outcome -> {
                                 open--;
                                 outcomes.merge(outcome.getClass().getSimpleName(), 1, Integer::sum);
-                                if (outcome instanceof ReadOutcome.Read(var items)) {
+                                if (outcome instanceof ReadOutcome.Succeeded(var items)) {
                                     check(items, done);
                                 }
                             });
@@ -311,7 +312,7 @@ class TransactionsPropertyTest {
             return transfers.stream().filter(Transfer::isDone).toList();
         }
 
-        private void check(List<ReadOutcome.Got> items, List<Transfer> doneBefore) {
+        private void check(List<ReadOutcome.ItemResult> items, List<Transfer> doneBefore) {
             long sum = 0;
             Map<String, Item> byName = new TreeMap<>();
             for (int i = 0; i < ACCOUNTS.size(); i++) {
@@ -360,8 +361,8 @@ class TransactionsPropertyTest {
                             readOfAll(),
                             outcome -> {
                                 answered[0]++;
-                                assertThat(outcome).isInstanceOf(ReadOutcome.Read.class);
-                                check(((ReadOutcome.Read) outcome).items(), done);
+                                assertThat(outcome).isInstanceOf(ReadOutcome.Succeeded.class);
+                                check(((ReadOutcome.Succeeded) outcome).items(), done);
                             });
             cluster.pass(TimeUnit.SECONDS.toMillis(10));
             assertThat(answered[0]).isEqualTo(1);

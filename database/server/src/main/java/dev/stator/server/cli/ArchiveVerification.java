@@ -23,7 +23,7 @@ import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.jobs.RestorePoint;
 import dev.stator.protocol.tables.Contents;
 import dev.stator.server.recover.OfflineArchive;
-import dev.stator.server.recover.Progress;
+import dev.stator.server.recover.ProgressReporter;
 import dev.stator.server.recover.VerifyState;
 import dev.stator.server.startup.launch.StartFailures;
 import java.io.IOException;
@@ -40,16 +40,16 @@ final class ArchiveVerification {
     private static final String ROW = "%-9s %-12s  %s";
 
     private final Console console;
-    private final Progress progress;
+    private final ProgressReporter progress;
 
     ArchiveVerification(Console console) {
         this.console = console;
-        this.progress = new Progress(console::note);
+        this.progress = new ProgressReporter(console::note);
     }
 
-    ExitCode run(ArchiveChoice chosen, VerifyState.Choice choice) {
-        String wanted = chosen.backup().orElse(null);
-        try (OfflineArchive archive = chosen.open(progress);
+    ExitCode run(ArchiveFlags flags, VerifyState.FileOptions choice) {
+        String wanted = flags.backup().orElse(null);
+        try (OfflineArchive archive = flags.open(progress);
                 VerifyState state =
                         VerifyState.open(
                                 choice,
@@ -57,22 +57,22 @@ final class ArchiveVerification {
                                 // What one key file has opened says nothing about another.
                                 archive.origin().old().epoch()
                                         + " "
-                                        + archive.origin().place().seal().fingerprint(),
+                                        + archive.origin().location().seal().fingerprint(),
                                 archive.origin().directories(),
                                 console::note)) {
             try {
-                boolean isSound =
+                boolean isIntact =
                         wanted == null
                                 ? verify(archive, state)
                                 : verifyBackups(wanted, archive, state);
                 state.finish();
-                return isSound ? ExitCode.OK : ExitCode.FAILED;
+                return isIntact ? ExitCode.OK : ExitCode.FAILED;
             } catch (WrongKeyException e) {
                 state.finish(); // This is a result too. The next run may come days later.
                 throw e;
             }
         } catch (WrongKeyException e) {
-            return console.fail(ExitCode.USAGE, ArchiveChoice.advice(e));
+            return console.fail(ExitCode.USAGE, ArchiveFlags.advice(e));
         } catch (IOException e) {
             return console.fail(ExitCode.FAILED, StartFailures.describe(e));
         }
@@ -88,19 +88,19 @@ final class ArchiveVerification {
 
     private boolean report(Plan plan, Inventory inventory) throws IOException {
         ClusterRestore.Summary summary = plan.summary();
-        say(
+        print(
                 "archive   %s, cluster %s, last written %s"
                         .formatted(
                                 summary.old().location(),
                                 summary.old().cluster(),
                                 Instant.ofEpochMilli(summary.writtenMillis())));
-        summary.damage().forEach(damage -> say("damage    " + damage));
+        summary.damage().forEach(damage -> print("damage    " + damage));
         List<String> unread = inventory.unreadEpochs();
-        unread.forEach(error -> say("unread    " + error));
-        summary.notes().forEach(note -> say("note      " + note));
-        say("");
-        say(ROW.formatted("state", "account", "what"));
-        boolean isSound = summary.damage().isEmpty() && unread.isEmpty();
+        unread.forEach(error -> print("unread    " + error));
+        summary.notes().forEach(note -> print("note      " + note));
+        print("");
+        print(ROW.formatted("state", "account", "what"));
+        boolean isIntact = summary.damage().isEmpty() && unread.isEmpty();
         boolean hasLost = false;
         for (PlanEntry planned : plan.entries()) {
             Entry entry = planned.entry();
@@ -120,22 +120,22 @@ final class ArchiveVerification {
                             boolean isComplete =
                                     reportLosses(entry, inventory.lossesOf(old.record()))
                                             && !inventory.isDamaged(old.record());
-                            isSound &= isComplete;
+                            isIntact &= isComplete;
                             yield rowOf(old, inventory, isComplete);
                         }
                     };
-            isSound &= !row.state().equals("lost") && !row.state().equals("behind");
+            isIntact &= !row.state().equals("lost") && !row.state().equals("behind");
             hasLost |= entry.state() == State.LOST && !row.state().equals("left out");
-            say(ROW.formatted(row.state(), entry.accountId(), row.what()));
+            print(ROW.formatted(row.state(), entry.accountId(), row.what()));
         }
-        say("");
-        say(
+        print("");
+        print(
                 "%s The cluster can be restored to %s%s."
                         .formatted(
-                                isSound ? "The archive is intact." : "The archive is not intact.",
+                                isIntact ? "The archive is intact." : "The archive is not intact.",
                                 Instant.ofEpochMilli(summary.atMillis()),
                                 hasLost ? ", except for what is lost or behind" : ""));
-        return isSound;
+        return isIntact;
     }
 
     private record Row(String state, String what) {}
@@ -161,10 +161,10 @@ final class ArchiveVerification {
 
     private static Row rowOf(OldTable old, Inventory inventory, boolean isComplete) {
         Entry entry = old.entry();
-        TimeIntervals moments = inventory.timesOf(old.record());
+        TimeIntervals times = inventory.timesOf(old.record());
         String state = stateOf(entry);
         // A table that awaits its first full copy has lost nothing.
-        boolean hasNoWindow = entry.state() == State.LOST && moments.isEmpty();
+        boolean hasNoWindow = entry.state() == State.LOST && times.isEmpty();
         if (hasNoWindow ? isComplete : inventory.isBehind(old.record())) {
             state = "behind";
         } else if (entry.state() == State.READY && !isComplete) {
@@ -175,13 +175,13 @@ final class ArchiveVerification {
                 "table %s: %s"
                         .formatted(
                                 entry.tableName(),
-                                entry.state() == State.READY ? moments : entry.detail()));
+                                entry.state() == State.READY ? times : entry.detail()));
     }
 
     /** Returns whether there is none. */
     private boolean reportLosses(Entry table, List<Loss> losses) {
         for (Loss loss : losses) {
-            say(
+            print(
                     ROW.formatted(
                             "lost",
                             table.accountId(),
@@ -213,8 +213,8 @@ final class ArchiveVerification {
     private boolean verifyBackups(String wanted, OfflineArchive archive, VerifyState saved)
             throws IOException {
         List<OldBackup> chosen = archive.backupsNamed(wanted);
-        say(ROW.formatted("state", "account", "what"));
-        boolean isSound = true;
+        print(ROW.formatted("state", "account", "what"));
+        boolean isIntact = true;
         for (OldBackup old : chosen) {
             Entry entry = old.entry();
             String state = stateOf(entry);
@@ -232,22 +232,24 @@ final class ArchiveVerification {
                 state = "lost";
                 detail = e.getMessage();
             }
-            isSound &= state.equals("intact");
-            say(ROW.formatted(state, entry.accountId(), nameOf(entry) + ": " + detail));
+            isIntact &= state.equals("intact");
+            print(ROW.formatted(state, entry.accountId(), nameOf(entry) + ": " + detail));
         }
-        archive.read(OldArchive.View::damage).forEach(damage -> say("damage    " + damage));
-        return isSound;
+        archive.read(OldArchive.View::damage).forEach(damage -> print("damage    " + damage));
+        return isIntact;
     }
 
     private String readItems(OldBackup old, OfflineArchive archive, VerifyState state)
             throws IOException {
-        RestorePoint moment = old.backup().restorePoint().orElseThrow();
-        return archive.read(moment.old().orElseThrow(), view -> count(view, moment, state));
+        RestorePoint restorePoint = old.backup().restorePoint().orElseThrow();
+        return archive.read(
+                restorePoint.old().orElseThrow(), view -> count(view, restorePoint, state));
     }
 
-    private String count(OldArchive.View view, RestorePoint moment, VerifyState state)
+    private String count(OldArchive.View view, RestorePoint restorePoint, VerifyState state)
             throws IOException {
-        String name = "%s %s %d".formatted(view.old(), moment.table(), moment.atMicros());
+        String name =
+                "%s %s %d".formatted(view.old(), restorePoint.table(), restorePoint.atMicros());
         Optional<VerifyState.Cursor> saved = state.cursorOf(name);
         KeyRange rest =
                 saved.map(it -> new KeyRange(new PlacementKey(Bytes.copyOf(it.key())), null))
@@ -256,10 +258,10 @@ final class ArchiveVerification {
                 saved.map(it -> new Contents(it.count(), it.measure())).orElse(Contents.NONE);
         ArchivedItems items =
                 new ArchiveReader(view.epoch(), OfflineArchive.MEMORY_BYTES)
-                        .at(moment.table(), rest, moment.atMicros());
+                        .at(restorePoint.table(), rest, restorePoint.atMicros());
         for (ArchivedItem item = items.next(); item != null; item = items.next()) {
             if (state.isDue()) {
-                state.note(
+                state.saveCursor(
                         name,
                         new VerifyState.Cursor(
                                 item.key().bytes().unsafeArray(),
@@ -268,13 +270,13 @@ final class ArchiveVerification {
             }
             read = read.plusOne(StoredItem.parse(item.item().unsafeArray()).sizeBytes());
             long count = read.itemCount();
-            progress.show(() -> "reading the backup: " + count + " items");
+            progress.printIfDue(() -> "reading the backup: " + count + " items");
         }
         return "%d item%s, %d bytes"
                 .formatted(read.itemCount(), read.itemCount() == 1 ? "" : "s", read.sizeBytes());
     }
 
-    private void say(String line) {
+    private void print(String line) {
         console.out().println(line.replaceAll("\\p{Cc}", " "));
     }
 }

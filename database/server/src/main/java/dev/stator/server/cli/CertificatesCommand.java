@@ -4,7 +4,7 @@ import dev.stator.server.config.CertificateDirectory;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.Parsers;
 import dev.stator.server.config.TlsFiles;
-import dev.stator.server.security.tls.Authority;
+import dev.stator.server.security.tls.CertificateAuthority;
 import dev.stator.server.startup.launch.StartException;
 import dev.stator.server.startup.launch.StartFailure;
 import java.io.IOException;
@@ -94,10 +94,10 @@ final class CertificatesCommand implements Callable<Integer> {
         }
         nodes.forEach(node -> check(node, into, replace));
         try {
-            Authority authority = authority(into);
+            CertificateAuthority authority = authority(into);
             for (String node : nodes) {
-                X509Certificate made = authority.issue(node, validDays, replace);
-                say(into.of(node, Optional.empty()), made);
+                X509Certificate created = authority.issue(node, validDays, replace);
+                print(into.of(node, Optional.empty()), created);
             }
         } catch (AccessDeniedException denied) {
             throw new StartException(new StartFailure.NoPermission(Path.of(denied.getFile())));
@@ -121,21 +121,21 @@ final class CertificatesCommand implements Callable<Integer> {
         }
     }
 
-    private Authority authority(CertificateDirectory into)
+    private CertificateAuthority authority(CertificateDirectory into)
             throws IOException, GeneralSecurityException, InterruptedException {
-        Optional<Authority> there = Authority.in(into);
-        if (there.isPresent()) {
-            return there.get();
+        Optional<CertificateAuthority> existing = CertificateAuthority.in(into);
+        if (existing.isPresent()) {
+            return existing.get();
         }
-        Authority made = Authority.make(into);
-        say(
+        CertificateAuthority created = CertificateAuthority.create(into);
+        print(
                 new TlsFiles(into.authority(), into.authorityKey(), Optional.empty()),
-                made.certificate());
-        return made;
+                created.certificate());
+        return created;
     }
 
-    private void say(TlsFiles files, X509Certificate made) {
-        LocalDate end = LocalDate.ofInstant(made.getNotAfter().toInstant(), ZoneOffset.UTC);
+    private void print(TlsFiles files, X509Certificate created) {
+        LocalDate end = LocalDate.ofInstant(created.getNotAfter().toInstant(), ZoneOffset.UTC);
         console.out()
                 .println(
                         files.certificate()

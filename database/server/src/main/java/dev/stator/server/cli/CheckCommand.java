@@ -36,12 +36,12 @@ import picocli.CommandLine.ParameterException;
  */
 final class CheckCommand implements Callable<Integer> {
     /** The condition keys whose values depend on the table. */
-    private static final Pattern OF_TABLE =
+    private static final Pattern TABLE_CONDITION_KEYS =
             Pattern.compile(
                     "(?i)dynamodb:(LeadingKeys|\\w+PartitionKeyValues|Attributes|FullTableScan|Select)|aws:ResourceTag/.*");
 
     private final Console console;
-    private final ExplainOptions explained =
+    private final ExplainOptions explainOptions =
             new ExplainOptions(false, "127.0.0.1", "whether the configuration has tls");
 
     private final OptionSpec config =
@@ -87,7 +87,7 @@ final class CheckCommand implements Callable<Integer> {
                         .addOption(region)
                         .addOption(strict)
                         .addOption(tables);
-        explained.addTo(spec);
+        explainOptions.addTo(spec);
         spec.usageMessage()
                 .description(
                         "It reads the configuration, the credentials, their policies, the functions, the archive's keys and the certificate for clients. It prints each statement that cannot mean what it says, with its file and line. The variables that the files name must be set. It tests no port, directory, bucket or URL.",
@@ -110,49 +110,49 @@ final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path named = config.getValue();
-        if (named == null && credentials.getValue() == null) {
+        Path configPath = config.getValue();
+        if (configPath == null && credentials.getValue() == null) {
             throw new ParameterException(
                     config.command().commandLine(), "give --config, --credentials or both");
         }
-        Optional<ExplainAccess> asked =
-                explained.isAnyGiven() || tables.getValue() != null
-                        ? Optional.of(explained.call())
+        Optional<ExplainAccess> query =
+                explainOptions.isAnyGiven() || tables.getValue() != null
+                        ? Optional.of(explainOptions.call())
                         : Optional.empty();
-        ConfigFile file = named == null ? ConfigFile.empty() : ConfigFile.read(named);
-        Read read = read(file);
-        Functions.of(read.settings());
-        var _ = ArchiveKeyFile.sealOf(read.settings());
-        read.access().tls().ifPresent(TlsIdentity::new);
+        ConfigFile file = configPath == null ? ConfigFile.empty() : ConfigFile.read(configPath);
+        LoadedConfig loaded = read(file);
+        Functions.of(loaded.settings());
+        var _ = ArchiveKeyFile.sealOf(loaded.settings());
+        loaded.access().tls().ifPresent(TlsIdentity::new);
 
-        Identities identities = read.access().identities();
-        List<String> faults = new ArrayList<>();
+        Identities identities = loaded.access().identities();
+        List<String> errors = new ArrayList<>();
         if (file.isStrict() || strict.<Boolean>getValue()) {
-            faults.addAll(file.omissions(read.settings()));
-            faults.addAll(identities.doubts().refusals());
+            errors.addAll(file.strictErrors(loaded.settings()));
+            errors.addAll(identities.warnings().refusals());
         } else {
-            faults.addAll(identities.doubts().faults());
+            errors.addAll(identities.warnings().faults());
         }
-        faults.forEach(this::say);
-        identities.doubts().warnings().forEach(line -> say("note: " + line));
-        identities.loggingRemark().ifPresent(line -> say("note: " + line));
+        errors.forEach(this::print);
+        identities.warnings().notices().forEach(line -> print("note: " + line));
+        identities.logModeWarning().ifPresent(line -> print("note: " + line));
         if (identities.keys().isEmpty()) {
-            say("note: there are no credentials, so every access key is accepted");
+            print("note: there are no credentials, so every access key is accepted");
         }
-        say(
-                faults.isEmpty()
+        print(
+                errors.isEmpty()
                         ? "no mistake found"
-                        : faults.size()
-                                + (faults.size() == 1 ? " mistake" : " mistakes")
+                        : errors.size()
+                                + (errors.size() == 1 ? " mistake" : " mistakes")
                                 + " found");
-        boolean isAllowed = asked.map(it -> explain(it, read.access())).orElse(true);
-        return (faults.isEmpty() && isAllowed ? ExitCode.OK : ExitCode.FAILED).number();
+        boolean isAllowed = query.map(it -> explain(it, loaded.access())).orElse(true);
+        return (errors.isEmpty() && isAllowed ? ExitCode.OK : ExitCode.FAILED).number();
     }
 
-    private record Read(Settings settings, ClientAccess access) {}
+    private record LoadedConfig(Settings settings, ClientAccess access) {}
 
     /** It reads leniently, so that all mistakes are told and not only the first. */
-    private Read read(ConfigFile file) {
+    private LoadedConfig read(ConfigFile file) {
         Settings flags = Settings.NONE.with(Setting.STRICT, "false");
         if (credentials.getValue() instanceof Path other) {
             flags = flags.with(Setting.CREDENTIALS_FILE, other.toString());
@@ -162,44 +162,44 @@ final class CheckCommand implements Callable<Integer> {
         }
         Optional<String> node = file.firstNode();
         if (node.isPresent()) {
-            var read = file.node(flags.with(Setting.NAME, node.get()));
-            return new Read(read.settings(), read.access());
+            var loaded = file.node(flags.with(Setting.NAME, node.get()));
+            return new LoadedConfig(loaded.settings(), loaded.access());
         }
-        var read = file.embedded(flags);
-        return new Read(read.settings(), read.access());
+        var loaded = file.embedded(flags);
+        return new LoadedConfig(loaded.settings(), loaded.access());
     }
 
-    private void say(String line) {
+    private void print(String line) {
         console.out().println(line.replaceAll("\\p{Cc}", " "));
     }
 
-    private boolean explain(ExplainAccess asked, ClientAccess access) {
+    private boolean explain(ExplainAccess query, ClientAccess access) {
         Identities identities = access.identities();
         try {
-            ExplainedCall call = new ExplainedCall(asked);
+            ExplainedCall call = new ExplainedCall(query);
             Principal principal =
                     call.principal(new Sessions(identities), identities::principalsNamed);
             OfflineRouter router = new OfflineRouter(access, principal);
             for (String table :
                     Objects.requireNonNullElse(tables.<String[]>getValue(), new String[0])) {
-                router.add(explained.textOf(table));
+                router.add(explainOptions.textOf(table));
             }
             AccessExplanation explanation =
                     router.explain(
                             call.request(new ApiJson()),
-                            asked.principal(),
+                            query.principal(),
                             call.connection(
                                     new Caller.Connection("127.0.0.1", access.tls().isPresent())));
             if (!router.unknownTables().isEmpty()) {
                 String unknown = String.join(", ", router.unknownTables());
                 if (dependsOnTable(explanation)) {
-                    say(
+                    print(
                             "cannot decide: the policies depend on the keys or tags of "
                                     + unknown
                                     + "; give them with --table");
                     return false;
                 }
-                say(
+                print(
                         "note: without --table, no resource-based policy of "
                                 + unknown
                                 + " is considered");
@@ -216,6 +216,6 @@ final class CheckCommand implements Callable<Integer> {
     private static boolean dependsOnTable(AccessExplanation explanation) {
         return explanation.actions().stream()
                 .flatMap(action -> action.conditionKeys().stream())
-                .anyMatch(key -> OF_TABLE.matcher(key.name()).matches());
+                .anyMatch(key -> TABLE_CONDITION_KEYS.matcher(key.name()).matches());
     }
 }

@@ -1,8 +1,8 @@
 package dev.stator.server.cli;
 
 import dev.stator.server.config.ConfigException;
+import dev.stator.server.config.EnvironmentVariable;
 import dev.stator.server.config.Setting;
-import dev.stator.server.config.Variable;
 import java.io.File;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,9 +46,11 @@ final class DynamoDbLocalFlags {
         String first = arguments.isEmpty() ? "" : arguments.getFirst();
         if (first.equals("start")) {
             flags.translated.add(flags.rest.remove());
-        } else if (first.matches("-(jar|[DX].+|port(=.*)?)") || isOnlyLocals(first)) {
+        } else if (first.matches("-(jar|[DX].+|port(=.*)?)") || isLocalOnlyFlag(first)) {
             flags.translated.addAll(List.of("start", Setting.AS_DYNAMODB_LOCAL.flag()));
-            String host = environment.getOrDefault(Variable.STATOR_DYNAMODB_LOCAL_HOST.name(), "");
+            String host =
+                    environment.getOrDefault(
+                            EnvironmentVariable.STATOR_DYNAMODB_LOCAL_HOST.name(), "");
             if (!host.isEmpty()
                     && arguments.stream().noneMatch(word -> word.matches("--host(=.*)?"))) {
                 flags.translated.add("--host=" + host);
@@ -62,7 +64,7 @@ final class DynamoDbLocalFlags {
         return flags.translated;
     }
 
-    private static boolean isOnlyLocals(String argument) {
+    private static boolean isLocalOnlyFlag(String argument) {
         return argument.matches(
                 "--?(sharedDb|inMemory|dbPath|cors|delayTransientStatuses|optimizeDbBeforeStartup|disableTelemetry)(=.*)?");
     }
@@ -71,7 +73,7 @@ final class DynamoDbLocalFlags {
         int equals = argument.indexOf('=');
         String flag = equals < 0 ? argument : argument.substring(0, equals);
         String attached = equals < 0 ? null : argument.substring(equals + 1);
-        switch (isOnlyLocals(argument) ? flag.replace("--", "-") : flag) {
+        switch (isLocalOnlyFlag(argument) ? flag.replace("--", "-") : flag) {
             case "-inMemory" -> translated.add("--in-memory");
             case "-port" -> translated.add("--port=" + value(flag, attached));
             case "-dbPath" -> dbPath(value(flag, attached));

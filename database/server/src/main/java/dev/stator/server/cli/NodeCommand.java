@@ -16,7 +16,7 @@ final class NodeCommand implements Callable<Integer> {
      * For how long the address of a name, or its lack, is remembered. A node may come back at
      * another address, as a pod does, and Java's default would hide it from the others for 30 s.
      */
-    private static final String NAME_CACHE_SECONDS = "1";
+    private static final String DNS_CACHE_SECONDS = "1";
 
     private final ServerLauncher launcher;
     private final Console console;
@@ -67,12 +67,13 @@ final class NodeCommand implements Callable<Integer> {
     public Integer call() throws StartException, InterruptedException {
         Settings given = flags.given();
         LogSetup.setLevel(given.get(Setting.NODE_LOG_LEVEL));
-        Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
-        Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
-        NodeConfig read = ConfigFile.read(given.get(Setting.NODE_CONFIG)).node(given);
-        return ServerRun.run(
-                        () -> launcher.start(read),
-                        server -> Announcement.node(read, server).forEach(console.out()::println),
+        Security.setProperty("networkaddress.cache.ttl", DNS_CACHE_SECONDS);
+        Security.setProperty("networkaddress.cache.negative.ttl", DNS_CACHE_SECONDS);
+        NodeConfig config = ConfigFile.read(given.get(Setting.NODE_CONFIG)).node(given);
+        return ServerLifecycle.run(
+                        () -> launcher.start(config),
+                        server ->
+                                StartupBanner.node(config, server).forEach(console.out()::println),
                         console)
                 .number();
     }

@@ -5,9 +5,9 @@ import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.CredentialsFile;
 import dev.stator.server.config.JavaProperty;
 import dev.stator.server.recover.OfflineArchive;
-import dev.stator.server.recover.Progress;
+import dev.stator.server.recover.ProgressReporter;
 import dev.stator.server.recover.Recovery;
-import dev.stator.server.recover.Report;
+import dev.stator.server.recover.RecoveryReport;
 import dev.stator.server.recover.TargetCluster;
 import dev.stator.server.startup.launch.StartException;
 import dev.stator.server.startup.launch.StartFailure;
@@ -48,8 +48,8 @@ final class RecoverCommand implements Callable<Integer> {
                             "The data directory of a stopped node or of 'stator start'. Give all that remain, including damaged ones, 200 at most.")
                     .build();
 
-    private final ArchiveChoice archive = new ArchiveChoice();
-    private final OptionSpec moment =
+    private final ArchiveFlags archive = new ArchiveFlags();
+    private final OptionSpec pointInTime =
             option(
                             "--to",
                             "TIME",
@@ -93,7 +93,7 @@ final class RecoverCommand implements Callable<Integer> {
                     .build();
 
     /** The flags that 'stator import' gets as they are. */
-    private final List<OptionSpec> passedOn =
+    private final List<OptionSpec> importOptions =
             List.of(
                     endpoint,
                     profile,
@@ -130,8 +130,8 @@ final class RecoverCommand implements Callable<Integer> {
                         .name("recover")
                         .addPositional(directories);
         List.of(output, accounts, tables, credentials).forEach(spec::addOption);
-        passedOn.forEach(spec::addOption);
-        archive.addTo(spec.addOption(moment));
+        importOptions.forEach(spec::addOption);
+        archive.addTo(spec.addOption(pointInTime));
         spec.usageMessage()
                 .description(
                         "Use it when a cluster has lost its quorum permanently, or when a backup is damaged. It writes the tables into another cluster or into files, and changes nothing in the directories or the archive.",
@@ -168,14 +168,14 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws StartException {
-        Report report = new Report(console.out()::println);
+        RecoveryReport report = new RecoveryReport(console.out()::println);
         String problem = "not all tables are in the cluster";
         try {
             if (recover(report)) {
                 return (report.hasLoss() ? ExitCode.INCOMPLETE : ExitCode.OK).number();
             }
         } catch (WrongKeyException e) {
-            return console.fail(ExitCode.USAGE, ArchiveChoice.advice(e)).number();
+            return console.fail(ExitCode.USAGE, ArchiveFlags.advice(e)).number();
         } catch (IOException e) {
             // The refusal of a bucket has a reason.
             if (e instanceof AccessDeniedException denied && denied.getReason() == null) {
@@ -189,17 +189,17 @@ final class RecoverCommand implements Callable<Integer> {
                 .number();
     }
 
-    private boolean recover(Report report)
+    private boolean recover(RecoveryReport report)
             throws StartException, IOException, InterruptedException {
-        if (archive.isAsked() == (directories.getValue() != null)) {
+        if (archive.isAnyGiven() == (directories.getValue() != null)) {
             throw new ConfigException(
                     "name either data directories or an archive, with --archive; see 'stator recover --help'");
         }
         Optional<Long> atMillis =
-                Optional.<String>ofNullable(moment.getValue()).map(this::millisOf);
-        Progress progress = new Progress(console::note);
+                Optional.<String>ofNullable(pointInTime.getValue()).map(this::millisOf);
+        ProgressReporter progress = new ProgressReporter(console::note);
         Recovery recovery = new Recovery(plan(), report, progress);
-        if (!archive.isAsked()) {
+        if (!archive.isAnyGiven()) {
             return recovery.run();
         }
         try (OfflineArchive opened = archive.open(progress)) {
@@ -208,7 +208,7 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private long millisOf(String time) {
-        if (!archive.isAsked() || archive.backup().isPresent()) {
+        if (!archive.isAnyGiven() || archive.backup().isPresent()) {
             throw new ConfigException("--to goes with --archive, and not with --backup");
         }
         try {
@@ -221,7 +221,7 @@ final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private Recovery.Plan plan() {
+    private Recovery.RecoveryPlan plan() {
         Optional<Path> folder = Optional.ofNullable(output.getValue());
         String url = endpoint.getValue();
         if (url == null && folder.isEmpty()) {
@@ -232,7 +232,7 @@ final class RecoverCommand implements Callable<Integer> {
                     "an endpoint is a URL like http://127.0.0.1:8000, not " + url);
         }
         List<String> flags = new ArrayList<>();
-        for (OptionSpec option : passedOn) {
+        for (OptionSpec option : importOptions) {
             if (option.getValue() != null) {
                 flags.add(option.longestName() + "=" + option.getValue());
             }
@@ -250,7 +250,7 @@ final class RecoverCommand implements Callable<Integer> {
                         || Stream.of("AWS_ACCESS_KEY_ID", "AWS_PROFILE")
                                 .anyMatch(
                                         name -> !System.getenv().getOrDefault(name, "").isEmpty());
-        return new Recovery.Plan(
+        return new Recovery.RecoveryPlan(
                 Objects.requireNonNullElse(directories.getValue(), List.of()),
                 Objects.requireNonNullElse(accounts.getValue(), List.of()),
                 Objects.requireNonNullElse(tables.getValue(), List.of()),

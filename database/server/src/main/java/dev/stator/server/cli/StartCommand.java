@@ -53,12 +53,13 @@ final class StartCommand implements Callable<Integer> {
         LogSetup.setLevel(given.get(Setting.START_LOG_LEVEL));
         ConfigFile file =
                 given.get(Setting.START_CONFIG).map(ConfigFile::read).orElseGet(ConfigFile::empty);
-        EmbeddedConfig read =
+        EmbeddedConfig config =
                 file.embedded(given).withSeed(given.get(Setting.SEED).map(this::seedAt));
-        return ServerRun.run(
-                        () -> launcher.start(read),
+        return ServerLifecycle.run(
+                        () -> launcher.start(config),
                         server ->
-                                Announcement.embedded(read, server).forEach(console.out()::println),
+                                StartupBanner.embedded(config, server)
+                                        .forEach(console.out()::println),
                         console)
                 .number();
     }

@@ -70,9 +70,9 @@ public final class StatorCommand {
                                 text ->
                                         UserInput.path(
                                                 text, why -> new TypeConversionException(why)))
-                        .setParameterExceptionHandler(this::wrongUsage)
+                        .setParameterExceptionHandler(this::onUsageError)
                         .setExecutionStrategy(this::run)
-                        .setExecutionExceptionHandler(this::failed);
+                        .setExecutionExceptionHandler(this::onFailure);
         CommandHelp.install(commandLine);
     }
 
@@ -105,9 +105,9 @@ public final class StatorCommand {
                     DynamoDbLocalFlags.translate(List.of(arguments), environment, console::note);
             return commandLine.execute(withWordsAsFlags(own).toArray(String[]::new));
         } catch (ConfigException e) {
-            return lineOf(e).number();
+            return report(e).number();
         } catch (Error e) { // A class that is missing, for instance: no handler of picocli sees it.
-            return unforeseen(e).number();
+            return reportUnexpected(e).number();
         }
     }
 
@@ -136,7 +136,7 @@ public final class StatorCommand {
         return new CommandLine.RunLast().execute(parsed);
     }
 
-    private int wrongUsage(ParameterException e, String[] arguments) {
+    private int onUsageError(ParameterException e, String[] arguments) {
         String command = e.getCommandLine().getCommandSpec().qualifiedName();
         return console.fail(ExitCode.USAGE, problem(e) + "; see '" + command + " --help'").number();
     }
@@ -150,7 +150,7 @@ public final class StatorCommand {
         CommandSpec spec = e.getCommandLine().getCommandSpec();
         boolean isTop = spec.parent() == null;
         if (word.startsWith("-")) {
-            CommandSpec taker =
+            CommandSpec target =
                     isTop
                             ? commandLine
                                     .getSubcommands()
@@ -158,7 +158,7 @@ public final class StatorCommand {
                                     .getCommandSpec()
                             : spec;
             List<String> flags =
-                    taker.options().stream()
+                    target.options().stream()
                             .filter(option -> !option.hidden())
                             .map(OptionSpec::longestName)
                             .toList();
@@ -179,11 +179,11 @@ public final class StatorCommand {
                 .orElse("");
     }
 
-    private int failed(Exception e, CommandLine command, ParseResult parsed) {
-        return lineOf(e).number();
+    private int onFailure(Exception e, CommandLine command, ParseResult parsed) {
+        return report(e).number();
     }
 
-    private ExitCode lineOf(Exception e) {
+    private ExitCode report(Exception e) {
         return switch (e) {
             case ConfigException wrong -> console.fail(ExitCode.USAGE, wrong.line());
             case StartException refused -> {
@@ -193,11 +193,11 @@ public final class StatorCommand {
             }
             case InterruptedException interrupted ->
                     console.fail(ExitCode.FAILED, "interrupted while starting");
-            default -> unforeseen(e);
+            default -> reportUnexpected(e);
         };
     }
 
-    private ExitCode unforeseen(Throwable e) {
+    private ExitCode reportUnexpected(Throwable e) {
         e.printStackTrace(console.err());
         return console.fail(ExitCode.FAILED, "unexpected failure, please report it: " + e);
     }

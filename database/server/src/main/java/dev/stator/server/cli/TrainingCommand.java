@@ -43,8 +43,8 @@ final class TrainingCommand implements Callable<Integer> {
 
     private static final String KEY =
             "\"TableName\":\"training\",\"Key\":{\"p\":{\"S\":\"a\"},\"s\":{\"N\":\"1\"}}";
-    private static final Request CREATE =
-            new Request(
+    private static final SampleRequest CREATE =
+            new SampleRequest(
                     "CreateTable",
                     """
                     {"TableName":"training","BillingMode":"PAY_PER_REQUEST",
@@ -55,21 +55,21 @@ final class TrainingCommand implements Callable<Integer> {
                                                 "KeySchema":[{"AttributeName":"s","KeyType":"HASH"}]}],
                      "StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_AND_OLD_IMAGES"}}\
                     """);
-    private static final Request DESCRIBE =
-            new Request("DescribeTable", "{\"TableName\":\"training\"}");
-    private static final List<Request> REQUESTS =
+    private static final SampleRequest DESCRIBE =
+            new SampleRequest("DescribeTable", "{\"TableName\":\"training\"}");
+    private static final List<SampleRequest> REQUESTS =
             List.of(
-                    new Request("ListTables", "{}"),
+                    new SampleRequest("ListTables", "{}"),
                     DESCRIBE,
-                    new Request(
+                    new SampleRequest(
                             "PutItem",
                             """
                             {"TableName":"training","ReturnConsumedCapacity":"TOTAL",
                              "Item":{"p":{"S":"a"},"s":{"N":"1"},"m":{"M":{"l":{"L":[{"BOOL":true},{"NULL":true}]}}}}}\
                             """),
-                    new Request("GetItem", "{" + KEY + ",\"ConsistentRead\":true}"),
-                    new Request("GetItem", "{" + KEY + "}"),
-                    new Request(
+                    new SampleRequest("GetItem", "{" + KEY + ",\"ConsistentRead\":true}"),
+                    new SampleRequest("GetItem", "{" + KEY + "}"),
+                    new SampleRequest(
                             "UpdateItem",
                             "{"
                                     + KEY
@@ -78,37 +78,37 @@ final class TrainingCommand implements Callable<Integer> {
                                      "ExpressionAttributeNames":{"#c":"count"},"ReturnValues":"ALL_NEW",
                                      "ExpressionAttributeValues":{":z":{"N":"0"},":o":{"N":"1"}}}\
                                     """),
-                    new Request(
+                    new SampleRequest(
                             "Query",
                             """
                             {"TableName":"training","KeyConditionExpression":"p = :p AND s > :s",
                              "ExpressionAttributeValues":{":p":{"S":"a"},":s":{"N":"0"}}}\
                             """),
-                    new Request("Scan", "{\"TableName\":\"training\"}"),
-                    new Request(
+                    new SampleRequest("Scan", "{\"TableName\":\"training\"}"),
+                    new SampleRequest(
                             "Query",
                             """
                             {"TableName":"training","IndexName":"by-s","KeyConditionExpression":"s = :s",
                              "ExpressionAttributeValues":{":s":{"N":"1"}}}\
                             """),
-                    new Request(
+                    new SampleRequest(
                             "BatchWriteItem",
                             """
                             {"RequestItems":{"training":[{"PutRequest":{"Item":{"p":{"S":"b"},"s":{"N":"1"}}}},
                                                          {"DeleteRequest":{"Key":{"p":{"S":"c"},"s":{"N":"1"}}}}]}}\
                             """),
-                    new Request(
+                    new SampleRequest(
                             "BatchGetItem",
                             "{\"RequestItems\":{\"training\":{\"Keys\":[{\"p\":{\"S\":\"b\"},\"s\":{\"N\":\"1\"}}]}}}"),
-                    new Request(
+                    new SampleRequest(
                             "TransactWriteItems",
                             """
                             {"TransactItems":[{"Put":{"TableName":"training","Item":{"p":{"S":"d"},"s":{"N":"1"}}}},
                                               {"Delete":{"TableName":"training","Key":{"p":{"S":"e"},"s":{"N":"1"}}}}]}\
                             """),
-                    new Request(
+                    new SampleRequest(
                             "TransactGetItems", "{\"TransactItems\":[{\"Get\":{" + KEY + "}}]}"),
-                    new Request("DeleteItem", "{" + KEY + "}"));
+                    new SampleRequest("DeleteItem", "{" + KEY + "}"));
 
     private final ServerLauncher launcher;
     private final Console console;
@@ -116,7 +116,7 @@ final class TrainingCommand implements Callable<Integer> {
     private final OptionSpec thenNode =
             OptionSpec.builder("--then-node").type(String[].class).arity("2").build();
 
-    private record Request(String operation, String body) {}
+    private record SampleRequest(String operation, String body) {}
 
     TrainingCommand(ServerLauncher launcher, Console console) {
         this.launcher = launcher;
@@ -187,13 +187,13 @@ final class TrainingCommand implements Callable<Integer> {
             Thread.sleep(PAUSE_MILLIS);
         }
         for (int i = 0; i < ROUNDS; i++) {
-            for (Request request : REQUESTS) {
+            for (SampleRequest request : REQUESTS) {
                 send(http, request);
             }
         }
     }
 
-    private static String send(InetSocketAddress http, Request request) throws IOException {
+    private static String send(InetSocketAddress http, SampleRequest request) throws IOException {
         Map<String, String> headers =
                 Map.of(
                         "Content-Type",

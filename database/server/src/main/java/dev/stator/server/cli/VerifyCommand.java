@@ -2,8 +2,8 @@ package dev.stator.server.cli;
 
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.recover.DirectoryVerification;
-import dev.stator.server.recover.Progress;
-import dev.stator.server.recover.Report;
+import dev.stator.server.recover.ProgressReporter;
+import dev.stator.server.recover.RecoveryReport;
 import dev.stator.server.recover.VerifyState;
 import dev.stator.server.startup.launch.StartException;
 import dev.stator.server.startup.launch.StartFailures;
@@ -20,9 +20,9 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /** {@code stator verify}: checks stored data without a cluster, and changes nothing. */
 final class VerifyCommand implements Callable<Integer> {
     private final Console console;
-    private final ArchiveChoice archive = new ArchiveChoice();
+    private final ArchiveFlags archive = new ArchiveFlags();
 
-    private final PositionalParamSpec places =
+    private final PositionalParamSpec directories =
             PositionalParamSpec.builder()
                     .type(List.class)
                     .auxiliaryTypes(String.class)
@@ -53,7 +53,7 @@ final class VerifyCommand implements Callable<Integer> {
         CommandSpec spec =
                 SharedOptions.withHelp(CommandSpec.wrapWithoutInspection(this))
                         .name("verify")
-                        .addPositional(places);
+                        .addPositional(directories);
         archive.addTo(spec);
         spec.addOption(state).addOption(restart);
         spec.usageMessage()
@@ -88,11 +88,11 @@ final class VerifyCommand implements Callable<Integer> {
         return spec;
     }
 
-    private VerifyState.Choice stateChoice() {
+    private VerifyState.FileOptions stateChoice() {
         String named = System.getenv().getOrDefault("XDG_STATE_HOME", "");
         String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
         Path folder = named.isEmpty() ? Path.of(home, ".local", "state") : Path.of(named);
-        return new VerifyState.Choice(
+        return new VerifyState.FileOptions(
                 Optional.ofNullable(state.getValue()),
                 folder.resolve("stator"),
                 restart.<Boolean>getValue());
@@ -100,8 +100,8 @@ final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws StartException {
-        List<String> given = places.getValue();
-        if (archive.isAsked() == (given != null)) {
+        List<String> given = directories.getValue();
+        if (archive.isAnyGiven() == (given != null)) {
             throw new ConfigException(
                     "name either data directories or an archive, with --archive; see 'stator verify --help'");
         }
@@ -109,13 +109,13 @@ final class VerifyCommand implements Callable<Integer> {
             return new ArchiveVerification(console).run(archive, stateChoice()).number();
         }
         try {
-            boolean isSound =
+            boolean isIntact =
                     DirectoryVerification.run(
                             given.stream().map(Path::of).toList(),
                             stateChoice(),
-                            new Report(console.out()::println),
-                            new Progress(console::note));
-            return (isSound ? ExitCode.OK : ExitCode.FAILED).number();
+                            new RecoveryReport(console.out()::println),
+                            new ProgressReporter(console::note));
+            return (isIntact ? ExitCode.OK : ExitCode.FAILED).number();
         } catch (IOException e) {
             return console.fail(ExitCode.FAILED, StartFailures.describe(e)).number();
         }

@@ -22,7 +22,7 @@ public record CallTarget(
         Optional<String> region,
         Optional<Path> authority,
         Optional<Proxy> proxy) {
-    private static final String OF_ENVIRONMENT = "environment";
+    private static final String FROM_ENVIRONMENT = "environment";
 
     private static final NestedKey<Optional<String>> ACCESS_KEY_ID =
             NestedKey.text(
@@ -112,7 +112,7 @@ public record CallTarget(
 
     /** A refusal does not repeat the text, which may hold a password. */
     static Optional<Proxy> proxyOf(String text, URI url, Map<String, String> environment) {
-        if (text.equals(OF_ENVIRONMENT)) {
+        if (text.equals(FROM_ENVIRONMENT)) {
             try {
                 return Proxy.of(url, Proxy.withHttpsByHttp(environment));
             } catch (IllegalArgumentException e) {
@@ -123,7 +123,7 @@ public record CallTarget(
         Optional<Proxy> proxy = Proxy.parse(text).filter(_ -> text.contains("://"));
         if (proxy.isEmpty()) {
             throw new ConfigException(
-                    "expected http://[USER:PASSWORD@]HOST[:PORT], or the word " + OF_ENVIRONMENT);
+                    "expected http://[USER:PASSWORD@]HOST[:PORT], or the word " + FROM_ENVIRONMENT);
         }
         return proxy;
     }
@@ -148,16 +148,16 @@ public record CallTarget(
     }
 
     /** Describes all but the URL, without a secret. */
-    String manner() {
+    String describeOptions() {
         return (signingKey.isPresent() ? "signed" : "not signed")
                 + region.map(name -> " for " + name).orElse("")
                 + authority.map(file -> ", authority " + file).orElse("")
-                + proxy.map(way -> ", proxy " + way).orElse("");
+                + proxy.map(via -> ", proxy " + via).orElse("");
     }
 
     @Override
     public String toString() {
-        return serverOf(url) + ", " + manner();
+        return serverOf(url) + ", " + describeOptions();
     }
 
     /** The rest of a URL may hold a token. */

@@ -66,7 +66,7 @@ public record ClientAccess(
         Optional<CredentialsFile> source =
                 file.map(CredentialsFile::at)
                         .or(() -> settings.get(Setting.CREDENTIALS))
-                        .map(it -> it.under(rules));
+                        .map(it -> it.withRules(rules));
         return new ClientAccess(
                 source.map(it -> it.load(_ -> {}))
                         .orElse(Identities.anyKey(settings.get(Setting.POLICY_MODE), rules)),
@@ -84,7 +84,7 @@ public record ClientAccess(
                 Stream.of(
                                 settings.get(Setting.REGION).stream(),
                                 settings.get(Setting.REGIONS).stream(),
-                                settings.get(Setting.PEERS).stream().map(PeerEntry::region))
+                                settings.get(Setting.PEERS).stream().map(RemoteRegionEntry::region))
                         .flatMap(names -> names)
                         .toList(),
                 settings.get(Setting.STRICT));

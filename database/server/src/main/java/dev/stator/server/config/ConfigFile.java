@@ -140,7 +140,7 @@ public final class ConfigFile {
         top.refuseOtherKeys(Setting.keysOf(command));
         checkRegions(settings);
         if (settings.get(Setting.STRICT)) {
-            omissions(settings).stream()
+            strictErrors(settings).stream()
                     .findFirst()
                     .ifPresent(line -> {
                         throw new ConfigException(line);
@@ -156,10 +156,10 @@ public final class ConfigFile {
     }
 
     /** Returns what a strict server has against this file, but for its credentials. */
-    public List<String> omissions(Settings settings) {
+    public List<String> strictErrors(Settings settings) {
         List<String> lines = new ArrayList<>();
         if (text != null) {
-            YamlDocument.omissionOf(text, fileName).ifPresent(lines::add);
+            YamlDocument.strictErrorOf(text, fileName).ifPresent(lines::add);
         }
         if (!settings.has(Setting.CREDENTIALS) && !settings.has(Setting.CREDENTIALS_FILE)) {
             lines.add(
@@ -188,7 +188,7 @@ public final class ConfigFile {
         } else if (settings.has(Setting.PEERS) && own.isEmpty()) {
             refuseKey(Setting.PEERS, "needs the key region, which names this cluster's own");
         } else if (settings.get(Setting.PEERS).stream()
-                .anyMatch(peer -> own.get().equals(peer.region()))) {
+                .anyMatch(remote -> own.get().equals(remote.region()))) {
             refuseKey(Setting.PEERS, "lists this cluster's own region, " + own.get());
         }
     }

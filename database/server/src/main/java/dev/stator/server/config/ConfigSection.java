@@ -192,7 +192,7 @@ final class ConfigSection {
             String elementPath = pathOf(key) + "[" + sections.size() + "]";
             if (!(element instanceof YamlNode.Mapping entries)) {
                 throw new ConfigException(
-                        place(element) + ": " + elementPath + ": expected keys and values");
+                        location(element) + ": " + elementPath + ": expected keys and values");
             }
             sections.add(new ConfigSection(entries, fileName, elementPath));
         }
@@ -205,7 +205,7 @@ final class ConfigSection {
                 throw new ConfigException(
                         "%s: %s: unknown key; known %s: %s"
                                 .formatted(
-                                        place(entry.getValue()),
+                                        location(entry.getValue()),
                                         pathOf(entry.getKey()),
                                         path.isEmpty() ? "at the top level" : "in " + path,
                                         String.join(", ", known)));
@@ -232,11 +232,11 @@ final class ConfigSection {
     }
 
     ConfigException refuse(String key, YamlNode node, String problem) {
-        return new ConfigException(place(node) + ": " + pathOf(key) + ": " + problem);
+        return new ConfigException(location(node) + ": " + pathOf(key) + ": " + problem);
     }
 
     ConfigException missing(String key) {
-        return new ConfigException(place(mapping) + ": " + pathOf(key) + ": is missing");
+        return new ConfigException(location(mapping) + ": " + pathOf(key) + ": is missing");
     }
 
     private Optional<YamlNode.Scalar> scalar(String key) {
@@ -258,11 +258,11 @@ final class ConfigSection {
     }
 
     /** Returns the file, the line and the key, as errors begin. */
-    String placeOf(String key) {
-        return place(Objects.requireNonNullElse(valueOf(key), mapping)) + ": " + pathOf(key);
+    String locationOf(String key) {
+        return location(Objects.requireNonNullElse(valueOf(key), mapping)) + ": " + pathOf(key);
     }
 
-    String place(YamlNode node) {
+    String location(YamlNode node) {
         return fileName + ":" + node.line();
     }
 

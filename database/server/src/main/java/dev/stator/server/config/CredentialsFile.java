@@ -90,26 +90,26 @@ public final class CredentialsFile {
             List.of(
                     LIST,
                     PolicyMode.KEY,
-                    RolesReader.ROLES,
-                    RolesReader.ISSUERS,
-                    RolesReader.SESSION_KEYS);
+                    IamRolesReader.ROLES,
+                    IamRolesReader.ISSUERS,
+                    IamRolesReader.SESSION_KEYS);
 
     /**
-     * @param omission what a strict server has against the text
+     * @param strictError what a strict server has against the text
      */
-    private record Content(ConfigSection top, Optional<String> omission) {}
+    private record ParsedFile(ConfigSection top, Optional<String> strictError) {}
 
     /** Tells which file it reads. */
-    private final Function<Consumer<Path>, Content> content;
+    private final Function<Consumer<Path>, ParsedFile> content;
 
     private final CredentialRules rules;
 
-    private CredentialsFile(Function<Consumer<Path>, Content> content, CredentialRules rules) {
+    private CredentialsFile(Function<Consumer<Path>, ParsedFile> content, CredentialRules rules) {
         this.content = content;
         this.rules = rules;
     }
 
-    CredentialsFile under(CredentialRules other) {
+    CredentialsFile withRules(CredentialRules other) {
         return new CredentialsFile(content, other);
     }
 
@@ -120,8 +120,8 @@ public final class CredentialsFile {
     public static CredentialsFile at(Path file) {
         String name = file.toString();
         return new CredentialsFile(
-                opened -> {
-                    opened.accept(file);
+                onOpen -> {
+                    onOpen.accept(file);
                     String text = TextFile.read(file);
                     ConfigSection top =
                             new ConfigSection(YamlDocument.parseList(text, name, LIST), name, "");
@@ -129,7 +129,7 @@ public final class CredentialsFile {
                     if (!top.has(LIST) || top.isEmptyList(LIST)) {
                         throw top.refuse(LIST, "names no access key");
                     }
-                    return new Content(top, YamlDocument.omissionOf(text, name));
+                    return new ParsedFile(top, YamlDocument.strictErrorOf(text, name));
                 },
                 CredentialRules.LENIENT);
     }
@@ -147,7 +147,7 @@ public final class CredentialsFile {
         }
         return Optional.of(
                 new CredentialsFile(
-                        _ -> new Content(top, Optional.empty()), CredentialRules.LENIENT));
+                        _ -> new ParsedFile(top, Optional.empty()), CredentialRules.LENIENT));
     }
 
     public static Identities read(Path file) {
@@ -157,19 +157,19 @@ public final class CredentialsFile {
     /**
      * Reads the files as they are now.
      *
-     * @param opened is told each file before it is read
+     * @param onOpen is told each file before it is read
      * @throws ConfigException if one of them cannot be used
      */
-    public Identities load(Consumer<Path> opened) {
-        Content read = content.apply(opened);
+    public Identities load(Consumer<Path> onOpen) {
+        ParsedFile read = content.apply(onOpen);
         ConfigSection top = read.top();
-        PrincipalReader reader = new PrincipalReader(opened, rules.regions());
+        PrincipalReader reader = new PrincipalReader(onOpen, rules.regions());
         List<Credential> keys = credentials(top, reader);
         PolicyMode mode = top.parsed(PolicyMode.KEY, PolicyMode::parse).orElse(PolicyMode.ENFORCE);
-        Roles roles = RolesReader.read(top, reader);
+        IamRoles roles = IamRolesReader.read(top, reader);
         Map<String, PolicyMode> modes = new HashMap<>();
-        List<Doubts.Secret> secrets = new ArrayList<>();
-        List<String> omissions = new ArrayList<>(read.omission().stream().toList());
+        List<CredentialWarnings.SuspectSecret> secrets = new ArrayList<>();
+        List<String> strictErrors = new ArrayList<>(read.strictError().stream().toList());
         for (ConfigSection entry : top.sections(LIST, CREDENTIALS_MAX)) {
             String id = ACCESS_KEY_ID.in(entry);
             MODE.in(entry).ifPresent(own -> modes.put(id, own));
@@ -178,26 +178,26 @@ public final class CredentialsFile {
                     .findFirst()
                     .ifPresent(key ->
                             secrets.add(
-                                    new Doubts.Secret(
+                                    new CredentialWarnings.SuspectSecret(
                                             id,
                                             "%s: the secret of the key %s looks like a variable, and is taken as it is; a variable is written ${NAME}"
-                                                    .formatted(entry.placeOf(key), id))));
+                                                    .formatted(entry.locationOf(key), id))));
             Stream.of(ACCOUNT.key(), PrincipalReader.POLICIES.key())
                     .filter(key -> !entry.has(key))
                     .forEach(key ->
-                            omissions.add(
+                            strictErrors.add(
                                     "%s: is missing; a strict server needs it for the key %s"
-                                            .formatted(entry.placeOf(key), id)));
+                                            .formatted(entry.locationOf(key), id)));
         }
-        Doubts doubts =
-                new Doubts(
+        CredentialWarnings warnings =
+                new CredentialWarnings(
                         reader.mistakes(Identities.namesOf(keys, roles)),
                         secrets,
-                        omissions,
+                        strictErrors,
                         reader.warnings());
-        if (rules.isStrict() && !doubts.refusals().isEmpty()) {
+        if (rules.isStrict() && !warnings.refusals().isEmpty()) {
             throw new ConfigException(
-                    doubts.refusals().getFirst()
+                    warnings.refusals().getFirst()
                             + " (the server is strict; 'stator check' lists all that it refuses)");
         }
         return new Identities(
@@ -206,7 +206,7 @@ public final class CredentialsFile {
                 mode,
                 modes,
                 rules,
-                doubts,
+                warnings,
                 reader.fingerprint(top, TOP_KEYS),
                 Rights.of(top, TOP_KEYS, reader));
     }
@@ -226,7 +226,7 @@ public final class CredentialsFile {
     private static List<Credential> credentials(ConfigSection top, PrincipalReader reader) {
         List<Credential> credentials = new ArrayList<>();
         Set<String> keys = new LinkedHashSet<>();
-        Map<String, String> rightsOfUsers = new HashMap<>();
+        Map<String, String> rightsByUser = new HashMap<>();
         for (ConfigSection section : top.sections(LIST, CREDENTIALS_MAX)) {
             Credential credential = credential(section, reader);
             NestedKey.refuseOthers(section, KEYS);
@@ -242,7 +242,7 @@ public final class CredentialsFile {
                                     List.of(
                                             PrincipalReader.TAGS.key(),
                                             PrincipalReader.POLICIES.key()));
-            if (!rightsOfUsers.computeIfAbsent(user.arn(), _ -> rights).equals(rights)) {
+            if (!rightsByUser.computeIfAbsent(user.arn(), _ -> rights).equals(rights)) {
                 throw section.refuse(
                         USER.key(),
                         "another key of '%s' has other tags, policies or operator; give both the same, or name another user"

@@ -102,6 +102,6 @@ public record FunctionEntry(
                         accounts,
                         concurrency,
                         timeout.toSeconds(),
-                        target.manner());
+                        target.describeOptions());
     }
 }

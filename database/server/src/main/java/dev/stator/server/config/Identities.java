@@ -24,11 +24,11 @@ import java.util.stream.Stream;
  */
 public record Identities(
         List<Credential> keys,
-        Roles roles,
+        IamRoles roles,
         PolicyMode mode,
         Map<String, PolicyMode> modesOfKeys,
         CredentialRules rules,
-        Doubts doubts,
+        CredentialWarnings warnings,
         String digest,
         Rights rights) {
     private static final int NAMED_MAX = 20;
@@ -44,30 +44,30 @@ public record Identities(
     }
 
     /** Says for whom policies are not enforced. */
-    public Optional<String> loggingRemark() {
+    public Optional<String> logModeWarning() {
         List<String> ids =
                 keys.stream().map(Credential::accessKeyId).filter(this::onlyLogs).toList();
-        String whom =
+        String scope =
                 ids.size() == keys.size()
                         ? ""
                         : " for "
                                 + String.join(", ", ids.subList(0, Math.min(ids.size(), NAMED_MAX)))
                                 + (ids.size() > NAMED_MAX ? " and others" : "");
         return Optional.of(
-                        "policyMode is log" + whom + ", so requests that policies deny are served")
+                        "policyMode is log" + scope + ", so requests that policies deny are served")
                 .filter(_ -> keys.isEmpty() ? mode == PolicyMode.LOG : !ids.isEmpty());
     }
 
     /** Returns what an operator should know of the policies, in a bounded number of lines. */
-    public List<String> remarks() {
-        List<String> remarks = new ArrayList<>(loggingRemark().stream().toList());
+    public List<String> warningLines() {
+        List<String> lines = new ArrayList<>(logModeWarning().stream().toList());
         List<String> all =
-                Stream.concat(doubts.faults().stream(), doubts.warnings().stream()).toList();
-        all.stream().limit(NAMED_MAX).forEach(remarks::add);
+                Stream.concat(warnings.faults().stream(), warnings.notices().stream()).toList();
+        all.stream().limit(NAMED_MAX).forEach(lines::add);
         if (all.size() > NAMED_MAX) {
-            remarks.add("policies have %d more warnings".formatted(all.size() - NAMED_MAX));
+            lines.add("policies have %d more warnings".formatted(all.size() - NAMED_MAX));
         }
-        return remarks;
+        return lines;
     }
 
     /**
@@ -78,7 +78,7 @@ public record Identities(
         return namesOf(keys, roles);
     }
 
-    static PolicyReview.KnownPrincipals namesOf(List<Credential> keys, Roles roles) {
+    static PolicyReview.KnownPrincipals namesOf(List<Credential> keys, IamRoles roles) {
         Set<String> known = new HashSet<>();
         for (String role : roles.byArn().keySet()) {
             known.add(role);
@@ -139,11 +139,11 @@ public record Identities(
     static Identities anyKey(PolicyMode mode, CredentialRules rules) {
         return new Identities(
                 List.of(),
-                Roles.NONE,
+                IamRoles.NONE,
                 mode,
                 Map.of(),
                 rules,
-                Doubts.NONE,
+                CredentialWarnings.NONE,
                 "",
                 Rights.ofAnyKey(mode));
     }

@@ -24,7 +24,7 @@ import java.util.function.Function;
  * @param name the claim iss of its tokens
  * @param audiences one at least
  */
-public record Issuer(String name, List<String> audiences, Keys keys) {
+public record Issuer(String name, List<String> audiences, KeySource keys) {
     static final Function<String, String> CLAIM_FORM = CredentialForms.visible("a text", 255);
 
     private static final int AUDIENCES_MAX = 100;
@@ -58,15 +58,15 @@ public record Issuer(String name, List<String> audiences, Keys keys) {
             List.of(NAME, AUDIENCE, KEYS_FILE, KEYS_URL, AUTHORITY, CallTarget.PROXY);
 
     /** Where the issuer's public keys are. */
-    public sealed interface Keys {}
+    public sealed interface KeySource {}
 
-    public record InFile(JWKSet keys) implements Keys {}
+    public record InFile(JWKSet keys) implements KeySource {}
 
     /**
      * @param authorities empty for Java's
      */
     public record AtUrl(URI url, List<X509Certificate> authorities, Optional<Proxy> proxy)
-            implements Keys {
+            implements KeySource {
         /** Names only the server, since the rest of a URL may hold a secret. */
         @Override
         public String toString() {
@@ -76,14 +76,14 @@ public record Issuer(String name, List<String> audiences, Keys keys) {
 
     static Issuer read(ConfigSection entry, PrincipalReader reader) {
         NestedKey.refuseOthers(entry, KEYS);
-        Keys keys =
+        KeySource keys =
                 KEYS_URL.in(entry)
                         .map(url -> atUrl(url, entry, reader))
                         .orElseGet(() -> inFile(entry, reader));
         return new Issuer(NAME.in(entry), AUDIENCE.in(entry), keys);
     }
 
-    private static Keys atUrl(URI url, ConfigSection entry, PrincipalReader reader) {
+    private static KeySource atUrl(URI url, ConfigSection entry, PrincipalReader reader) {
         if (entry.has(KEYS_FILE.key())) {
             throw entry.refuse(KEYS_FILE.key(), "contradicts " + KEYS_URL.key());
         }
@@ -94,7 +94,7 @@ public record Issuer(String name, List<String> audiences, Keys keys) {
                 CallTarget.proxyIn(entry, url));
     }
 
-    private static Keys inFile(ConfigSection entry, PrincipalReader reader) {
+    private static KeySource inFile(ConfigSection entry, PrincipalReader reader) {
         for (String key : List.of(AUTHORITY.key(), CallTarget.PROXY.key())) {
             if (entry.has(key)) {
                 throw entry.refuse(key, "needs " + KEYS_URL.key());

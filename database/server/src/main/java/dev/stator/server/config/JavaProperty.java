@@ -14,47 +14,47 @@ import java.util.concurrent.TimeUnit;
 public enum JavaProperty {
     SHARDS(
             "stator.shards",
-            Form.SHARDS,
+            ValuePattern.SHARDS,
             "",
             "The number of shards (threads) over which a node spreads its replicas: 1, 2, 4, 8 or 16. A new cluster takes one for every four processors of its smallest node with replicas, and 'stator start' one for every six, rounded down to one of these numbers."),
     SPLIT_SIZE_BYTES(
             "stator.split.sizeBytes",
-            Form.POSITIVE,
+            ValuePattern.POSITIVE,
             SplitLimits.DEFAULT.sizeBytes(),
             "The size in bytes at which a partition is split."),
     SPLIT_WRITES_PER_SECOND(
             "stator.split.writesPerSecond",
-            Form.POSITIVE,
+            ValuePattern.POSITIVE,
             SplitLimits.DEFAULT.writesPerSecond(),
             "The writes per second at which a partition is hot. Three reads count as one write."),
     SPLIT_WINDOW_MILLIS(
             "stator.split.windowMillis",
-            Form.POSITIVE,
+            ValuePattern.POSITIVE,
             TimeUnit.NANOSECONDS.toMillis(SplitLimits.DEFAULT.windowNanos()),
             "A partition is split if it is hot in three consecutive periods of this length."),
     STREAM_RETENTION_SECONDS(
             "stator.changeLog.retentionSeconds",
-            Form.PERIOD,
+            ValuePattern.PERIOD,
             TimeUnit.MILLISECONDS.toSeconds(StreamPeriods.DEFAULT.retentionMillis()),
             "How long stream records, closed shards and disabled streams are kept."),
     STREAM_SHARD_SECONDS(
             "stator.changeLog.shardSeconds",
-            Form.PERIOD,
+            ValuePattern.PERIOD,
             TimeUnit.MILLISECONDS.toSeconds(StreamPeriods.DEFAULT.shardMillis()),
             "The age at which a shard of a stream is closed."),
     CHANGE_LOG_MIB(
             "stator.changeLog.budgetMiB",
-            Form.ANY,
+            ValuePattern.ANY,
             "",
             "The disk space for stream records on a node. The default is a tenth of the space that is free at the start, and at least 1 GiB (a tenth of a disk below 10 GiB). With --in-memory it is 64."),
     DIRECT_FILES(
             FileDisk.DIRECT_PROPERTY,
-            Form.ANY,
+            ValuePattern.ANY,
             true,
             "With false, the write-ahead log is written through the page cache, and the scrub reads through it."),
     NO_NATIVE_TRANSPORT(
             "io.netty.transport.noNative",
-            Form.ANY,
+            ValuePattern.ANY,
             false,
             "With true, neither io_uring nor epoll is used."),
 
@@ -62,69 +62,69 @@ public enum JavaProperty {
 
     UNSYNCED(
             "stator.unsynced",
-            Form.ANY,
+            ValuePattern.ANY,
             "",
             "With lost, the end of the process discards what was not synced, as a power cut does."),
     LOG_SYNC(
             "stator.logSync",
-            Form.ANY,
+            ValuePattern.ANY,
             "",
             "With omitted and stator.unsynced, the write-ahead log is not synced, so acknowledged writes are lost."),
     SLOW_DISK(
             "stator.slowDisk",
-            Form.ANY,
+            ValuePattern.ANY,
             "",
             "A file. While it exists, each sync outside the store waits for the milliseconds in its first line, and appends a line to it."),
     ROUTER_FLUSH_MILLIS(
             "stator.router.flushMillis",
-            Form.ANY,
+            ValuePattern.ANY,
             "",
             "Routers drop their caches at this interval."),
     ROUTER_PAUSE_MILLIS(
             "stator.router.pauseMillis",
-            Form.ANY,
+            ValuePattern.ANY,
             2_000,
             "After a pause of the process of this length, a router rejects the writes that arrived meanwhile. At least 1000."),
     ARCHIVE_UPLOAD_MILLIS(
             "stator.archiveUploadMillis",
-            Form.ANY,
+            ValuePattern.ANY,
             30_000,
             "The time between a node's uploads to the archive. In 'stator start' the default is 5000."),
     ARCHIVE_SETTLE_MILLIS(
             "stator.archiveSettleMillis",
-            Form.ANY,
+            ValuePattern.ANY,
             60_000,
             "How far the latest restorable time stays behind the clock, at least. It must exceed the difference between the clocks of the nodes. In 'stator start' the default is 0."),
     INCREMENT_MILLIS_MIN(
             "stator.incrementMillisMin",
-            Form.ANY,
+            ValuePattern.ANY,
             TimeUnit.MINUTES.toMillis(15),
             "The shortest period of an incremental export. The default is DynamoDB's."),
     ROUND_MILLIS(
             "stator.roundMillis",
-            Form.POSITIVE,
+            ValuePattern.POSITIVE,
             TimeUnit.DAYS.toMillis(1),
             "The shortest time between two verifications of a global table's regions. Tombstones are purged after seven."),
     KEEP_VERSIONS_MILLIS(
             "stator.keepVersionsMillis",
-            Form.POSITIVE,
+            ValuePattern.POSITIVE,
             Replicator.Timing.DEFAULT.keepMillis(),
             "For how long a table keeps its versions and tombstones after remove-region."),
-    CANARY_PRESENCE_MILLIS(
+    CANARY_STATUS_MILLIS(
             "stator.canaryPresenceMillis",
-            Form.ANY,
+            ValuePattern.ANY,
             TimeUnit.NANOSECONDS.toMillis(CanaryTiming.DEFAULT.statusNanos()),
             "How often a node announces itself to the canaries. Their other periods scale with it."),
     PROGRAM(
             "stator.program",
-            Form.ANY,
+            ValuePattern.ANY,
             "",
             "The program that 'stator poweroff-test', 'stator gameday' and 'stator recover' start. The launcher sets it.");
 
     /**
      * The values that a start accepts. Where a text that is no number passes, the default holds.
      */
-    private enum Form {
+    private enum ValuePattern {
         ANY("(?s).*"),
         SHARDS("1|2|4|8|16"),
         POSITIVE("[1-9][0-9]{0,17}"),
@@ -134,17 +134,17 @@ public enum JavaProperty {
 
         private final String pattern;
 
-        Form(String pattern) {
+        ValuePattern(String pattern) {
             this.pattern = pattern;
         }
     }
 
     private final String key;
-    private final Form form;
+    private final ValuePattern form;
     private final String defaultText;
     private final String help;
 
-    JavaProperty(String key, Form form, Object defaultValue, String help) {
+    JavaProperty(String key, ValuePattern form, Object defaultValue, String help) {
         this.key = key;
         this.form = form;
         this.defaultText = defaultValue.toString();
@@ -188,7 +188,9 @@ public enum JavaProperty {
 
     Optional<String> problemOf(String text) {
         String expected =
-                form == Form.SHARDS ? "none of 1, 2, 4, 8 and 16" : "not a whole number above 0";
+                form == ValuePattern.SHARDS
+                        ? "none of 1, 2, 4, 8 and 16"
+                        : "not a whole number above 0";
         return text.matches(form.pattern)
                 ? Optional.empty()
                 : Optional.of("-D%s is %s: %s".formatted(key, expected, text));

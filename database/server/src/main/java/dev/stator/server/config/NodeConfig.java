@@ -20,7 +20,7 @@ public record NodeConfig(
     }
 
     /** Returns whether an empty directory may be that of a member, which the others then fill. */
-    public boolean mayBeRefilled() {
+    public boolean mayBeRebuilt() {
         return settings.get(Setting.DISK_REPLACED);
     }
 

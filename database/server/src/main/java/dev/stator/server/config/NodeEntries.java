@@ -33,7 +33,7 @@ final class NodeEntries {
     private static final NestedKey<Path> DATA_DIR =
             NestedKey.of(
                     "dataDir",
-                    (section, key) -> Folder.readData(section, key, false),
+                    (section, key) -> DirectorySetting.readData(section, key, false),
                     "The node's data directory.");
     private static final NestedKey<NodeRoles> ROLES =
             NestedKey.words(
@@ -76,7 +76,7 @@ final class NodeEntries {
         Endpoint http = HTTP.in(section);
         boolean isUsed = isSelf && !own.has(Setting.NODE_DATA_DIR);
         Path dataDir =
-                Folder.readData(section, DATA_DIR.key(), isUsed)
+                DirectorySetting.readData(section, DATA_DIR.key(), isUsed)
                         .orElseGet(() -> DATA_DIR.in(section));
         NodeRoles roles = ROLES.in(section);
         String rack = RACK.in(section);
@@ -110,8 +110,8 @@ final class NodeEntries {
                 throw section.refuse(
                         HTTP.key(), "shares an address with the rpc of node " + other.name());
             }
-            boolean isOnHosts = node.http().isAnyAddress(); // Each host has its own.
-            if (node.http().port() != 0 && !isOnHosts && other.http().equals(node.http())) {
+            boolean isWildcard = node.http().isAnyAddress(); // Each host has its own.
+            if (node.http().port() != 0 && !isWildcard && other.http().equals(node.http())) {
                 throw section.refuse(
                         HTTP.key(), node.http() + " is the address of node " + other.name());
             }

@@ -12,13 +12,13 @@ import java.util.function.Function;
  * @param nested the keys inside the value
  */
 record Parser<T>(
-        Form form,
+        FlagForm form,
         String label,
         Function<String, T> ofFlag,
         KeyReader<T> ofKey,
         List<NestedKey<?>> nested) {
     /** How a flag takes its value. */
-    enum Form {
+    enum FlagForm {
         /** The flag alone means true. */
         SWITCH,
         TEXT,
@@ -38,12 +38,12 @@ record Parser<T>(
 
     static <T> Parser<T> text(String label, Function<String, T> parse) {
         return new Parser<>(
-                Form.TEXT, label, parse, (top, key, _) -> top.parsed(key, parse), List.of());
+                FlagForm.TEXT, label, parse, (top, key, _) -> top.parsed(key, parse), List.of());
     }
 
     static <T> Parser<T> words(String label, Function<List<String>, T> parse) {
         return new Parser<>(
-                Form.WORDS,
+                FlagForm.WORDS,
                 label,
                 text -> parse.apply(List.of(text.split(",", -1))),
                 (top, key, _) -> top.parsedWords(key, parse),
@@ -53,7 +53,7 @@ record Parser<T>(
     /** For a list or a mapping, which no flag can give. */
     static <T> Parser<T> structured(List<NestedKey<?>> nested, KeyReader<T> reader) {
         return new Parser<>(
-                Form.TEXT,
+                FlagForm.TEXT,
                 "",
                 text -> {
                     throw new IllegalArgumentException(

@@ -28,7 +28,7 @@ public final class Parsers {
 
     static final Parser<Boolean> SWITCH =
             new Parser<>(
-                    Parser.Form.SWITCH,
+                    Parser.FlagForm.SWITCH,
                     "",
                     Boolean::valueOf,
                     (top, key, _) -> top.bool(key),
@@ -80,9 +80,10 @@ public final class Parsers {
     }
 
     /** For a directory that the server creates, or for a place of another kind. */
-    static <T> Parser<T> place(Folder folder, BiFunction<String, Function<String, Path>, T> parse) {
-        return Parser.text("PLACE", text -> parse.apply(text, folder::parse))
-                .inFile((top, key, _) -> folder.read(top, key, parse));
+    static <T> Parser<T> location(
+            DirectorySetting setting, BiFunction<String, Function<String, Path>, T> parse) {
+        return Parser.text("PLACE", text -> parse.apply(text, setting::parse))
+                .inFile((top, key, _) -> setting.read(top, key, parse));
     }
 
     static <T> Parser<T> section(List<NestedKey<?>> keys, Function<ConfigSection, T> read) {

@@ -54,7 +54,7 @@ final class PrincipalReader {
                             "Up to 20 IAM policies, each a document or the name of a JSON file. An empty list allows nothing. Without this key, everything in the account is allowed.")
                     .optional();
 
-    private final Consumer<Path> opened;
+    private final Consumer<Path> onOpen;
     private final List<String> regions;
     private final List<ReviewedPolicy> reviewed = new ArrayList<>();
     private final Map<String, String> texts = new HashMap<>();
@@ -63,10 +63,10 @@ final class PrincipalReader {
     private final Set<String> warnings = new LinkedHashSet<>();
 
     /**
-     * @param opened is told each file before it is read
+     * @param onOpen is told each file before it is read
      */
-    PrincipalReader(Consumer<Path> opened, List<String> regions) {
-        this.opened = opened;
+    PrincipalReader(Consumer<Path> onOpen, List<String> regions) {
+        this.onOpen = onOpen;
         this.regions = regions;
     }
 
@@ -139,8 +139,9 @@ final class PrincipalReader {
 
     private Policy policy(ConfigSection entry, String name, YamlNode node) {
         if (!(node instanceof YamlNode.Scalar(String text, int _))) {
-            IdentityHashMap<Object, String> places = new IdentityHashMap<>();
-            Object document = document(node, (value, at) -> places.put(value, entry.place(at)));
+            IdentityHashMap<Object, String> locations = new IdentityHashMap<>();
+            Object document =
+                    document(node, (value, at) -> locations.put(value, entry.location(at)));
             return checked(
                     "",
                     () ->
@@ -149,7 +150,7 @@ final class PrincipalReader {
                                     document,
                                     regions,
                                     value ->
-                                            places.getOrDefault(value, entry.place(node))
+                                            locations.getOrDefault(value, entry.location(node))
                                                     + ": "
                                                     + name));
         }
@@ -161,7 +162,9 @@ final class PrincipalReader {
                                 PolicyReader.review(
                                         name, Policy.Kind.IDENTITY, text.strip(), regions);
                         return new ReviewedPolicy(
-                                read.policy(), read.review(), _ -> entry.place(node) + ": " + name);
+                                read.policy(),
+                                read.review(),
+                                _ -> entry.location(node) + ": " + name);
                     });
         }
         if (text.isEmpty() || text.startsWith("arn:")) {
@@ -179,32 +182,35 @@ final class PrincipalReader {
                                                 file, Policy.Kind.IDENTITY, json, regions)));
     }
 
-    private Policy checked(String place, Supplier<ReviewedPolicy> parse) {
+    private Policy checked(String location, Supplier<ReviewedPolicy> parse) {
         try {
             reviewed.add(parse.get());
             Policy policy = reviewed.getLast().policy();
             policy.warnings().forEach(warning -> warnings.add(policy.name() + ": " + warning));
             return policy;
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(place + e.getMessage());
+            throw new ConfigException(location + e.getMessage());
         }
     }
 
     /** Nothing is taken from the environment, since policies have variables of their own. */
-    private static Object document(YamlNode node, BiConsumer<Object, YamlNode> made) {
+    private static Object document(YamlNode node, BiConsumer<Object, YamlNode> onConverted) {
         Object document =
                 switch (node) {
                     case YamlNode.Scalar scalar -> scalar.text();
                     case YamlNode.Sequence list ->
-                            list.elements().stream().map(each -> document(each, made)).toList();
+                            list.elements().stream()
+                                    .map(each -> document(each, onConverted))
+                                    .toList();
                     case YamlNode.Mapping mapping -> {
                         Map<String, Object> members = new LinkedHashMap<>();
                         mapping.entries()
-                                .forEach((key, value) -> members.put(key, document(value, made)));
+                                .forEach((key, value) ->
+                                        members.put(key, document(value, onConverted)));
                         yield members;
                     }
                 };
-        made.accept(document, node);
+        onConverted.accept(document, node);
         return document;
     }
 
@@ -215,7 +221,7 @@ final class PrincipalReader {
             if (texts.size() == FILES_MAX) {
                 throw new ConfigException("at most " + FILES_MAX + " files may be named");
             }
-            opened.accept(entry.path(name));
+            onOpen.accept(entry.path(name));
             text = TextFile.read(entry.path(name)).replaceFirst("^\ufeff", "");
             texts.put(name, text);
             digests.put(name, sha256(text));

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The entries of the credentials as they are written, so that two readings can be compared. It
  * follows the YAML, and so covers every key that the file can have.
  */
-public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
+public record Rights(SortedMap<EntryKey, SortedMap<String, FieldValue>> entries) {
     /** The section that lists the access keys. */
     private static final String KEYS = "credentials";
 
@@ -39,12 +39,12 @@ public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
      * @param section a key of the top level
      * @param name empty unless the section is a list
      */
-    public record Entry(String section, String name) implements Comparable<Entry> {
-        private static final Comparator<Entry> ORDER =
-                Comparator.comparing(Entry::section).thenComparing(Entry::name);
+    public record EntryKey(String section, String name) implements Comparable<EntryKey> {
+        private static final Comparator<EntryKey> ORDER =
+                Comparator.comparing(EntryKey::section).thenComparing(EntryKey::name);
 
         @Override
-        public int compareTo(Entry other) {
+        public int compareTo(EntryKey other) {
             return ORDER.compare(this, other);
         }
     }
@@ -54,8 +54,8 @@ public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
      *     known. That of a secret must stay in memory, since guesses could be tested against it
      * @param shown empty for a secret
      */
-    public record Value(String digest, Optional<Json> shown) {
-        public boolean differsFrom(Value other) {
+    public record FieldValue(String digest, Optional<Json> shown) {
+        public boolean differsFrom(FieldValue other) {
             return !digest.isEmpty() && !other.digest.isEmpty() && !digest.equals(other.digest);
         }
 
@@ -69,9 +69,9 @@ public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
     public static Rights ofAnyKey(PolicyMode mode) {
         Rights rights = new Rights(new TreeMap<>());
         if (mode == PolicyMode.LOG) {
-            Value log = new Value("log", Optional.of(new Json.Text("log")));
+            FieldValue log = new FieldValue("log", Optional.of(new Json.Text("log")));
             rights.entries.put(
-                    new Entry(PolicyMode.KEY, ""), new TreeMap<>(Map.of(PolicyMode.KEY, log)));
+                    new EntryKey(PolicyMode.KEY, ""), new TreeMap<>(Map.of(PolicyMode.KEY, log)));
         }
         return rights;
     }
@@ -80,21 +80,22 @@ public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
      * @param reader has read all the files that these sections name
      */
     static Rights of(ConfigSection top, List<String> sections, PrincipalReader reader) {
-        SortedMap<Entry, SortedMap<String, Value>> entries = new TreeMap<>();
+        SortedMap<EntryKey, SortedMap<String, FieldValue>> entries = new TreeMap<>();
         for (String section : sections) {
             switch (top.valueOf(section)) {
                 case null -> {}
                 case YamlNode.Scalar _ ->
-                        entries.put(new Entry(section, ""), values(top, List.of(section), reader));
+                        entries.put(
+                                new EntryKey(section, ""), values(top, List.of(section), reader));
                 case YamlNode.Mapping _ -> {
                     ConfigSection one = top.section(section).orElseThrow();
-                    entries.put(new Entry(section, ""), values(one, one.keys(), reader));
+                    entries.put(new EntryKey(section, ""), values(one, one.keys(), reader));
                 }
                 case YamlNode.Sequence _ -> {
                     for (ConfigSection each : top.sections(section, Integer.MAX_VALUE)) {
-                        Entry entry = new Entry(section, nameOf(each));
+                        EntryKey entry = new EntryKey(section, nameOf(each));
                         for (int i = 2; entries.containsKey(entry); i++) {
-                            entry = new Entry(section, nameOf(each) + "#" + i);
+                            entry = new EntryKey(section, nameOf(each) + "#" + i);
                         }
                         entries.put(entry, values(each, each.keys(), reader));
                     }
@@ -120,9 +121,9 @@ public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
         return entry.verbatim(key, ConfigSection::variableOrText);
     }
 
-    private static SortedMap<String, Value> values(
+    private static SortedMap<String, FieldValue> values(
             ConfigSection entry, List<String> keys, PrincipalReader reader) {
-        SortedMap<String, Value> values = new TreeMap<>();
+        SortedMap<String, FieldValue> values = new TreeMap<>();
         for (String key : keys) {
             String digest = reader.fingerprint(entry, List.of(key));
             Optional<Json> shown =
@@ -133,7 +134,7 @@ public record Rights(SortedMap<Entry, SortedMap<String, Value>> entries) {
                                     json.serialize().length() > SHOWN_LENGTH_MAX
                                             ? new Json.Obj(List.of(text("digest", digest)))
                                             : json);
-            values.put(key, new Value(digest, shown));
+            values.put(key, new FieldValue(digest, shown));
         }
         return values;
     }

@@ -20,8 +20,8 @@ import org.slf4j.event.Level;
 /**
  * A setting of {@code stator start} or {@code stator node}. Each is declared here and nowhere else:
  * the keys of the file, the flags and their help follow from the declarations. {@link Settings}
- * holds the values. {@link JavaProperty} and {@link Variable} have the settings of the JVM and of
- * the environment.
+ * holds the values. {@link JavaProperty} and {@link EnvironmentVariable} have the settings of the
+ * JVM and of the environment.
  */
 public final class Setting<T> {
     public enum Command {
@@ -30,7 +30,7 @@ public final class Setting<T> {
     }
 
     /** Stands for a value that may be secret. */
-    public static final String LEFT_OUT = "(set, left out)";
+    public static final String REDACTED = "(set, left out)";
 
     /** The declarations below add themselves. */
     private static final List<Setting<?>> ALL = new ArrayList<>();
@@ -60,7 +60,10 @@ public final class Setting<T> {
                     .help("Serve clients on this TCP port; 0 takes any free one.")
                     .orElse("8000");
     public static final Setting<Path> DATA_DIR =
-            key("dataDir", Parser.text("DIR", Folder.DATA::parse).inFile(Setting::dataDir))
+            key(
+                            "dataDir",
+                            Parser.text("DIR", DirectorySetting.DATA::parse)
+                                    .inFile(Setting::dataDir))
                     .flag("--data-dir")
                     .only(Command.START)
                     .notSecret()
@@ -100,12 +103,12 @@ public final class Setting<T> {
     public static final Setting<List<NodeEntry>> NODES =
             key("nodes", Parser.structured(NodeEntries.KEYS, NodeEntries::read))
                     .only(Command.NODE)
-                    .shownAs(Setting::placesOf)
+                    .shownAs(Setting::describeNodes)
                     .help(
                             "The nodes of the cluster, 300 at most. A new cluster has them in exactly three zones.")
                     .required();
     public static final Setting<Optional<Path>> NODE_DATA_DIR =
-            flag("--data-dir", Parser.text("DIR", Folder.DATA::parse))
+            flag("--data-dir", Parser.text("DIR", DirectorySetting.DATA::parse))
                     .only(Command.NODE)
                     .notSecret()
                     .help("Store this node's data in this directory.")
@@ -216,18 +219,20 @@ public final class Setting<T> {
                             "Refuse what may be a slip: no credentials, a key without account or policies, a secret of the form $NAME, a statement that cannot mean what it says, and a configuration or credentials file that does not end with a line '...'. Put this key first, so that it is never cut off.")
                     .orElse("false");
     public static final Setting<Optional<Boolean>> IAM_ROLES =
-            key(RolesReader.ROLES, Parsers.besideCredentials(RolesReader.ROLE_KEYS))
+            key(IamRolesReader.ROLES, Parsers.besideCredentials(IamRolesReader.ROLE_KEYS))
                     .secret()
                     .help(
                             "Up to 1,000 roles, whose temporary credentials STS issues on the client port. This key, issuers and sessionKeys belong in the file that has 'credentials'.")
                     .optional();
     public static final Setting<Optional<Boolean>> ISSUERS =
-            key(RolesReader.ISSUERS, Parsers.besideCredentials(Issuer.KEYS))
+            key(IamRolesReader.ISSUERS, Parsers.besideCredentials(Issuer.KEYS))
                     .secret()
                     .help("Up to 100 issuers of web tokens, such as a Kubernetes cluster.")
                     .optional();
     public static final Setting<Optional<Boolean>> SESSION_KEYS =
-            key(RolesReader.SESSION_KEYS, Parsers.besideCredentials(RolesReader.SESSION_KEY_KEYS))
+            key(
+                            IamRolesReader.SESSION_KEYS,
+                            Parsers.besideCredentials(IamRolesReader.SESSION_KEY_KEYS))
                     .secret()
                     .help(
                             "Required with iamRoles. A session holds on every router that has its key.")
@@ -269,8 +274,9 @@ public final class Setting<T> {
     public static final Setting<Optional<Path>> AUDIT_LOG_DIR =
             key(
                             "auditLogDir",
-                            Parser.text("DIR", Folder.DATA::parse)
-                                    .inFile((top, key, _) -> Folder.readData(top, key, true)))
+                            Parser.text("DIR", DirectorySetting.DATA::parse)
+                                    .inFile((top, key, _) ->
+                                            DirectorySetting.readData(top, key, true)))
                     .flag("--audit-log-dir")
                     .notSecret()
                     .help(
@@ -336,7 +342,7 @@ public final class Setting<T> {
     // ---- The archive
 
     public static final Setting<Optional<ArchiveLocation>> ARCHIVE =
-            key("archive", Parsers.place(Folder.ARCHIVE, ArchiveLocation::parse))
+            key("archive", Parsers.location(DirectorySetting.ARCHIVE, ArchiveLocation::parse))
                     .flag("--archive")
                     .notSecret()
                     .help(
@@ -395,9 +401,9 @@ public final class Setting<T> {
     // ---- The buckets of exports and imports
 
     public static final Setting<Optional<BucketStore>> BUCKET_STORE =
-            key("bucketStore", Parsers.place(Folder.BUCKETS, BucketStore::parse))
+            key("bucketStore", Parsers.location(DirectorySetting.BUCKETS, BucketStore::parse))
                     .flag("--bucket-store")
-                    .shownAs(Setting::placeOf)
+                    .shownAs(Setting::locationOf)
                     .help(
                             "Where the buckets for exports and imports are: the URL of an S3 server, s3:// for Amazon S3, or a directory whose folders are the buckets. That directory must not overlap with a data directory, the archive, its key file or the credentials file. Symbolic links below it are not followed. Without it, 'stator start' uses buckets/ in its data directory.")
                     .optional();
@@ -467,13 +473,16 @@ public final class Setting<T> {
 
     // ---- Global tables
 
-    public static final Setting<List<PeerEntry>> PEERS =
+    public static final Setting<List<RemoteRegionEntry>> PEERS =
             key(
                             "peers",
                             Parser.structured(
-                                    PeerEntry.KEYS, (top, key, _) -> PeerEntry.read(top, key)))
-                    .shownAs(peers ->
-                            peers.stream().map(peer -> "\n  " + peer).collect(Collectors.joining()))
+                                    RemoteRegionEntry.KEYS,
+                                    (top, key, _) -> RemoteRegionEntry.read(top, key)))
+                    .shownAs(remoteRegions ->
+                            remoteRegions.stream()
+                                    .map(remote -> "\n  " + remote)
+                                    .collect(Collectors.joining()))
                     .help(
                             "The other regions in which tables may have replicas, 16 at most. It needs the key 'region'. Give every router the same list.")
                     .orElse(List.of(), "none");
@@ -487,17 +496,17 @@ public final class Setting<T> {
                             "Run a cluster for each of these regions, 5 at most, to test global tables. They share the port and the memory, and a request goes to the region for which it is signed. Each has the folder region-NAME in the data directory, and its metrics have the label 'region'. A seed goes into the first one, and its global tables get their replicas.")
                     .orElse(List.of(), "all regions share their tables");
 
-    private final SettingDeclaration<?> declared;
+    private final SettingDeclaration<?> declaration;
     private final Parser<T> parser;
     private final @Nullable T defaultValue;
     private final String defaultText;
 
     Setting(
-            SettingDeclaration<?> declared,
+            SettingDeclaration<?> declaration,
             Parser<T> parser,
             @Nullable T defaultValue,
             String defaultText) {
-        this.declared = declared;
+        this.declaration = declaration;
         this.parser = parser;
         this.defaultValue = defaultValue;
         this.defaultText = defaultText;
@@ -510,7 +519,7 @@ public final class Setting<T> {
 
     /** Returns the settings of a command, in the order of their declarations. */
     public static List<Setting<?>> of(Command command) {
-        return ALL.stream().filter(setting -> setting.declared.isOf(command)).toList();
+        return ALL.stream().filter(setting -> setting.declaration.isOf(command)).toList();
     }
 
     /** Returns the keys that the file of a command may have at its top level. */
@@ -520,12 +529,12 @@ public final class Setting<T> {
 
     /** Returns the key of the configuration file; empty if it has none. */
     public String key() {
-        return declared.key();
+        return declaration.key();
     }
 
     /** Returns the flag, with its dashes; empty if it has none. */
     public String flag() {
-        return declared.flag();
+        return declaration.flag();
     }
 
     /** Returns what stands for the flag's value in the help. */
@@ -539,7 +548,7 @@ public final class Setting<T> {
     }
 
     public String help() {
-        return declared.help();
+        return declaration.help();
     }
 
     /** Returns the default as the help names it; empty if nothing takes the setting's place. */
@@ -553,21 +562,21 @@ public final class Setting<T> {
 
     /** Returns whether the help and the manual leave it out. */
     public boolean isHidden() {
-        return declared.isHidden();
+        return declaration.isHidden();
     }
 
     public boolean isSwitch() {
-        return parser.form() == Parser.Form.SWITCH;
+        return parser.form() == Parser.FlagForm.SWITCH;
     }
 
     public boolean takesWords() {
-        return parser.form() == Parser.Form.WORDS;
+        return parser.form() == Parser.FlagForm.WORDS;
     }
 
     /** Returns the name with as much of a given value as the declaration lets a bug report have. */
     String lineOf(Object value) {
         Object given = value instanceof Optional<?> optional ? optional.orElseThrow() : value;
-        return (key().isEmpty() ? flag() : key()) + ": " + declared.show(given);
+        return (key().isEmpty() ? flag() : key()) + ": " + declaration.show(given);
     }
 
     Parser<T> parser() {
@@ -602,7 +611,7 @@ public final class Setting<T> {
     }
 
     private static Optional<Path> dataDir(ConfigSection top, String key, Settings flags) {
-        return Folder.readData(top, key, !flags.has(DATA_DIR) && !flags.has(IN_MEMORY));
+        return DirectorySetting.readData(top, key, !flags.has(DATA_DIR) && !flags.has(IN_MEMORY));
     }
 
     /** The flag of a data directory wins over this key too. */
@@ -621,7 +630,7 @@ public final class Setting<T> {
                 .collect(Collectors.joining());
     }
 
-    private static String placesOf(List<NodeEntry> nodes) {
+    private static String describeNodes(List<NodeEntry> nodes) {
         return nodes.stream()
                 .map(node ->
                         "\n  %s: zone %s, rack '%s', rpc %s, http %s, dataDir %s, roles %s"
@@ -636,7 +645,7 @@ public final class Setting<T> {
                 .collect(Collectors.joining());
     }
 
-    private static String placeOf(BucketStore store) {
+    private static String locationOf(BucketStore store) {
         return switch (store) {
             case BucketStore.Directory(Path path) -> path.toString();
             case BucketStore.Server(var endpoint) ->

@@ -65,7 +65,7 @@ final class SettingDeclaration<T> {
 
     /** A bug report says only that it is set. */
     SettingDeclaration<T> secret() {
-        return shownAs(_ -> Setting.LEFT_OUT);
+        return shownAs(_ -> Setting.REDACTED);
     }
 
     /** A bug report has these parts of the value, and no others. */

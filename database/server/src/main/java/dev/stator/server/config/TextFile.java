@@ -36,9 +36,9 @@ final class TextFile {
 
     /** UTF-8, or UTF-16 where the file begins with the mark of that, as Windows writes it. */
     private static String decoded(byte[] bytes) throws CharacterCodingException {
-        int mark = bytes.length < 2 ? 0 : ((bytes[0] & 0xff) << 8) | (bytes[1] & 0xff);
-        boolean marked = mark == 0xfeff || mark == 0xfffe;
-        Charset charset = marked ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        int prefix = bytes.length < 2 ? 0 : ((bytes[0] & 0xff) << 8) | (bytes[1] & 0xff);
+        boolean hasByteOrderMark = prefix == 0xfeff || prefix == 0xfffe;
+        Charset charset = hasByteOrderMark ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
         return charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     }
 }

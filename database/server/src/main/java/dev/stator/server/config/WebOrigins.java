@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param allowsAny whether the list has {@code *}, which names no host
  */
-public record WebOrigins(boolean allowsAny, List<Origin> listed) {
+public record WebOrigins(boolean allowsAny, List<WebOrigin> listed) {
     public static final WebOrigins ANY = new WebOrigins(true, List.of());
 
     private static final int ORIGINS_MAX = 100;
@@ -20,15 +20,15 @@ public record WebOrigins(boolean allowsAny, List<Origin> listed) {
                     "(?:([a-z][a-z0-9+.-]*)://)?((?:\\*\\.)?[\\w.-]+|\\[[0-9a-f:.]+])(?::([0-9]{1,5}|\\*))?/?");
 
     /** A scheme or port of {@code *} matches all, and a host {@code *.name} all subdomains. */
-    record Origin(String scheme, String host, String port) {
-        private static @Nullable Origin parse(String text) {
+    record WebOrigin(String scheme, String host, String port) {
+        private static @Nullable WebOrigin parse(String text) {
             Matcher form = FORM.matcher(text.toLowerCase(Locale.ROOT));
             if (!form.matches()) {
                 return null;
             }
             String scheme = form.group(1) == null ? "*" : form.group(1);
             String usualPort = scheme.equals("*") ? "*" : scheme.equals("https") ? "443" : "80";
-            return new Origin(
+            return new WebOrigin(
                     scheme, form.group(2), form.group(3) == null ? usualPort : form.group(3));
         }
 
@@ -36,7 +36,7 @@ public record WebOrigins(boolean allowsAny, List<Origin> listed) {
             return host.startsWith("*") ? name.endsWith(host.substring(1)) : host.equals(name);
         }
 
-        private boolean covers(Origin page) {
+        private boolean covers(WebOrigin page) {
             return hasHost(page.host)
                     && (scheme.equals("*") || scheme.equals(page.scheme))
                     && (port.equals("*") || port.equals(page.port));
@@ -59,8 +59,8 @@ public record WebOrigins(boolean allowsAny, List<Origin> listed) {
                         .toList());
     }
 
-    private static Origin entry(String word) {
-        Origin origin = Origin.parse(word);
+    private static WebOrigin entry(String word) {
+        WebOrigin origin = WebOrigin.parse(word);
         if (origin == null || word.matches("(?i)true|false|on|off|yes|no|all|any")) {
             throw new ConfigException(
                     ConfigException.quotedUrl(word)
@@ -71,7 +71,7 @@ public record WebOrigins(boolean allowsAny, List<Origin> listed) {
 
     /** Returns whether a page that sends this Origin header may call the API. */
     public boolean allows(String origin) {
-        Origin page = allowsAny ? null : Origin.parse(origin);
+        WebOrigin page = allowsAny ? null : WebOrigin.parse(origin);
         return allowsAny || (page != null && listed.stream().anyMatch(entry -> entry.covers(page)));
     }
 }

@@ -36,14 +36,15 @@ final class YamlDocument {
     private final String fileName;
 
     /** Names a likely cause of an error that the eye cannot see. */
-    private final String invisible;
+    private final String invisibleCharHint;
 
     private YamlDocument(String text, String fileName) {
         // The library fails where a surrogate pair crosses the end of its buffer.
         LoadSettings settings = LoadSettings.builder().setBufferSize(text.length() + 1).build();
         this.events = new Parse(settings).parseString(text).iterator();
         this.fileName = fileName;
-        this.invisible = text.contains("\u00a0") ? "; the file has a no-break space (U+00A0)" : "";
+        this.invisibleCharHint =
+                text.contains("\u00a0") ? "; the file has a no-break space (U+00A0)" : "";
     }
 
     /** The top-level mapping; an empty document is an empty mapping. */
@@ -60,7 +61,7 @@ final class YamlDocument {
             String advice =
                     e.getProblem().endsWith("but got {")
                             ? "; inside { } or [ ], write \"${NAME}\" in quotes"
-                            : document.invisible;
+                            : document.invisibleCharHint;
             throw new ConfigException(
                     fileName
                             + ":"
@@ -79,7 +80,7 @@ final class YamlDocument {
      * Returns whether a valid document shows its own end: by a line of three dots, or its last
      * bracket.
      */
-    private static boolean isClosed(String text) {
+    private static boolean hasExplicitEnd(String text) {
         Iterator<Event> events = new YamlDocument(text, "").events;
         boolean isFirst = true;
         while (events.hasNext()) {
@@ -94,8 +95,8 @@ final class YamlDocument {
     }
 
     /** Returns what a strict server has against a valid document. */
-    static Optional<String> omissionOf(String text, String fileName) {
-        return isClosed(text)
+    static Optional<String> strictErrorOf(String text, String fileName) {
+        return hasExplicitEnd(text)
                 ? Optional.empty()
                 : Optional.of(
                         "%s:%d: the file may be cut short; a strict server needs a last line '...'"
@@ -175,7 +176,7 @@ final class YamlDocument {
 
     private ConfigException refuse(Event event, String problem) {
         return new ConfigException(
-                fileName + ":" + line(event.getStartMark()) + ": " + problem + invisible);
+                fileName + ":" + line(event.getStartMark()) + ": " + problem + invisibleCharHint);
     }
 
     private static int line(Optional<Mark> mark) {

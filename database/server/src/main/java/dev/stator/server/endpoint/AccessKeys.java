@@ -8,7 +8,7 @@ import dev.stator.protocol.alarms.Condition;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.CredentialsFile;
-import dev.stator.server.config.FileWatch;
+import dev.stator.server.config.FileMonitor;
 import dev.stator.server.config.Identities;
 import dev.stator.server.config.Rights;
 import dev.stator.server.security.signature.CredentialStore;
@@ -31,16 +31,16 @@ public final class AccessKeys implements CredentialStore {
     private static final Logger LOG = LoggerFactory.getLogger(AccessKeys.class);
 
     /** So many mistakes of each kind get an alarm. The next follow when they are corrected. */
-    static final int NAMED_MAX = 20;
+    static final int ALARMS_MAX = 20;
 
-    private record InForce(
+    private record LoadedKeys(
             Identities identities,
             Map<String, AccessKey> byId,
             Sessions sessions,
             List<Condition> conditions) {}
 
     private final IssuerKeys issuerKeys = new IssuerKeys();
-    private volatile InForce inForce;
+    private volatile LoadedKeys current;
 
     /** The files of the last reading, up to the one at which it has failed. */
     private volatile List<Path> files = List.of();
@@ -50,24 +50,24 @@ public final class AccessKeys implements CredentialStore {
     private volatile Consumer<Rights> audit = _ -> {};
 
     AccessKeys(Identities first) {
-        inForce = index(first);
-        first.remarks().forEach(LOG::warn);
+        current = index(first);
+        first.warningLines().forEach(LOG::warn);
     }
 
     /** Tells the rights in force now, and after each reload that changes them. */
-    void tell(Consumer<Rights> recorder) {
+    void reportRightsTo(Consumer<Rights> recorder) {
         audit = recorder;
         recorder.accept(identities().rights());
     }
 
     /** Returns a watch that is not started yet. The files may have changed since the start. */
-    FileWatch watch(CredentialsFile source) {
+    FileMonitor newMonitor(CredentialsFile source) {
         try {
             read(source);
         } catch (ConfigException refused) {
             LOG.debug("the watch will report it: {}", refused.line());
         }
-        return new FileWatch(() -> files, () -> read(source));
+        return new FileMonitor(() -> files, () -> read(source));
     }
 
     /** Replaces everything. An invalid file throws and changes nothing. */
@@ -76,24 +76,24 @@ public final class AccessKeys implements CredentialStore {
         try {
             Identities next = source.load(opened::add);
             if (!next.digest().equals(identities().digest())) {
-                next.remarks().forEach(LOG::warn);
+                next.warningLines().forEach(LOG::warn);
                 next.keys().forEach(this::warnIfWidened);
-                inForce = index(next);
+                current = index(next);
                 audit.accept(next.rights());
-            } else if (!next.doubts().faults().equals(identities().doubts().faults())) {
-                inForce = index(next);
+            } else if (!next.warnings().faults().equals(identities().warnings().faults())) {
+                current = index(next);
             }
             conditions = List.of();
         } catch (ConfigException refused) {
             // Only the place leaves the node: the rest may quote a part of a secret.
-            String place = refused.line().split(": ", 2)[0];
+            String location = refused.line().split(": ", 2)[0];
             conditions =
                     List.of(
                             new Condition(
                                     AlarmKind.CREDENTIALS_INVALID,
                                     "",
                                     "the earlier keys and policies stay in force; the node's log names the fault in "
-                                            + place));
+                                            + location));
             throw refused;
         } finally {
             files = List.copyOf(opened);
@@ -106,8 +106,8 @@ public final class AccessKeys implements CredentialStore {
         if (before == null) {
             return;
         }
-        List<Policy> had = before.policies();
-        List<Policy> has = key.principal().policies();
+        List<Policy> oldPolicies = before.policies();
+        List<Policy> newPolicies = key.principal().policies();
         if (!before.accountId().equals(key.accountId())) {
             LOG.warn(
                     "the access key {} has moved from account {} to {}",
@@ -115,15 +115,17 @@ public final class AccessKeys implements CredentialStore {
                     before.accountId(),
                     key.accountId());
         }
-        if (had != null && has == null) {
+        if (oldPolicies != null && newPolicies == null) {
             LOG.warn(
                     "the access key {} has lost its policies, and now has all rights in its account",
                     key.accessKeyId());
-        } else if (had != null && has != null && denies(has) < denies(had)) {
+        } else if (oldPolicies != null
+                && newPolicies != null
+                && denies(newPolicies) < denies(oldPolicies)) {
             LOG.warn(
                     "the access key {} has lost {} of its Deny statements",
                     key.accessKeyId(),
-                    denies(had) - denies(has));
+                    denies(oldPolicies) - denies(newPolicies));
         }
     }
 
@@ -132,7 +134,7 @@ public final class AccessKeys implements CredentialStore {
     }
 
     public Identities identities() {
-        return inForce.identities;
+        return current.identities;
     }
 
     /**
@@ -140,7 +142,7 @@ public final class AccessKeys implements CredentialStore {
      * now, and which issuers' keys cannot be fetched.
      */
     public List<Condition> conditions() {
-        return Stream.of(conditions, inForce.conditions, issuerKeys.conditions())
+        return Stream.of(conditions, current.conditions, issuerKeys.conditions())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -156,7 +158,7 @@ public final class AccessKeys implements CredentialStore {
             AlarmKind kind = widens ? AlarmKind.POLICY_WIDENS_RIGHTS : AlarmKind.POLICY_HAS_MISTAKE;
             mistakes.stream()
                     .filter(it -> it.widens() == widens)
-                    .limit(NAMED_MAX)
+                    .limit(ALARMS_MAX)
                     .map(it -> new Condition(kind, it.location(), it.line()))
                     .forEach(it -> byStatement.putIfAbsent(it.key(), it));
         }
@@ -164,9 +166,9 @@ public final class AccessKeys implements CredentialStore {
     }
 
     private static List<Condition> conditionsOf(Identities identities) {
-        List<Condition> all = new ArrayList<>(conditionsOf(identities.doubts().mistakes()));
-        identities.doubts().secrets().stream()
-                .limit(NAMED_MAX)
+        List<Condition> all = new ArrayList<>(conditionsOf(identities.warnings().mistakes()));
+        identities.warnings().secrets().stream()
+                .limit(ALARMS_MAX)
                 .forEach(it ->
                         all.add(
                                 new Condition(
@@ -174,18 +176,18 @@ public final class AccessKeys implements CredentialStore {
                                         it.accessKeyId(),
                                         it.line())));
         identities
-                .loggingRemark()
+                .logModeWarning()
                 .ifPresent(it -> all.add(new Condition(AlarmKind.POLICIES_NOT_ENFORCED, "", it)));
         return all;
     }
 
     @Override
     public Optional<AccessKey> find(String accessKeyId) {
-        return Optional.ofNullable(inForce.byId.get(accessKeyId));
+        return Optional.ofNullable(current.byId.get(accessKeyId));
     }
 
     Sessions sessions() {
-        return inForce.sessions;
+        return current.sessions;
     }
 
     @Override
@@ -205,7 +207,7 @@ public final class AccessKeys implements CredentialStore {
         return identities().principalsNamed(name);
     }
 
-    private InForce index(Identities identities) {
+    private LoadedKeys index(Identities identities) {
         Map<String, AccessKey> keys = new HashMap<>();
         for (Credential credential : identities.keys()) {
             Optional<Session> session =
@@ -220,8 +222,8 @@ public final class AccessKeys implements CredentialStore {
                             session,
                             credential.principal()));
         }
-        issuerKeys.follow(identities.roles().issuers().values());
-        return new InForce(
+        issuerKeys.setIssuers(identities.roles().issuers().values());
+        return new LoadedKeys(
                 identities, keys, new Sessions(identities, issuerKeys), conditionsOf(identities));
     }
 }

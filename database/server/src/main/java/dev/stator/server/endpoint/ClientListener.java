@@ -2,7 +2,7 @@ package dev.stator.server.endpoint;
 
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Endpoint;
-import dev.stator.server.config.FileWatch;
+import dev.stator.server.config.FileMonitor;
 import dev.stator.server.config.TlsFiles;
 import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.endpoint.console.ConsoleSite;
@@ -10,7 +10,7 @@ import dev.stator.server.endpoint.http.ApiHandler;
 import dev.stator.server.endpoint.http.BrowserAccess;
 import dev.stator.server.endpoint.http.HttpServer;
 import dev.stator.server.endpoint.http.HttpServerConfig;
-import dev.stator.server.endpoint.http.PeerAccess;
+import dev.stator.server.endpoint.http.RemoteAccess;
 import dev.stator.server.roles.runtime.LoopHost;
 import dev.stator.server.roles.runtime.SocketLoopHost;
 import dev.stator.server.security.audit.AuditLog;
@@ -40,7 +40,7 @@ public final class ClientListener implements AutoCloseable {
     private final HttpServer http;
     private final ClientAccess access;
     private final AccessKeys keys;
-    private final List<FileWatch> watches;
+    private final List<FileMonitor> monitors;
     private final Optional<TlsIdentity> tls;
 
     /**
@@ -48,16 +48,16 @@ public final class ClientListener implements AutoCloseable {
      *
      * @param regions empty unless each has a cluster of its own here
      */
-    public record Served(
+    public record Backend(
             ApiHandler handler,
             Optional<CanaryKey> canaryKey,
-            List<PeerAccess> peers,
+            List<RemoteAccess> remoteRegions,
             List<String> regions,
             AuditLog audit) {}
 
     private ClientListener(
             HttpServer http,
-            List<FileWatch> watches,
+            List<FileMonitor> monitors,
             Optional<TlsIdentity> tls,
             ClientAccess access,
             AccessKeys keys) {
@@ -65,7 +65,7 @@ public final class ClientListener implements AutoCloseable {
         this.keys = keys;
         this.tls = tls;
         this.http = http;
-        this.watches = watches;
+        this.monitors = monitors;
     }
 
     /**
@@ -75,19 +75,19 @@ public final class ClientListener implements AutoCloseable {
             Endpoint endpoint,
             ClientAccess access,
             MemoryBudget memory,
-            Served served,
+            Backend backend,
             Optional<MultiThreadIoEventLoopGroup> sharedThreads)
             throws StartException {
-        List<FileWatch> watches = new ArrayList<>();
+        List<FileMonitor> monitors = new ArrayList<>();
         AccessKeys keys = new AccessKeys(access.identities());
-        access.source().map(keys::watch).ifPresent(watches::add);
-        keys.tell(served.audit::recordRights);
-        SigV4Verifier ofClients = verifier(access, keys);
-        SigV4Verifier verifier = served.canaryKey.map(ofClients::with).orElse(ofClients);
-        Optional<TlsIdentity> tls = access.tls().map(files -> identity(files, watches));
+        access.source().map(keys::newMonitor).ifPresent(monitors::add);
+        keys.reportRightsTo(backend.audit::recordRights);
+        SigV4Verifier clientVerifier = verifier(access, keys);
+        SigV4Verifier verifier = backend.canaryKey.map(clientVerifier::with).orElse(clientVerifier);
+        Optional<TlsIdentity> tls = access.tls().map(files -> identity(files, monitors));
         int loops = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, EVENT_LOOPS_MAX);
         List<String> regions =
-                served.regions.isEmpty() ? List.of(access.regionName()) : served.regions;
+                backend.regions.isEmpty() ? List.of(access.regionName()) : backend.regions;
         HttpServerConfig config =
                 new HttpServerConfig(
                         endpoint.host(),
@@ -99,15 +99,15 @@ public final class ClientListener implements AutoCloseable {
                         console(access, regions),
                         new BrowserAccess(access.origins(), access.hostsAt(endpoint)),
                         access.proxies(),
-                        served.peers,
+                        backend.remoteRegions,
                         keys::sessions,
-                        served.audit);
+                        backend.audit);
         try {
             HttpServer http =
-                    HttpServer.start(config, tls, verifier, served.handler, sharedThreads);
-            watches.forEach(FileWatch::start);
-            served.audit.start();
-            return new ClientListener(http, watches, tls, access, keys);
+                    HttpServer.start(config, tls, verifier, backend.handler, sharedThreads);
+            monitors.forEach(FileMonitor::start);
+            backend.audit.start();
+            return new ClientListener(http, monitors, tls, access, keys);
         } catch (IOException e) {
             throw StartFailures.ofListening(endpoint, e);
         }
@@ -125,12 +125,13 @@ public final class ClientListener implements AutoCloseable {
             return SigV4Verifier.permissive();
         }
         return SigV4Verifier.strict(
-                new SigV4Verifier.Keys(keys, SERVICE, access.region(), InstantSource.system()));
+                new SigV4Verifier.StrictConfig(
+                        keys, SERVICE, access.region(), InstantSource.system()));
     }
 
-    private static TlsIdentity identity(TlsFiles files, List<FileWatch> watches) {
+    private static TlsIdentity identity(TlsFiles files, List<FileMonitor> monitors) {
         TlsIdentity identity = new TlsIdentity(files);
-        watches.add(new FileWatch(files.paths(), identity::read));
+        monitors.add(new FileMonitor(files.paths(), identity::reload));
         return identity;
     }
 
@@ -164,8 +165,8 @@ public final class ClientListener implements AutoCloseable {
     }
 
     /** Returns when the certificate expires; empty without TLS. */
-    public Optional<Instant> certificateEnd() {
-        return tls.map(TlsIdentity::end);
+    public Optional<Instant> certificateExpiry() {
+        return tls.map(TlsIdentity::expiry);
     }
 
     public int openConnections() {
@@ -184,7 +185,7 @@ public final class ClientListener implements AutoCloseable {
 
     @Override
     public void close() {
-        watches.forEach(FileWatch::close);
+        monitors.forEach(FileMonitor::close);
         http.close();
         keys.issuerKeys().close();
         audit().close();

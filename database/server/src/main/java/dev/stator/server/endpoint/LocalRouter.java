@@ -24,10 +24,10 @@ record LocalRouter(RouterRunner router, EventLoop loop, Caller caller) implement
             try {
                 return callOnce(request);
             } catch (ApiException e) {
-                boolean later =
+                boolean isRetryable =
                         e.error() instanceof ApiError.ServiceUnavailable
                                 || e.error() instanceof ApiError.InternalServerError;
-                if (!later || attempt == ATTEMPTS_MAX) {
+                if (!isRetryable || attempt == ATTEMPTS_MAX) {
                     throw e;
                 }
             }

@@ -17,14 +17,14 @@ import dev.stator.replication.NodeId;
 import dev.stator.router.consumertable.RequestPort;
 import dev.stator.router.operations.admin.OperatorRequest;
 import dev.stator.router.operations.admin.OperatorResponse;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.router.operations.context.TriggerRules;
 import dev.stator.router.operations.tables.ListTablesRequest;
 import dev.stator.router.routing.Authorizer;
 import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
+import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
-import dev.stator.router.routing.RouterPlace;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Identities;
 import dev.stator.server.config.SeedConfig;
@@ -107,7 +107,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     private volatile Supplier<Identities> identities;
     private final StoredPolicies policies;
     private volatile TriggerRules triggerRules = TriggerRules.NO_FUNCTIONS;
-    private volatile Function<Executor, Peers> link = _ -> Peers.NONE;
+    private volatile Function<Executor, RemoteRegions> link = _ -> RemoteRegions.NONE;
 
     /**
      * @param node the node whose zone the routers are in
@@ -143,7 +143,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
      *
      * @param changed is run, by any thread, when a router has written a mapping
      */
-    public void offering(FunctionCatalog functions, Optional<Buckets> buckets, Runnable changed) {
+    public void enableTriggers(
+            FunctionCatalog functions, Optional<Buckets> buckets, Runnable changed) {
         triggerRules =
                 new TriggerRules(
                         functions::concurrency,
@@ -157,10 +158,10 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     /**
      * Lets requests call other regions. To be called before the first request.
      *
-     * @param peers returns them for the thread that is to get the answers
+     * @param remoteRegions returns them for the thread that is to get the answers
      */
-    public void use(Function<Executor, Peers> peers) {
-        link = peers;
+    public void useRemoteRegions(Function<Executor, RemoteRegions> remoteRegions) {
+        link = remoteRegions;
     }
 
     /** Follows the reloads of the credentials. Any thread may call it. */
@@ -173,12 +174,12 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
      *
      * @param loop as for {@link #administer}
      */
-    public List<Condition> lookAtPolicies(EventLoop loop) {
-        return policies.look((request, then) -> administer(loop, request, then));
+    public List<Condition> checkPolicies(EventLoop loop) {
+        return policies.poll((request, then) -> administer(loop, request, then));
     }
 
     /** Sets the longest round trip between two zones. To be called before the first request. */
-    public Routers across(int roundTripMillis) {
+    public Routers withRoundTrip(int roundTripMillis) {
         limits = RouterLimits.across(roundTripMillis);
         return this;
     }
@@ -193,9 +194,9 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     /** Passes a new list of nodes to all routers. Any thread may call it. */
-    public synchronized void know(List<ClusterNode> nodes) {
+    public synchronized void setNodes(List<ClusterNode> nodes) {
         cluster = nodes;
-        byInstance.values().forEach(router -> router.know(nodes));
+        byInstance.values().forEach(router -> router.setNodes(nodes));
     }
 
     /**
@@ -221,12 +222,12 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
      *
      * @param loop runs the router and gets the answers. Only it may use the port
      */
-    public Function<String, RequestPort> ofTriggers(EventLoop loop) {
+    public Function<String, RequestPort> triggerPorts(EventLoop loop) {
         return portsOf(TRIGGERS, loop);
     }
 
     /** Returns the same for the replicator and its link. */
-    public Function<String, RequestPort> ofLink(EventLoop loop) {
+    public Function<String, RequestPort> linkPorts(EventLoop loop) {
         return portsOf(LINK, loop);
     }
 
@@ -270,14 +271,14 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                 || call.isDryRun()) {
             return call;
         }
-        return call.changingAnswer(response -> {
-            List<String> all = new ArrayList<>(identities.get().remarks());
+        return call.mapAnswer(response -> {
+            List<String> all = new ArrayList<>(identities.get().warningLines());
             policies.mistakes().stream()
-                    .limit(AccessKeys.NAMED_MAX)
+                    .limit(AccessKeys.ALARMS_MAX)
                     .map(PolicyMistake::line)
                     .forEach(all::add);
-            if (response instanceof OperatorResponse(var _, Remarks(List<String> told))) {
-                all.addAll(told);
+            if (response instanceof OperatorResponse(var _, Remarks(List<String> reported))) {
+                all.addAll(reported);
             }
             return new OperatorResponse<>(list, new Remarks(all));
         });
@@ -290,12 +291,12 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     /** Runs a probe. It fails the call, or goes on without an answer to it. */
-    public void probe(ApiCall call, Runnable isReady) {
+    public void probe(ApiCall call, Runnable onReady) {
         router(call.eventLoopIndex(), call.eventLoop())
                 .run(
                         call.request(),
                         callerOf(call, access),
-                        new LocalRequester(_ -> call.eventLoop().execute(isReady), call::fail));
+                        new LocalRequester(_ -> call.eventLoop().execute(onReady), call::fail));
     }
 
     /** Returns who has signed a request, as the router's authorizer sees it. */
@@ -320,12 +321,12 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     /**
-     * Creates a router. It is synchronized with {@link #know}, so that no router misses a list of
-     * nodes.
+     * Creates a router. It is synchronized with {@link #setNodes}, so that no router misses a list
+     * of nodes.
      */
     private synchronized RouterRunner create(int instance, EventLoop loop) {
-        RouterPlace place =
-                new RouterPlace(
+        RouterEnvironment environment =
+                new RouterEnvironment(
                         new Address(node, Address.Role.ROUTER, instance),
                         cluster,
                         access.regionName(),
@@ -338,7 +339,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                 instance,
                 _ ->
                         new RouterRunner(
-                                        place,
+                                        environment,
                                         limits,
                                         new Authorizer(
                                                 key -> identities.get().onlyLogs(key),
@@ -360,7 +361,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         DefaultEventLoop loop = new DefaultEventLoop();
         try {
             RouterRunner probe = router(PROBE, loop);
-            while (!ask(probe, loop)) {
+            while (!probeOnce(probe, loop)) {
                 LOG.warn(
                         "still starting: the metadata of the cluster has no leader yet, for which two of"
                                 + " three nodes need their copies of it");
@@ -371,7 +372,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         }
     }
 
-    private static boolean ask(RouterRunner probe, EventLoop loop) throws InterruptedException {
+    private static boolean probeOnce(RouterRunner probe, EventLoop loop)
+            throws InterruptedException {
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         Router.Requester requester =
                 new LocalRequester(_ -> answered.complete(true), _ -> answered.complete(false));
@@ -440,7 +442,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     /** Ends the calls to a node that are at least this old. Any thread may call it. */
-    public void giveUp(NodeId node, long ageNanos) {
+    public void abandonCalls(NodeId node, long ageNanos) {
         byInstance.values().forEach(router -> router.giveUp(node, ageNanos));
     }
 }

@@ -28,15 +28,15 @@ import java.util.function.Supplier;
  * when the credentials change. Only the control plane knows whether a policy is in force, so it is
  * asked after each meeting, and again while a mistake lasts. Any thread may call it.
  */
-final class StoredPolicies implements Authorizer.Review {
+final class StoredPolicies implements Authorizer.PolicyReview {
     /** Beyond it, the one that was met first is forgotten until it is met again. */
     private static final int POLICIES_MAX = 10_000;
 
-    private static final int QUESTIONS_PER_LOOK = 10;
+    private static final int QUERIES_PER_POLL = 10;
 
     private final Supplier<Identities> identities;
     private final PolicyWarnings warnings = new PolicyWarnings();
-    private final SequencedSet<DescribeAccess> met = new LinkedHashSet<>();
+    private final SequencedSet<DescribeAccess> unchecked = new LinkedHashSet<>();
 
     /** Those that have a mistake, or could get one by a change of the credentials. */
     private final SequencedMap<DescribeAccess, PolicyReview> reviews = new LinkedHashMap<>();
@@ -45,20 +45,20 @@ final class StoredPolicies implements Authorizer.Review {
     private final SequencedMap<DescribeAccess, List<PolicyMistake>> mistakes =
             new LinkedHashMap<>();
 
-    private Identities judgedWith;
+    private Identities checkedWith;
     private PolicyReview.KnownPrincipals known;
-    private int openQuestions;
+    private int queriesInFlight;
 
     StoredPolicies(Supplier<Identities> identities) {
         this.identities = identities;
-        judgedWith = identities.get();
-        known = judgedWith.names();
+        checkedWith = identities.get();
+        known = checkedWith.names();
     }
 
     @Override
-    public synchronized void met(DescribeAccess resource) {
-        if (met.size() < POLICIES_MAX) {
-            met.add(resource);
+    public synchronized void onPolicySeen(DescribeAccess resource) {
+        if (unchecked.size() < POLICIES_MAX) {
+            unchecked.add(resource);
         }
     }
 
@@ -76,67 +76,67 @@ final class StoredPolicies implements Authorizer.Review {
     }
 
     /** Returns what is known, and asks for what is due. To be called about once a second. */
-    List<Condition> look(BiConsumer<AdminRequest, Consumer<AdminResponse>> ask) {
-        due().forEach(resource -> ask.accept(resource, answer -> take(resource, answer)));
+    List<Condition> poll(BiConsumer<AdminRequest, Consumer<AdminResponse>> send) {
+        due().forEach(resource -> send.accept(resource, answer -> onAnswer(resource, answer)));
         return AccessKeys.conditionsOf(mistakes());
     }
 
     @SuppressWarnings("ReferenceEquality") // Each reload makes another one.
     private synchronized List<DescribeAccess> due() {
         Identities now = identities.get();
-        if (now != judgedWith) {
-            judgedWith = now;
+        if (now != checkedWith) {
+            checkedWith = now;
             known = now.names();
             reviews.forEach((resource, review) -> {
-                if (!judged(resource, review).isEmpty()) {
-                    met(resource);
+                if (!mistakesOf(resource, review).isEmpty()) {
+                    onPolicySeen(resource);
                 }
             });
         }
         List<DescribeAccess> due = new ArrayList<>();
-        if (openQuestions == 0) {
-            while (!met.isEmpty() && due.size() < QUESTIONS_PER_LOOK) {
-                due.add(met.removeFirst());
+        if (queriesInFlight == 0) {
+            while (!unchecked.isEmpty() && due.size() < QUERIES_PER_POLL) {
+                due.add(unchecked.removeFirst());
             }
             mistakes.keySet().stream().limit(2).forEach(due::add);
-            openQuestions = due.size();
+            queriesInFlight = due.size();
         }
         return due;
     }
 
-    private List<PolicyMistake> judged(DescribeAccess resource, PolicyReview review) {
+    private List<PolicyMistake> mistakesOf(DescribeAccess resource, PolicyReview review) {
         return review.mistakesFor(known).stream()
                 .map(it -> it.in(Authorizer.nameOf(resource)))
                 .toList();
     }
 
     /** Requests wait for the lock, so the review is made outside it. */
-    private void take(DescribeAccess resource, AdminResponse answer) {
+    private void onAnswer(DescribeAccess resource, AdminResponse answer) {
         if (answer instanceof AdminResponse.Access access) {
-            keep(
+            storeReview(
                     resource,
                     access.policy()
                             .flatMap(this::review)
                             .filter(it -> !it.mistakes().isEmpty() || !it.denied().isEmpty()));
         } else {
-            askAgain(resource);
+            requeue(resource);
         }
     }
 
-    private synchronized void askAgain(DescribeAccess resource) {
-        openQuestions--;
-        met(resource);
+    private synchronized void requeue(DescribeAccess resource) {
+        queriesInFlight--;
+        onPolicySeen(resource);
     }
 
-    private synchronized void keep(DescribeAccess resource, Optional<PolicyReview> review) {
-        openQuestions--;
+    private synchronized void storeReview(DescribeAccess resource, Optional<PolicyReview> review) {
+        queriesInFlight--;
         reviews.remove(resource);
         mistakes.remove(resource);
         if (review.isEmpty()) {
             return;
         }
         reviews.put(resource, review.get());
-        List<PolicyMistake> found = judged(resource, review.get());
+        List<PolicyMistake> found = mistakesOf(resource, review.get());
         if (!found.isEmpty()) {
             mistakes.put(resource, found);
             warnings.log("a mistake", found.stream().map(PolicyMistake::line).toList());

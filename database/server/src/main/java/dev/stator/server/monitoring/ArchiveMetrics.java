@@ -37,13 +37,13 @@ public final class ArchiveMetrics {
 
     private static void addNode(Scrape all, NodeArchive archive, String node) {
         Spool spool = archive.report().spool();
-        Optional<ArchiveStatus> archivist = archive.status();
-        String errors = spool.lastError() + archivist.map(ArchiveStatus::lastError).orElse("");
+        Optional<ArchiveStatus> archiver = archive.status();
+        String errors = spool.lastError() + archiver.map(ArchiveStatus::lastError).orElse("");
         all.add(Metric.ARCHIVE_FAILING, !errors.isEmpty(), node);
         all.add(Metric.ARCHIVE_SPOOL_BYTES, spool.bytes(), node);
         all.add(Metric.ARCHIVE_SPOOL_AGE_SECONDS, spool.ageMillis() / MILLIS_PER_SECOND, node);
         all.add(Metric.ARCHIVE_SPOOL_LOST_BYTES, spool.lostBytes(), node);
-        archivist.ifPresent(status -> {
+        archiver.ifPresent(status -> {
             long gaps = status.windows().stream().mapToInt(each -> each.gaps().size()).sum();
             long open = status.findings().stream().filter(ArchiveStatus.Finding::isOpen).count();
             all.add(Metric.ARCHIVE_LAG_SECONDS, lagSeconds(archive.slowestMicros()), node);

@@ -13,7 +13,7 @@ public final class CertificateMetrics {
     private CertificateMetrics() {}
 
     public static void addTo(Scrape all, ClientListener http) {
-        Instant end = http.certificateEnd().orElse(null);
+        Instant end = http.certificateExpiry().orElse(null);
         if (end != null) {
             double days = Duration.between(Instant.now(), end).toSeconds() / SECONDS_PER_DAY;
             all.add(Metric.TLS_CERTIFICATE_DAYS_LEFT, days);

@@ -28,7 +28,7 @@ final class ExpectedReplicas {
      */
     private volatile @Nullable Map<String, Set<GroupId>> expected;
 
-    private boolean isSettled;
+    private boolean isComplete;
 
     /** No replica was missing up to this group, so the next update begins behind it. */
     private long completeUpTo;
@@ -52,13 +52,13 @@ final class ExpectedReplicas {
      * Returns whether all replicas were present at the last update. Leaders create later ones at
      * once.
      */
-    boolean isSettled() {
-        return isSettled;
+    boolean isComplete() {
+        return isComplete;
     }
 
     /** Requests another update: this process was cut off, and groups may have been created. */
-    void doubt() {
-        isSettled = false;
+    void invalidate() {
+        isComplete = false;
         completeUpTo = 0;
     }
 
@@ -99,6 +99,6 @@ final class ExpectedReplicas {
             more = page.more();
         }
         expected = lacking;
-        isSettled = lacking.isEmpty();
+        isComplete = lacking.isEmpty();
     }
 }

@@ -18,13 +18,13 @@ final class ExpiryMetrics {
     private ExpiryMetrics() {}
 
     /** The expired items in those partitions of a table that this process leads. */
-    private record Backlog(TableDescriptor table, long items, long oldestSeconds) {
-        Backlog with(ExpiredItems more) {
+    private record ExpiryBacklog(TableDescriptor table, long items, long oldestSeconds) {
+        ExpiryBacklog with(ExpiredItems more) {
             long oldest =
                     oldestSeconds == 0 || more.oldestSeconds() == 0
                             ? oldestSeconds + more.oldestSeconds()
                             : Math.min(oldestSeconds, more.oldestSeconds());
-            return new Backlog(table, items + more.count(), oldest);
+            return new ExpiryBacklog(table, items + more.count(), oldest);
         }
 
         double ageSeconds(long nowMillis) {
@@ -39,7 +39,7 @@ final class ExpiryMetrics {
             Collection<TableDescriptor> tables,
             ProcessMeter meter) {
         long nowMillis = System.currentTimeMillis();
-        for (Backlog backlog : backlogs(nodes, tables)) {
+        for (ExpiryBacklog backlog : backlogs(nodes, tables)) {
             TableDescriptor table = backlog.table();
             String[] labels = {table.accountId(), table.name()};
             all.add(Metric.EXPIRED_ITEMS, backlog.items(), labels);
@@ -48,13 +48,13 @@ final class ExpiryMetrics {
         }
     }
 
-    private static Collection<Backlog> backlogs(
+    private static Collection<ExpiryBacklog> backlogs(
             List<NodeStatus> nodes, Collection<TableDescriptor> tables) {
-        Map<Long, Backlog> backlogs = new TreeMap<>();
+        Map<Long, ExpiryBacklog> backlogs = new TreeMap<>();
         for (TableDescriptor table : tables) {
             var timeToLive = table.settings().timeToLive();
             if (timeToLive != null && timeToLive.enabled()) {
-                backlogs.put(table.id().value(), new Backlog(table, 0, 0));
+                backlogs.put(table.id().value(), new ExpiryBacklog(table, 0, 0));
             }
         }
         for (NodeStatus node : nodes) {

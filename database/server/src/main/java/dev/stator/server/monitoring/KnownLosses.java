@@ -20,7 +20,7 @@ import java.util.Optional;
  * without one.
  */
 final class KnownLosses {
-    static final AdminRequest QUESTION = new ForwardedRead(new ListLosses(0));
+    static final AdminRequest REQUEST = new ForwardedRead(new ListLosses(0));
 
     private static final long UNKNOWN = -1;
 
@@ -29,11 +29,12 @@ final class KnownLosses {
     private volatile Optional<Condition> deletion = Optional.empty();
 
     /** One thread calls this, and any thread the other methods. */
-    void take(AdminResponse answer) {
-        if (answer instanceof AdminResponse.Answered(LossListing(var told, boolean isComplete))) {
-            backups = told.lostBackups();
+    void update(AdminResponse answer) {
+        if (answer
+                instanceof AdminResponse.Answered(LossListing(var listing, boolean isComplete))) {
+            backups = listing.lostBackups();
             deletion =
-                    told.losses().stream()
+                    listing.losses().stream()
                             .filter(Loss::isDeletion)
                             .findFirst()
                             .map(loss ->
@@ -41,8 +42,8 @@ final class KnownLosses {
                                             AlarmKind.DELETION_WAITS,
                                             "",
                                             "a deletion waits for " + loss.detail()));
-            if (isComplete || told.lostWindows() > Math.max(0, windows)) {
-                windows = told.lostWindows();
+            if (isComplete || listing.lostWindows() > Math.max(0, windows)) {
+                windows = listing.lostWindows();
             }
         }
     }

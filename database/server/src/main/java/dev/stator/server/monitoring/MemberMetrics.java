@@ -22,10 +22,10 @@ import java.util.Optional;
 final class MemberMetrics {
     private MemberMetrics() {}
 
-    static void addTo(Scrape all, List<NodeStatus> nodes, Hearing hearing) {
+    static void addTo(Scrape all, List<NodeStatus> nodes, Reachability reachability) {
         for (NodeStatus node : nodes) {
-            addPlaceAndUsage(all, node);
-            addLags(all, node, hearing);
+            addLocationAndUsage(all, node);
+            addLags(all, node, reachability);
             for (SplitVerdict verdict :
                     List.of(
                             SplitVerdict.SPLIT_FOR_HEAT,
@@ -34,19 +34,20 @@ final class MemberMetrics {
                 long count = node.count(replica -> replica.heat() == verdict);
                 all.add(Metric.HOT_REPLICAS, count, node.name(), Scrape.word(verdict));
             }
-            for (GroupChanges.Kind kind : GroupChanges.Kind.values()) {
+            for (GroupChanges.ChangeKind kind : GroupChanges.ChangeKind.values()) {
                 long count = node.member().changes().count(kind);
                 all.add(Metric.GROUP_CHANGES, count, node.name(), Scrape.word(kind));
             }
             all.add(Metric.LOG_REPLICAS, logReplicas(node), node.name());
-            all.add(Metric.MEMBERS_ABSENT, absentMembers(node, hearing), node.name());
+            all.add(Metric.MEMBERS_ABSENT, downMembers(node, reachability), node.name());
         }
     }
 
-    private static void addPlaceAndUsage(Scrape all, NodeStatus node) {
+    private static void addLocationAndUsage(Scrape all, NodeStatus node) {
         String name = node.name();
-        Optional<ClusterNode> place = node.member().changes().nodes().find(node.member().id());
-        place.ifPresent(at -> all.add(Metric.NODE_PLACE, 1, name, at.name(), at.zone(), at.rack()));
+        Optional<ClusterNode> listed = node.member().changes().nodes().find(node.member().id());
+        listed.ifPresent(
+                at -> all.add(Metric.NODE_PLACE, 1, name, at.name(), at.zone(), at.rack()));
         NodeUsage usage = node.member().usage();
         all.add(Metric.NODE_LOAD, usage.loadPercent() / 100.0, name);
         if (usage.diskBytes() > 0) {
@@ -55,7 +56,7 @@ final class MemberMetrics {
         }
     }
 
-    private static void addLags(Scrape all, NodeStatus node, Hearing hearing) {
+    private static void addLags(Scrape all, NodeStatus node, Reachability reachability) {
         Map<NodeId, Long> missing = new HashMap<>();
         for (ReplicaStatus replica : node.replicas()) {
             replica.missingEntries()
@@ -65,7 +66,8 @@ final class MemberMetrics {
             Long entries = missing.get(member.node());
             if (entries != null) {
                 // In an idle group, the last report of a member that is down would show no lag.
-                long lag = Math.max(entries, hearing.hears().test(member.node()) ? 0 : 1);
+                long lag =
+                        Math.max(entries, reachability.isReachable().test(member.node()) ? 0 : 1);
                 all.add(Metric.REPLICA_LAG_ENTRIES, lag, node.name(), member.name());
             }
         }
@@ -76,11 +78,11 @@ final class MemberMetrics {
         return node.count(replica -> replica.configuration().members().contains(own));
     }
 
-    private static long absentMembers(NodeStatus node, Hearing hearing) {
+    private static long downMembers(NodeStatus node, Reachability reachability) {
         return node.replicas().stream()
                 .filter(ReplicaStatus::leads)
                 .flatMap(replica -> replica.configuration().members().stream())
-                .filter(hearing::isAbsent)
+                .filter(reachability::isDown)
                 .count();
     }
 }

@@ -19,8 +19,8 @@ import java.util.function.DoublePredicate;
 /** Finds the threats to durability in the metrics of a process, so that both say the same. */
 final class MetricAlarms {
     private static final double BEHIND_SECONDS = 300;
-    private static final double DISK_LOW_PART = 0.2;
-    private static final double DISK_FULL_PART = 0.05;
+    private static final double DISK_LOW_FRACTION = 0.2;
+    private static final double DISK_FULL_FRACTION = 0.05;
     private static final double EXPIRES_DAYS = 30;
     private static final double EXPIRES_SOON_DAYS = 7;
     private static final double BYTES_PER_GIB = 1 << 30;
@@ -28,59 +28,59 @@ final class MetricAlarms {
     /**
      * @param message takes the value of the gauge
      */
-    private record Rule(AlarmKind kind, Metric gauge, DoublePredicate holds, String message) {
-        static Rule ofAny(AlarmKind kind, Metric gauge, String what) {
-            return new Rule(kind, gauge, value -> value > 0, what + ": %.0f");
+    private record GaugeRule(AlarmKind kind, Metric gauge, DoublePredicate holds, String message) {
+        static GaugeRule ofAny(AlarmKind kind, Metric gauge, String what) {
+            return new GaugeRule(kind, gauge, value -> value > 0, what + ": %.0f");
         }
     }
 
-    private static final List<Rule> RULES =
+    private static final List<GaugeRule> RULES =
             List.of(
-                    Rule.ofAny(
+                    GaugeRule.ofAny(
                             AlarmKind.NO_LEADER,
                             Metric.REPLICAS_LEADERLESS,
                             "replicas whose partitions have no leader"),
-                    Rule.ofAny(
+                    GaugeRule.ofAny(
                             AlarmKind.REPLICAS_MISSING,
                             Metric.REPLICAS_MISSING,
                             "replicas that are missing on the node"),
-                    Rule.ofAny(
+                    GaugeRule.ofAny(
                             AlarmKind.REPLICAS_DAMAGED,
                             Metric.REPLICAS_DAMAGED,
                             "replicas with damage that is not repaired yet"),
-                    Rule.ofAny(
+                    GaugeRule.ofAny(
                             AlarmKind.REPLICAS_DAMAGED,
                             Metric.REPLICAS_STOPPED,
                             "replicas that have stopped after an error"),
-                    Rule.ofAny(
+                    GaugeRule.ofAny(
                             AlarmKind.SCRUB_FINDING,
                             Metric.SCRUB_DAMAGED_FILES,
                             "files that have failed their checksum"),
-                    Rule.ofAny(
+                    GaugeRule.ofAny(
                             AlarmKind.SCRUB_OVERDUE,
                             Metric.SCRUB_OVERDUE_PARTITIONS,
                             "partitions that were not verified for two scrub periods"),
-                    new Rule(
+                    new GaugeRule(
                             AlarmKind.ARCHIVE_BEHIND,
                             Metric.ARCHIVE_LAG_SECONDS,
                             seconds -> seconds > BEHIND_SECONDS,
                             "the latest restorable time is %.0f s old"),
-                    new Rule(
+                    new GaugeRule(
                             AlarmKind.ARCHIVE_BEHIND,
                             Metric.ARCHIVE_SPOOL_AGE_SECONDS,
                             seconds -> seconds > BEHIND_SECONDS,
                             "changes have waited %.0f s for their upload"),
-                    new Rule(
+                    new GaugeRule(
                             AlarmKind.ARCHIVE_FAILS,
                             Metric.ARCHIVE_FAILING,
                             value -> value > 0,
                             "the node cannot use the object store"),
-                    new Rule(
+                    new GaugeRule(
                             AlarmKind.ARCHIVE_CLOCK_GAP,
                             Metric.ARCHIVE_CLOCK_GAP_OPEN,
                             value -> value > 0,
                             "there are no new restore points because of a wrong clock; once the clocks are right, run 'stator admin confirm-clock'"),
-                    Rule.ofAny(
+                    GaugeRule.ofAny(
                             AlarmKind.ARCHIVE_FINDING,
                             Metric.ARCHIVE_OPEN_FINDINGS,
                             "open findings in the archive"));
@@ -98,7 +98,7 @@ final class MetricAlarms {
         MetricAlarms alarms = new MetricAlarms(metrics);
         RULES.forEach(alarms::check);
         alarms.checkIncomplete();
-        alarms.checkAbsent();
+        alarms.checkDownMembers();
         alarms.checkFindings();
         alarms.checkDisks();
         alarms.checkCertificate(Metric.RPC_CERTIFICATE_DAYS_LEFT, "between nodes");
@@ -109,7 +109,7 @@ final class MetricAlarms {
         return all;
     }
 
-    private void check(Rule rule) {
+    private void check(GaugeRule rule) {
         for (GaugeDataPointSnapshot point : points(rule.gauge)) {
             if (rule.holds.test(point.getValue())) {
                 add(rule.kind, nodeOf(point), rule.message, point.getValue());
@@ -142,11 +142,11 @@ final class MetricAlarms {
     }
 
     /** A node that is not heard has an alarm of its own. */
-    private void checkAbsent() {
-        Map<String, Double> unheard = byNode(Metric.NODES_UNHEARD);
+    private void checkDownMembers() {
+        Map<String, Double> unreachable = byNode(Metric.NODES_UNHEARD);
         byNode(Metric.MEMBERS_ABSENT)
                 .forEach((node, count) -> {
-                    if (count > 0 && unheard.getOrDefault(node, 0.0) == 0) {
+                    if (count > 0 && unreachable.getOrDefault(node, 0.0) == 0) {
                         add(
                                 AlarmKind.REPLICAS_MISSING,
                                 node,
@@ -176,18 +176,18 @@ final class MetricAlarms {
         Map<String, Double> full = byNode(Metric.DISK_FULL);
         byNode(Metric.DISK_FREE_BYTES)
                 .forEach((node, free) -> {
-                    double part = free / sizes.getOrDefault(node, free);
+                    double fraction = free / sizes.getOrDefault(node, free);
                     // A small disk keeps up to a fifth for what was written.
                     boolean refuses = full.getOrDefault(node, 0.0) > 0;
-                    if (refuses || part < DISK_LOW_PART) {
+                    if (refuses || fraction < DISK_LOW_FRACTION) {
                         add(
-                                refuses || part < DISK_FULL_PART
+                                refuses || fraction < DISK_FULL_FRACTION
                                         ? AlarmKind.DISK_FULL
                                         : AlarmKind.DISK_LOW,
                                 node,
                                 "%.1f GiB of the disk are free, which is %.1f %%%s",
                                 free / BYTES_PER_GIB,
-                                100 * part,
+                                100 * fraction,
                                 refuses ? "; writes are refused" : "");
                     }
                 });

@@ -40,12 +40,12 @@ public final class MetricRecorder {
     private final OperatingSystemMXBean system =
             (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     private final int processors = Runtime.getRuntime().availableProcessors();
-    private final HealthWatch health;
+    private final HealthMonitor health;
     private final Endpoint http;
     private final MemoryBudget memory;
     private final long startedNanos;
-    private final MetricHistory ofProcess = new MetricHistory();
-    private final Map<String, MetricHistory> ofNodes = new HashMap<>();
+    private final MetricHistory processHistory = new MetricHistory();
+    private final Map<String, MetricHistory> nodeHistories = new HashMap<>();
     private long recordedNanos = System.nanoTime();
     private long cpuNanos = system.getProcessCpuTime();
 
@@ -53,7 +53,7 @@ public final class MetricRecorder {
      * @param startedNanos when the server began to start
      */
     public MetricRecorder(
-            HealthWatch health, Endpoint http, MemoryBudget memory, long startedNanos) {
+            HealthMonitor health, Endpoint http, MemoryBudget memory, long startedNanos) {
         this.health = health;
         this.http = http;
         this.memory = memory;
@@ -61,18 +61,18 @@ public final class MetricRecorder {
     }
 
     /**
-     * @param told the state of those nodes that have given it in time
+     * @param statuses the state of those nodes that have given it in time
      */
-    void record(List<NodeStatus> told, long second) {
+    void record(List<NodeStatus> statuses, long second) {
         Map<String, Number> values = measureProcess();
         synchronized (this) {
-            values.forEach((name, value) -> ofProcess.add(name, second, value.doubleValue()));
+            values.forEach((name, value) -> processHistory.add(name, second, value.doubleValue()));
         }
-        for (NodeStatus node : told) {
+        for (NodeStatus node : statuses) {
             Map<String, Number> own = measure(node);
             synchronized (this) {
                 MetricHistory history =
-                        ofNodes.computeIfAbsent(nameOf(node), _ -> new MetricHistory());
+                        nodeHistories.computeIfAbsent(nameOf(node), _ -> new MetricHistory());
                 own.forEach((name, value) ->
                         history.add(name, second, Math.max(0, value.doubleValue())));
             }
@@ -80,7 +80,7 @@ public final class MetricRecorder {
     }
 
     private String nameOf(NodeStatus node) {
-        return health.hearing().name(node.member().id());
+        return health.reachability().name(node.member().id());
     }
 
     private Map<String, Number> measureProcess() {
@@ -127,7 +127,8 @@ public final class MetricRecorder {
         }
         values.put("Replicas", node.replicas().size());
         values.put("Leaders", node.count(ReplicaStatus::serves));
-        values.put("LeaderlessReplicas", node.count(each -> !health.hearing().hasLeader(each)));
+        values.put(
+                "LeaderlessReplicas", node.count(each -> !health.reachability().hasLeader(each)));
         values.put(
                 "UncommittedEntries",
                 ProcessMetrics.entriesAfter(node, ReplicaStatus::committedLsn));
@@ -143,19 +144,19 @@ public final class MetricRecorder {
     public void answer(MonitorCall.AboutMetrics request, Consumer<AdminResponse> reply) {
         long uptimeSeconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos);
         switch (request) {
-            case MonitorCall.DescribeNodeMetrics asked ->
-                    reply.accept(describe(asked, uptimeSeconds));
-            case MonitorCall.DescribeTableMetrics asked ->
-                    health.nodes().getFirst().meter().describe(asked, uptimeSeconds, reply);
+            case MonitorCall.DescribeNodeMetrics query ->
+                    reply.accept(describe(query, uptimeSeconds));
+            case MonitorCall.DescribeTableMetrics query ->
+                    health.nodes().getFirst().meter().describe(query, uptimeSeconds, reply);
         }
     }
 
-    private AdminResponse describe(MonitorCall.DescribeNodeMetrics asked, long uptimeSeconds) {
+    private AdminResponse describe(MonitorCall.DescribeNodeMetrics query, long uptimeSeconds) {
         List<NodeRuntime> own = health.nodes();
         // A process with several nodes is the whole cluster, also a node that it could not start.
         boolean isOwn =
-                health.hearing().nodes().get().nodes().stream()
-                        .filter(node -> node.name().equals(asked.nodeName()))
+                health.reachability().nodes().get().nodes().stream()
+                        .filter(node -> node.name().equals(query.nodeName()))
                         .anyMatch(node ->
                                 memory.nodes() > 1 || node.node().equals(own.getFirst().nodeId()));
         if (!isOwn) {
@@ -170,15 +171,16 @@ public final class MetricRecorder {
                         processors,
                         memory.totalBytes(),
                         memory.nodes());
-        return new AdminResponse.NodeMetrics(Optional.of(process), series(asked));
+        return new AdminResponse.NodeMetrics(Optional.of(process), series(query));
     }
 
-    private synchronized List<MetricSeries> series(MonitorCall.DescribeNodeMetrics asked) {
-        Resolution resolution = Resolution.reaching(asked.seconds());
+    private synchronized List<MetricSeries> series(MonitorCall.DescribeNodeMetrics query) {
+        Resolution resolution = Resolution.reaching(query.seconds());
         long nowSecond = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
-        List<MetricSeries> all = new ArrayList<>(ofProcess.averages(resolution, nowSecond));
+        List<MetricSeries> all = new ArrayList<>(processHistory.averages(resolution, nowSecond));
         all.addAll(
-                ofNodes.getOrDefault(asked.nodeName(), new MetricHistory())
+                nodeHistories
+                        .getOrDefault(query.nodeName(), new MetricHistory())
                         .averages(resolution, nowSecond));
         return all;
     }

@@ -3,7 +3,7 @@ package dev.stator.server.monitoring;
 import dev.stator.api.catalogue.Operation;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.protocol.admission.ClientCalls;
-import dev.stator.router.admission.WaitingRequests.Status;
+import dev.stator.router.admission.WaitingRequests.QueueStatus;
 import dev.stator.router.routing.Overload;
 import dev.stator.router.routing.RouterLimits;
 import dev.stator.server.endpoint.http.HttpServer;
@@ -11,7 +11,7 @@ import dev.stator.server.monitoring.metrics.Metric;
 import dev.stator.server.monitoring.metrics.RequestMeter;
 import dev.stator.server.monitoring.metrics.Scrape;
 import dev.stator.server.roles.node.NodeRuntime;
-import dev.stator.storagenode.partition.Bounds;
+import dev.stator.storagenode.partition.PartitionLimits;
 import java.util.Comparator;
 import java.util.List;
 
@@ -40,17 +40,17 @@ final class OverloadMetrics {
         }
     }
 
-    private static void addQueues(Scrape all, List<Status> queues) {
+    private static void addQueues(Scrape all, List<QueueStatus> queues) {
         for (Operation operation : Operation.values()) {
-            List<Status> own =
+            List<QueueStatus> own =
                     queues.stream().filter(each -> each.kind().operation() == operation).toList();
             own.stream()
                     .max(
-                            Comparator.comparingInt(Status::waiting)
-                                    .thenComparingInt(Status::inFlight))
+                            Comparator.comparingInt(QueueStatus::waiting)
+                                    .thenComparingInt(QueueStatus::inFlight))
                     .ifPresent(longest -> {
                         String name = operation.wireName();
-                        int waiting = own.stream().mapToInt(Status::waiting).sum();
+                        int waiting = own.stream().mapToInt(QueueStatus::waiting).sum();
                         all.add(Metric.ROUTER_WAITING_REQUESTS, waiting, name);
                         all.add(Metric.ROUTER_WINDOW_REQUESTS, longest.window(), name);
                         all.add(
@@ -67,7 +67,7 @@ final class OverloadMetrics {
         all.add(Metric.NODE_WAIT_LIMIT_SECONDS, deadlineSeconds / ClientCalls.WAIT_PART);
         all.add(Metric.NODE_WINDOW_SECONDS, ClientCalls.WINDOW_NANOS / 1e9);
         all.add(Metric.STORE_UNWRITTEN_LIMIT_BYTES, node.storeLoop().unwrittenBytesMax());
-        all.add(Metric.INDEX_LAG_LIMIT_BYTES, Bounds.RECORD_BYTES_MAX);
+        all.add(Metric.INDEX_LAG_LIMIT_BYTES, PartitionLimits.RECORD_BYTES_MAX);
         for (Access access : Access.values()) {
             long units = node.throttling().setting().partitionCaps().units(access);
             all.add(Metric.PARTITION_LIMIT_UNITS, units, Scrape.word(access));

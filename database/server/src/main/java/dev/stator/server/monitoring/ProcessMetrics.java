@@ -6,8 +6,8 @@ import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.SystemAccount;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
-import dev.stator.router.metering.Reading;
-import dev.stator.router.metering.Resource;
+import dev.stator.router.metering.MeterReading;
+import dev.stator.router.metering.MeteredResource;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeEntry;
 import dev.stator.server.endpoint.ClientListener;
@@ -22,7 +22,7 @@ import dev.stator.server.roles.runtime.ProcessMeter;
 import dev.stator.server.startup.launch.StartException;
 import dev.stator.server.startup.launch.StartFailures;
 import dev.stator.storageengine.changelog.ChangeLogStatus;
-import dev.stator.storagenode.indexes.Propagator.Lag;
+import dev.stator.storagenode.indexes.FeedSender.Lag;
 import dev.stator.storagenode.shard.ReplicaStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,15 +47,15 @@ public final class ProcessMetrics {
     static final int OTHER_TABLES_MAX = 10_000;
 
     private final ClientListener http;
-    private final Consumer<Scrape> others;
+    private final Consumer<Scrape> otherMetrics;
 
     /**
-     * @param others adds the metrics {@linkplain #addNodes of the nodes}, and those that only some
-     *     kinds of process have
+     * @param otherMetrics adds the metrics {@linkplain #addNodes of the nodes}, and those that only
+     *     some kinds of process have
      */
-    public ProcessMetrics(ClientListener http, Consumer<Scrape> others) {
+    public ProcessMetrics(ClientListener http, Consumer<Scrape> otherMetrics) {
         this.http = http;
-        this.others = others;
+        this.otherMetrics = otherMetrics;
     }
 
     public MetricsEndpoint listen(Endpoint endpoint) throws StartException {
@@ -75,7 +75,7 @@ public final class ProcessMetrics {
         OverloadMetrics.addTo(all, http.server());
         all.add(Metric.CONNECTIONS, http.openConnections());
         http.audit().addTo(all);
-        others.accept(all);
+        otherMetrics.accept(all);
         JvmMetrics.addTo(all);
         return all;
     }
@@ -83,36 +83,37 @@ public final class ProcessMetrics {
     /**
      * Adds the metrics of one cluster's nodes in this process.
      *
-     * @param watch supplies the current nodes, which change when a node restarts
+     * @param health supplies the current nodes, which change when a node restarts
      * @param lostZones the zones that have no node because their directories are lost
      */
-    public static void addNodes(Scrape all, HealthWatch watch, List<String> lostZones) {
-        List<NodeRuntime> nodes = watch.nodes();
-        List<NodeStatus> told = nodes.stream().flatMap(node -> node.status().stream()).toList();
+    public static void addNodes(Scrape all, HealthMonitor health, List<String> lostZones) {
+        List<NodeRuntime> nodes = health.nodes();
+        List<NodeStatus> statuses = nodes.stream().flatMap(node -> node.status().stream()).toList();
         OverloadMetrics.addTo(all, nodes);
         for (NodeRuntime node : nodes) {
             all.add(Metric.NODE_RUNNING, node.isRunning(), node.name());
             all.add(Metric.FEATURE_LEVEL, node.featureLevel(), node.name());
         }
         lostZones.forEach(zone -> all.add(Metric.NODE_RUNNING, false, "node-" + zone));
-        told.forEach(node -> all.add(Metric.MEMDS_LOOKUPS, node.memDsQuestions(), node.name()));
-        addReplicas(all, told);
-        addChangeLogs(all, told);
+        statuses.forEach(node -> all.add(Metric.MEMDS_LOOKUPS, node.memDsLookups(), node.name()));
+        addReplicas(all, statuses);
+        addChangeLogs(all, statuses);
         ProcessMeter meter = nodes.getFirst().meter();
-        List<Reading> totals = meter.totals();
+        List<MeterReading> totals = meter.totals();
         Map<TableId, TableDescriptor> tables = new TreeMap<>();
         Function<MemDs, List<TableDescriptor>> read =
                 shownTables(
-                        ownTables(told, meter), totals.stream().map(Reading::resource).toList());
+                        ownTables(statuses, meter),
+                        totals.stream().map(MeterReading::resource).toList());
         nodes.stream()
                 .flatMap(node -> node.readMemDs(read).stream().flatMap(List::stream))
                 .forEach(table -> tables.put(table.id(), table));
-        addIndexes(all, told, tables.values());
-        ExpiryMetrics.addTo(all, told, tables.values(), meter);
+        addIndexes(all, statuses, tables.values());
+        ExpiryMetrics.addTo(all, statuses, tables.values(), meter);
         TableMetrics.addTo(all, tables.values(), totals, meter, nodes.getFirst().throttling());
-        TimestampMetrics.addTo(all, told, tables);
-        MemberMetrics.addTo(all, told, watch.hearing());
-        HealthMetrics.addTo(all, told, watch);
+        TimestampMetrics.addTo(all, statuses, tables);
+        MemberMetrics.addTo(all, statuses, health.reachability());
+        HealthMetrics.addTo(all, statuses, health);
     }
 
     /** Returns the tables that this process leads, or of which it has deleted expired items. */
@@ -127,7 +128,7 @@ public final class ProcessMetrics {
 
     /** Selects the tables that this process leads or has served, and the oldest other ones. */
     static Function<MemDs, List<TableDescriptor>> shownTables(
-            List<TableId> own, List<Resource> served) {
+            List<TableId> own, List<MeteredResource> served) {
         return memDs -> {
             List<TableDescriptor> shown = new ArrayList<>(memDs.firstHeaders(OTHER_TABLES_MAX));
             own.forEach(table -> memDs.header(table).ifPresent(shown::add));
@@ -199,7 +200,10 @@ public final class ProcessMetrics {
                 long nanos = each.stream().mapToLong(Lag::nanos).max().orElse(0);
                 all.add(Metric.INDEX_LAG_SECONDS, nanos / NANOS_PER_SECOND, labels);
                 all.add(Metric.INDEX_LAG_BYTES, each.stream().mapToLong(Lag::bytes).sum(), labels);
-                all.add(Metric.INDEX_REPAIRS, each.stream().filter(Lag::repairs).count(), labels);
+                all.add(
+                        Metric.INDEX_REPAIRS,
+                        each.stream().filter(Lag::isRepairing).count(),
+                        labels);
             }
         });
     }

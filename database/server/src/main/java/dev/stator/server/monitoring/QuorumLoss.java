@@ -19,7 +19,7 @@ final class QuorumLoss {
     private volatile Optional<Condition> condition = Optional.empty();
 
     /** The nodes that were not heard at some time of the present outage. */
-    private final Set<String> unheard = new TreeSet<>();
+    private final Set<String> unreachable = new TreeSet<>();
 
     /**
      * @param subject what has or lacks the quorum, such as "the control plane"
@@ -37,17 +37,17 @@ final class QuorumLoss {
      * Records that there is no quorum at present.
      *
      * @param detail the text that follows "no quorum: "
-     * @param unheardNow the names of the nodes that are not heard
+     * @param unreachableNow the names of the nodes that are not heard
      */
-    void lost(String detail, List<String> unheardNow, long nowNanos) {
-        unheard.addAll(unheardNow);
+    void onLost(String detail, List<String> unreachableNow, long nowNanos) {
+        unreachable.addAll(unreachableNow);
         lostAtNanos = OptionalLong.of(lostAtNanos.orElse(nowNanos));
-        String message = "no quorum: " + detail + (unheardNow.isEmpty() ? "" : RECOVERY_HINT);
+        String message = "no quorum: " + detail + (unreachableNow.isEmpty() ? "" : RECOVERY_HINT);
         condition = Optional.of(new Condition(AlarmKind.NO_QUORUM, subject, message));
     }
 
     /** Records that there is a quorum. Returns a description of the outage, if this ends one. */
-    Optional<String> held(long nowNanos) {
+    Optional<String> onQuorum(long nowNanos) {
         if (lostAtNanos.isEmpty()) {
             return Optional.empty();
         }
@@ -55,8 +55,10 @@ final class QuorumLoss {
         lostAtNanos = OptionalLong.empty();
         condition = Optional.empty();
         String cause =
-                unheard.isEmpty() ? "" : "; it could not reach " + String.join(", ", unheard);
-        unheard.clear();
+                unreachable.isEmpty()
+                        ? ""
+                        : "; it could not reach " + String.join(", ", unreachable);
+        unreachable.clear();
         return Optional.of(
                 "has a quorum of %s again, after %d s without%s"
                         .formatted(subject, seconds, cause));

@@ -18,34 +18,35 @@ import java.util.stream.Stream;
  *
  * @param name the subject of the node's conditions
  */
-record ReplicaCauses(String name, NodeId id, List<ReplicaStatus> replicas, Hearing hearing) {
+record ReplicaCauses(
+        String name, NodeId id, List<ReplicaStatus> replicas, Reachability reachability) {
     /** Returns the conditions with this node's causes, and with those that NodeUnheard covers. */
     List<Condition> addTo(List<Condition> conditions) {
-        List<Condition.Key> unheard =
-                hearing.names(false).stream()
+        List<Condition.Key> unreachable =
+                reachability.names(false).stream()
                         .map(node -> new Condition.Key(AlarmKind.NODE_UNREACHABLE, node))
                         .toList();
-        List<String> absent = absent();
+        List<String> down = downMembers();
         List<Condition> all = new ArrayList<>();
         for (Condition each : conditions) {
             if (each.key().equals(new Condition.Key(AlarmKind.NO_LEADER, name))) {
                 all.add(each.withCauses(leaderless()));
             } else if (each.key().equals(new Condition.Key(AlarmKind.REPLICAS_MISSING, name))) {
-                Stream<String> elsewhere = unheard.isEmpty() ? absent.stream() : Stream.empty();
+                Stream<String> elsewhere = unreachable.isEmpty() ? down.stream() : Stream.empty();
                 all.add(each.withCauses(Stream.concat(incomplete(), elsewhere).toList()));
             } else {
                 all.add(each);
             }
         }
-        if (!unheard.isEmpty() && !absent.isEmpty()) {
+        if (!unreachable.isEmpty() && !down.isEmpty()) {
             String message = "replicas on other nodes are absent";
-            all.add(new Condition(AlarmKind.REPLICAS_MISSING, name, message, absent, unheard));
+            all.add(new Condition(AlarmKind.REPLICAS_MISSING, name, message, down, unreachable));
         }
         return all;
     }
 
     private List<String> leaderless() {
-        return oldest(replica -> !hearing.hasLeader(replica))
+        return oldest(replica -> !reachability.hasLeader(replica))
                 .map(replica -> replica.group().toString())
                 .toList();
     }
@@ -58,14 +59,15 @@ record ReplicaCauses(String name, NodeId id, List<ReplicaStatus> replicas, Heari
                 .map(replica -> cause(replica, id));
     }
 
-    private List<String> absent() {
-        return oldest(replica -> replica.leads() && absentOf(replica).findAny().isPresent())
-                .flatMap(replica -> absentOf(replica).map(member -> cause(replica, member.node())))
+    private List<String> downMembers() {
+        return oldest(replica -> replica.leads() && downMembersOf(replica).findAny().isPresent())
+                .flatMap(replica ->
+                        downMembersOf(replica).map(member -> cause(replica, member.node())))
                 .toList();
     }
 
-    private Stream<Member> absentOf(ReplicaStatus replica) {
-        return replica.configuration().members().stream().filter(hearing::isAbsent);
+    private Stream<Member> downMembersOf(ReplicaStatus replica) {
+        return replica.configuration().members().stream().filter(reachability::isDown);
     }
 
     /** Selects by the group's number, so that each reading names the same causes. */

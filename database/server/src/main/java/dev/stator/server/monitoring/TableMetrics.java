@@ -12,12 +12,12 @@ import dev.stator.protocol.admission.RateLimit;
 import dev.stator.protocol.admission.Throttling;
 import dev.stator.protocol.throttling.Consumption;
 import dev.stator.protocol.throttling.ThrottlingMode;
-import dev.stator.router.metering.MeterBook;
-import dev.stator.router.metering.Reading;
-import dev.stator.router.metering.Readings;
-import dev.stator.router.metering.RequestCounts;
+import dev.stator.router.metering.MeterReading;
+import dev.stator.router.metering.MeterReadings;
+import dev.stator.router.metering.MeterRegistry;
+import dev.stator.router.metering.MeteredResource;
+import dev.stator.router.metering.OperationCounts;
 import dev.stator.router.metering.RequestOutcome;
-import dev.stator.router.metering.Resource;
 import dev.stator.router.metering.UnitCounts;
 import dev.stator.server.monitoring.metrics.Metric;
 import dev.stator.server.monitoring.metrics.Scrape;
@@ -45,10 +45,10 @@ final class TableMetrics {
     static void addTo(
             Scrape all,
             Collection<TableDescriptor> tables,
-            List<Reading> totals,
+            List<MeterReading> totals,
             ProcessMeter meter,
             Throttling throttling) {
-        for (Reading total : totals) {
+        for (MeterReading total : totals) {
             addUnits(all, total);
             addRequests(all, total);
         }
@@ -73,15 +73,15 @@ final class TableMetrics {
     }
 
     private static void add(
-            Scrape all, Metric metric, Resource resource, ToDoubleFunction<Access> units) {
+            Scrape all, Metric metric, MeteredResource resource, ToDoubleFunction<Access> units) {
         for (Access access : Access.values()) {
             all.add(metric, units.applyAsDouble(access), labels(resource, access));
         }
     }
 
-    private static void addUnits(Scrape all, Reading total) {
+    private static void addUnits(Scrape all, MeterReading total) {
         UnitCounts units = total.units();
-        Resource of = total.resource();
+        MeteredResource of = total.resource();
         add(all, Metric.TABLE_CONSUMED_UNITS, of, units::consumed);
         for (Access access : Access.values()) {
             for (Limit limit : Limit.values()) {
@@ -104,7 +104,7 @@ final class TableMetrics {
         }
     }
 
-    private static void addRequests(Scrape all, Reading total) {
+    private static void addRequests(Scrape all, MeterReading total) {
         if (!total.resource().index().isEmpty()) {
             return;
         }
@@ -126,7 +126,7 @@ final class TableMetrics {
     }
 
     private static void addOperation(
-            Scrape all, RequestCounts counts, String account, String table, String operation) {
+            Scrape all, OperationCounts counts, String account, String table, String operation) {
         for (RequestOutcome outcome : RequestOutcome.values()) {
             long count = counts.requests(outcome);
             if (count > 0) {
@@ -150,22 +150,22 @@ final class TableMetrics {
         }
     }
 
-    private static ClassicHistogramBuckets buckets(RequestCounts counts) {
+    private static ClassicHistogramBuckets buckets(OperationCounts counts) {
         ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
-        for (int i = 0; i < RequestCounts.BUCKETS; i++) {
-            boolean isLast = i == RequestCounts.BUCKETS - 1;
+        for (int i = 0; i < OperationCounts.BUCKETS; i++) {
+            boolean isLast = i == OperationCounts.BUCKETS - 1;
             buckets.bucket(
                     isLast
                             ? Double.POSITIVE_INFINITY
-                            : RequestCounts.boundNanos(i) / NANOS_PER_SECOND,
+                            : OperationCounts.boundNanos(i) / NANOS_PER_SECOND,
                     counts.successes(i));
         }
         return buckets.build();
     }
 
     private record Capacity(TableDescriptor table, String index, Throughput throughput) {
-        Resource resource() {
-            return new Resource(table.accountId(), table.name(), index);
+        MeteredResource resource() {
+            return new MeteredResource(table.accountId(), table.name(), index);
         }
 
         long limit(Throttling throttling, Access access) {
@@ -176,9 +176,9 @@ final class TableMetrics {
     /** If there are more resources than the bound, those that are in use come first. */
     private static Stream<Capacity> capacities(
             Collection<TableDescriptor> tables,
-            List<Reading> totals,
+            List<MeterReading> totals,
             Predicate<TableDescriptor> isShown) {
-        Map<Resource, Capacity> all = new LinkedHashMap<>();
+        Map<MeteredResource, Capacity> all = new LinkedHashMap<>();
         Consumer<Capacity> keep = capacity -> all.put(capacity.resource(), capacity);
         for (TableDescriptor table : tables) {
             if (isShown.test(table)) {
@@ -188,29 +188,31 @@ final class TableMetrics {
                 }
             }
         }
-        Set<Resource> inUse = totals.stream().map(Reading::resource).collect(Collectors.toSet());
+        Set<MeteredResource> inUse =
+                totals.stream().map(MeterReading::resource).collect(Collectors.toSet());
         return all.values().stream()
                 .sorted(Comparator.comparing(capacity -> !inUse.contains(capacity.resource())))
-                .limit(Readings.RESOURCES_MAX);
+                .limit(MeterReadings.RESOURCES_MAX);
     }
 
     /** Routers hear of a burst only while they have requests, so an older value is left out. */
     private static void addBursts(Scrape all, ProcessMeter meter) {
         var asked =
                 new AdminRequest.DescribeConsumption(
-                        Optional.empty(), Optional.empty(), MeterBook.RECENT_SECONDS_MAX);
+                        Optional.empty(), Optional.empty(), MeterRegistry.RECENT_SECONDS_MAX);
         for (Consumption recent : meter.recent(asked).resources()) {
-            Resource resource = new Resource(recent.accountId(), recent.table(), recent.index());
+            MeteredResource resource =
+                    new MeteredResource(recent.accountId(), recent.table(), recent.index());
             for (Access access : Access.values()) {
                 double units = (access == Access.READ ? recent.reads() : recent.writes()).burst();
-                if (units >= 0 && !resource.equals(Resource.OTHERS)) {
+                if (units >= 0 && !resource.equals(MeteredResource.OTHERS)) {
                     all.add(Metric.TABLE_BURST_UNITS, units, labels(resource, access));
                 }
             }
         }
     }
 
-    private static String[] labels(Resource resource, Access access) {
+    private static String[] labels(MeteredResource resource, Access access) {
         return new String[] {
             resource.accountId(), resource.table(), resource.index(), Scrape.word(access)
         };

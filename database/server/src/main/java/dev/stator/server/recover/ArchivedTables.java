@@ -37,7 +37,7 @@ final class ArchivedTables implements TableSource {
 
     private final OfflineArchive archive;
     private final List<FoundTable> tables = new ArrayList<>();
-    private final Map<TableId, RestorePoint> moments = new HashMap<>();
+    private final Map<TableId, RestorePoint> restorePoints = new HashMap<>();
 
     /**
      * What the first look has found lost. Files that were written without it do not go on with it.
@@ -82,29 +82,29 @@ final class ArchivedTables implements TableSource {
                 TableRecord.created(only.backup().table(), null),
                 only.backup()
                         .restorePoint()
-                        .filter(moment -> moment.old().isPresent())
+                        .filter(point -> point.old().isPresent())
                         .orElseThrow(() ->
                                 new IOException(
                                         "the backup has no items: " + only.entry().detail())));
     }
 
-    private void add(TableRecord record, RestorePoint moment) throws IOException {
+    private void add(TableRecord record, RestorePoint point) throws IOException {
         tables.add(new FoundTable(record.id(), Optional.of(record), List.of()));
-        moments.put(record.id(), moment);
+        restorePoints.put(record.id(), point);
         knownLosses.put(
                 record.id(),
-                archive.read(moment.old().orElseThrow(), view -> lostKeys(view, moment)));
+                archive.read(point.old().orElseThrow(), view -> lostKeys(view, point)));
     }
 
-    private static Optional<TableLosses> lossesOf(OldArchive.View view, RestorePoint moment) {
+    private static Optional<TableLosses> lossesOf(OldArchive.View view, RestorePoint point) {
         return view.manifest()
-                .table(moment.table())
+                .table(point.table())
                 .map(table -> new TableLosses(view.manifest(), table));
     }
 
-    private static List<KeyRange> lostKeys(OldArchive.View view, RestorePoint moment) {
-        return lossesOf(view, moment)
-                .map(losses -> losses.keysAt(moment.atMicros()))
+    private static List<KeyRange> lostKeys(OldArchive.View view, RestorePoint point) {
+        return lossesOf(view, point)
+                .map(losses -> losses.keysAt(point.atMicros()))
                 .orElse(List.of());
     }
 
@@ -112,7 +112,8 @@ final class ArchivedTables implements TableSource {
     String fingerprint(List<FoundTable> chosen) {
         String text =
                 chosen.stream()
-                        .map(table -> moments.get(table.id()) + " " + knownLosses.get(table.id()))
+                        .map(table ->
+                                restorePoints.get(table.id()) + " " + knownLosses.get(table.id()))
                         .collect(Collectors.joining());
         return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
     }
@@ -123,40 +124,41 @@ final class ArchivedTables implements TableSource {
     }
 
     @Override
-    public Report.Section read(FoundTable table, TableItems.Receiver receiver, Progress progress)
+    public RecoveryReport.TableSection read(
+            FoundTable table, TableItems.ItemSink sink, ProgressReporter progress)
             throws IOException {
         progress.begin("reading " + table);
-        RestorePoint moment = Objects.requireNonNull(moments.get(table.id()));
+        RestorePoint point = Objects.requireNonNull(restorePoints.get(table.id()));
         return archive.read(
-                moment.old().orElseThrow(),
+                point.old().orElseThrow(),
                 view -> {
-                    List<KeyRange> lost = lostKeys(view, moment);
+                    List<KeyRange> lost = lostKeys(view, point);
                     if (!lost.equals(knownLosses.get(table.id()))) {
                         throw new IOException("the archive's damage has changed meanwhile");
                     }
-                    List<Finding> findings = new ArrayList<>();
+                    List<RecoveryFinding> findings = new ArrayList<>();
                     findings.add(
-                            new Finding(
-                                    Finding.Kind.NOTE,
+                            new RecoveryFinding(
+                                    RecoveryFinding.Kind.NOTE,
                                     "it is recovered as of "
                                             + Instant.ofEpochMilli(
                                                     TimeUnit.MICROSECONDS.toMillis(
-                                                            moment.atMicros()))));
+                                                            point.atMicros()))));
                     if (isBackup) {
                         findings.add(
-                                new Finding(
-                                        Finding.Kind.NOTE,
+                                new RecoveryFinding(
+                                        RecoveryFinding.Kind.NOTE,
                                         "a backup has no resource policies, so the table gets none"));
                     }
-                    shortfall.ifPresent(
-                            text -> findings.add(new Finding(Finding.Kind.STALE, text)));
+                    shortfall.ifPresent(text ->
+                            findings.add(new RecoveryFinding(RecoveryFinding.Kind.STALE, text)));
                     if (!lost.isEmpty()) {
                         findings.add(
-                                new Finding(
-                                        Finding.Kind.DAMAGED,
-                                        lossesOf(view, moment)
+                                new RecoveryFinding(
+                                        RecoveryFinding.Kind.DAMAGED,
+                                        lossesOf(view, point)
                                                 .orElseThrow()
-                                                .causeAt(moment.atMicros())));
+                                                .causeAt(point.atMicros())));
                     }
                     lost.forEach(keys -> findings.add(missing(keys)));
                     ArchiveReader reader =
@@ -164,32 +166,32 @@ final class ArchivedTables implements TableSource {
                     long count = 0;
                     try {
                         for (KeyRange keys : KeySlices.besides(lost)) {
-                            ArchivedItems items =
-                                    reader.at(moment.table(), keys, moment.atMicros());
+                            ArchivedItems items = reader.at(point.table(), keys, point.atMicros());
                             for (ArchivedItem item = items.next();
                                     item != null;
                                     item = items.next()) {
-                                receiver.take(
+                                sink.accept(
                                         item.key().bytes().unsafeArray(),
                                         StoredItem.parse(item.item().unsafeArray()).item());
-                                progress.now(Double.NaN, ++count);
+                                progress.update(Double.NaN, ++count);
                             }
                         }
                     } catch (NotRestorableException e) {
                         findings.add(
-                                new Finding(
-                                        Finding.Kind.MISSING,
+                                new RecoveryFinding(
+                                        RecoveryFinding.Kind.MISSING,
                                         "all further items: " + e.getMessage()));
                     }
-                    return new Report.Section(table, count, moment.atMicros(), findings);
+                    return new RecoveryReport.TableSection(
+                            table, count, point.atMicros(), findings);
                 });
     }
 
-    private static Finding missing(KeyRange keys) {
+    private static RecoveryFinding missing(KeyRange keys) {
         long first = Math.unsignedMultiplyHigh(keys.from().hash(), SEGMENTS);
         long last = Math.unsignedMultiplyHigh(keys.to() == null ? -1 : keys.to().hash(), SEGMENTS);
-        return new Finding(
-                Finding.Kind.MISSING,
+        return new RecoveryFinding(
+                RecoveryFinding.Kind.MISSING,
                 String.format(
                         Locale.ROOT,
                         "keys in the segments %d to %d of a Scan with %d segments (%.2f %% of them)",

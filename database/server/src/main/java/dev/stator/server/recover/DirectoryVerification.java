@@ -11,16 +11,19 @@ public final class DirectoryVerification {
 
     /** Returns whether no file is damaged. A sound node may well lack partitions of its cluster. */
     public static boolean run(
-            List<Path> directories, VerifyState.Choice choice, Report report, Progress progress)
+            List<Path> directories,
+            VerifyState.FileOptions options,
+            RecoveryReport report,
+            ProgressReporter progress)
             throws StartException, IOException {
         try (StoppedNodes nodes = StoppedNodes.open(directories, progress);
                 VerifyState state =
                         VerifyState.open(
-                                choice,
+                                options,
                                 nameOf(nodes),
                                 nodes.fingerprint(),
                                 directories,
-                                progress::note)) {
+                                progress::print)) {
             for (StoppedNode node : nodes.all()) {
                 progress.begin("reading the store of " + node.path());
                 node.checkStore(state, progress);

@@ -9,7 +9,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.router.transactions.LedgerRecord;
-import dev.stator.server.recover.Finding.Kind;
+import dev.stator.server.recover.RecoveryFinding.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,19 +21,19 @@ import java.util.Set;
 /** The tables of the stopped nodes, as the system group and the replicas name them. */
 final class FoundTables implements TableSource {
     private final List<FoundTable> tables = new ArrayList<>();
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<RecoveryFinding> findings = new ArrayList<>();
     private final OpenTransactions transactions;
 
-    FoundTables(StoppedNodes nodes, Progress progress) throws IOException {
+    FoundTables(StoppedNodes nodes, ProgressReporter progress) throws IOException {
         progress.begin("reading the list of tables");
         KnownGroups groups = new KnownGroups(nodes.all());
         SystemTables system = new SystemTables();
-        TableItems items = new TableItems(groups.piecesOf(SystemItems.TABLE));
+        TableItems items = new TableItems(groups.keySpansOf(SystemItems.TABLE));
         items.read((_, item) -> system.add(item), progress);
         findings.addAll(items.findings());
         Set<Long> named = new HashSet<>(List.of(SystemItems.TABLE));
         system.dropped().forEach(record -> addIds(record, named));
-        List<Piece> ledger = List.of();
+        List<KeySpan> ledger = List.of();
         for (TableRecord record : system.live()) {
             TableDescriptor table = record.table();
             addIds(record, named);
@@ -41,10 +41,10 @@ final class FoundTables implements TableSource {
             if (CanaryAccount.owns(table) || SystemAccount.isConsumersTable(table)) {
                 continue;
             }
-            List<Piece> pieces = groups.piecesOf(table.id().value());
+            List<KeySpan> keySpans = groups.keySpansOf(table.id().value());
             if (LedgerRecord.isLedger(table)) {
-                ledger = pieces;
-            } else if ((table.status() == TableStatus.DELETING && !mayBeOnlyCopy(table, pieces))
+                ledger = keySpans;
+            } else if ((table.status() == TableStatus.DELETING && !mayBeOnlyCopy(table, keySpans))
                     || table.isClosed()
                     || table.isNewReplica()) {
                 String why =
@@ -54,12 +54,12 @@ final class FoundTables implements TableSource {
                                         ? "it was a new replica, and had only some of the items"
                                         : "it was being deleted";
                 findings.add(
-                        new Finding(
+                        new RecoveryFinding(
                                 Kind.NOTE,
                                 "%s/%s is left out: %s"
                                         .formatted(table.accountId(), table.name(), why)));
             } else {
-                tables.add(new FoundTable(table.id(), Optional.of(record), pieces));
+                tables.add(new FoundTable(table.id(), Optional.of(record), keySpans));
             }
         }
         // Where the list is certain, the other replicas are those of deleted tables.
@@ -67,7 +67,8 @@ final class FoundTables implements TableSource {
             groups.presentTables().stream()
                     .filter(id -> !named.contains(id))
                     .map(id ->
-                            new FoundTable(new TableId(id), Optional.empty(), groups.piecesOf(id)))
+                            new FoundTable(
+                                    new TableId(id), Optional.empty(), groups.keySpansOf(id)))
                     .forEach(tables::add);
         }
         tables.sort(Comparator.comparing(FoundTable::toString));
@@ -75,8 +76,8 @@ final class FoundTables implements TableSource {
     }
 
     /** A deleted table keeps its items while the archive has none for its system backup. */
-    private static boolean mayBeOnlyCopy(TableDescriptor table, List<Piece> pieces) {
-        return table.settings().recovery() != null && !pieces.isEmpty();
+    private static boolean mayBeOnlyCopy(TableDescriptor table, List<KeySpan> keySpans) {
+        return table.settings().recovery() != null && !keySpans.isEmpty();
     }
 
     private static void addIds(TableRecord record, Set<Long> ids) {
@@ -89,37 +90,41 @@ final class FoundTables implements TableSource {
     }
 
     /** Returns what the list of tables may lack. */
-    List<Finding> findings() {
+    List<RecoveryFinding> findings() {
         return findings;
     }
 
     @Override
-    public Report.Section read(FoundTable table, TableItems.Receiver receiver, Progress progress)
+    public RecoveryReport.TableSection read(
+            FoundTable table, TableItems.ItemSink sink, ProgressReporter progress)
             throws IOException {
-        return read(table, receiver, VerifyState.none(), progress);
+        return read(table, sink, VerifyState.none(), progress);
     }
 
     /** Like {@link #read}, but it goes on from the checkpoints, and keeps no item. */
-    Report.Section check(FoundTable table, VerifyState state, Progress progress)
-            throws IOException {
+    RecoveryReport.TableSection check(
+            FoundTable table, VerifyState state, ProgressReporter progress) throws IOException {
         return read(table, (_, _) -> {}, state, progress);
     }
 
-    private Report.Section read(
-            FoundTable table, TableItems.Receiver receiver, VerifyState state, Progress progress)
+    private RecoveryReport.TableSection read(
+            FoundTable table,
+            TableItems.ItemSink sink,
+            VerifyState state,
+            ProgressReporter progress)
             throws IOException {
         progress.begin("reading " + table);
-        TableItems items = new TableItems(table.pieces(), transactions.committed());
-        items.read(receiver, state, progress);
-        List<Finding> all = items.findings();
+        TableItems items = new TableItems(table.keySpans(), transactions.committed());
+        items.read(sink, state, progress);
+        List<RecoveryFinding> all = items.findings();
         all.addAll(transactions.findingsOf(table.id()));
         if (table.record().isEmpty()) {
             all.add(
-                    new Finding(
+                    new RecoveryFinding(
                             Kind.MISSING,
                             "its name and settings; it may also be a global index, the ledger of"
                                     + " transactions or a deleted table"));
         }
-        return new Report.Section(table, items.count(), items.newestMicros(), all);
+        return new RecoveryReport.TableSection(table, items.count(), items.newestMicros(), all);
     }
 }

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 final class KnownGroup {
     private final GroupId id;
     private final List<StoppedNode> nodes;
-    private final List<Copy> copies = new ArrayList<>();
-    private final JoinedLog log;
+    private final List<StoreCopy> copies = new ArrayList<>();
+    private final MergedLog log;
 
     /** Has the widest range that the group is known to have had. */
     private ReplicaDescriptor origin;
@@ -32,24 +32,23 @@ final class KnownGroup {
     private OptionalLong splitLsn = OptionalLong.empty();
 
     /** A store that has the group's items at an LSN, but for what is damaged. */
-    record Copy(GroupId group, StoppedNode.Store store, long lsn, PartitionState state) {}
+    record StoreCopy(GroupId group, StoppedNode.Store store, long lsn, PartitionState state) {}
 
     KnownGroup(ReplicaDescriptor origin, List<StoppedNode> nodes) {
         this.id = origin.group();
         this.origin = origin;
         this.nodes = nodes;
-        List<Stretch> stretches = new ArrayList<>();
+        List<LogRange> ranges = new ArrayList<>();
         for (StoppedNode node : nodes) {
-            node.log(id).ifPresent(found -> stretches.addAll(found.stretches()));
+            node.log(id).ifPresent(found -> ranges.addAll(found.ranges()));
             node.stores().forEach(store -> addCopy(node, store));
         }
         this.log =
-                new JoinedLog(
-                        stretches,
+                new MergedLog(
+                        ranges,
                         copies.stream()
                                 .map(it ->
-                                        new JoinedLog.EntryName(
-                                                it.lsn(), it.state().appliedBallot()))
+                                        new MergedLog.EntryId(it.lsn(), it.state().appliedBallot()))
                                 .toList());
     }
 
@@ -60,19 +59,19 @@ final class KnownGroup {
         }
         try {
             PartitionState state = PartitionState.decode(position.state());
-            copies.add(new Copy(id, store, position.appliedLsn(), state));
+            copies.add(new StoreCopy(id, store, position.appliedLsn(), state));
         } catch (MalformedEncodingException e) {
             node.findings()
                     .add(
-                            new Finding(
-                                    Finding.Kind.DAMAGED,
+                            new RecoveryFinding(
+                                    RecoveryFinding.Kind.DAMAGED,
                                     "store: the log position of partition %d cannot be decoded"
                                             .formatted(id.value())));
         }
     }
 
     /** Takes what another source says of the group. */
-    void describedAs(ReplicaDescriptor other) {
+    void mergeDescriptor(ReplicaDescriptor other) {
         if (other.range().contains(origin.range())) {
             origin = origin.withRange(other.range());
         }
@@ -81,7 +80,7 @@ final class KnownGroup {
         }
     }
 
-    void wasSplitOffAt(long lsn) {
+    void setSplitLsn(long lsn) {
         splitLsn = OptionalLong.of(lsn);
     }
 
@@ -94,25 +93,25 @@ final class KnownGroup {
         return origin;
     }
 
-    JoinedLog log() {
+    MergedLog log() {
         return log;
     }
 
     /** Returns the copies that have all keys of a range. */
-    Stream<Copy> copiesOf(KeyRange range) {
+    Stream<StoreCopy> copiesOf(KeyRange range) {
         return copies.stream()
                 .filter(copy -> copy.state().splits().narrow(origin).range().contains(range));
     }
 
     /** Passes each known child, with the LSN of its split. */
     void forEachChild(ObjLongConsumer<ReplicaDescriptor> each) {
-        for (LogEntry entry : log.landmarks()) {
-            if (Stretch.isSplit(entry)
+        for (LogEntry entry : log.controlEntries()) {
+            if (LogRange.isSplit(entry)
                     && CommandCodec.decode(entry.payload()) instanceof Command.SplitOff split) {
                 each.accept(child(split.child(), split.range(), split.members()), entry.lsn());
             }
         }
-        for (Copy copy : copies) {
+        for (StoreCopy copy : copies) {
             copy.state()
                     .splits()
                     .last()
@@ -126,15 +125,15 @@ final class KnownGroup {
     }
 
     /** Returns whether a directory has the end of a member's log. */
-    boolean isHostedSoundly() {
-        return nodes.stream().anyMatch(node -> node.hostsSoundly(id));
+    boolean hasIntactLog() {
+        return nodes.stream().anyMatch(node -> node.hasIntactLog(id));
     }
 
     /** Returns whether a node still had a replica, or its store has one. */
     boolean isPresent() {
         return !copies.isEmpty()
                 || nodes.stream()
-                        .anyMatch(it -> it.log(id).filter(NodeLogs.Log::isHosted).isPresent());
+                        .anyMatch(it -> it.log(id).filter(NodeLogs.GroupLog::isHosted).isPresent());
     }
 
     /** Returns whether a store has applied the entry at an LSN. */
@@ -146,13 +145,13 @@ final class KnownGroup {
     boolean isConfirmed() {
         Configuration members = configuration();
         List<NodeId> others = new ArrayList<>(members.all().stream().map(Member::node).toList());
-        nodes.forEach(node -> node.asWitnessOf(id).ifPresent(others::remove));
+        nodes.forEach(node -> node.asCompleteMemberOf(id).ifPresent(others::remove));
         return !members.all().isEmpty() && !members.isQuorum(others);
     }
 
     private Configuration configuration() {
         Stream<Configuration> logged =
-                log.landmarks().stream()
+                log.controlEntries().stream()
                         .filter(entry -> entry.kind() == LogEntry.Kind.CONFIGURATION)
                         .map(Configuration::of);
         return Stream.concat(

@@ -49,13 +49,13 @@ final class KnownGroups {
     private KnownGroup add(ReplicaDescriptor descriptor) {
         KnownGroup known = byId.get(descriptor.group());
         if (known != null) {
-            known.describedAs(descriptor);
+            known.mergeDescriptor(descriptor);
             return known;
         }
         KnownGroup group = new KnownGroup(descriptor, nodes);
         byId.put(descriptor.group(), group);
         byTable.computeIfAbsent(descriptor.tableId(), _ -> new ArrayList<>()).add(group);
-        group.forEachChild((child, lsn) -> add(child).wasSplitOffAt(lsn));
+        group.forEachChild((child, lsn) -> add(child).setSplitLsn(lsn));
         return group;
     }
 
@@ -68,7 +68,7 @@ final class KnownGroups {
     }
 
     /** Cuts all keys of a table at the bounds of its groups, and returns the pieces in order. */
-    List<Piece> piecesOf(long tableId) {
+    List<KeySpan> keySpansOf(long tableId) {
         List<KnownGroup> groups = new ArrayList<>(byTable.getOrDefault(tableId, List.of()));
         groups.sort(Comparator.comparing(group -> group.origin().range().from()));
         NavigableSet<PlacementKey> bounds = new TreeSet<>(List.of(PlacementKey.FIRST));
@@ -78,13 +78,13 @@ final class KnownGroups {
         }
         List<StoppedNode.Store> stores =
                 nodes.stream().flatMap(it -> it.stores().stream()).toList();
-        List<Piece> pieces = new ArrayList<>();
+        List<KeySpan> keySpans = new ArrayList<>();
         for (PlacementKey from : bounds) {
             KeyRange range = new KeyRange(from, bounds.higher(from));
             List<KnownGroup> lineage =
                     groups.stream().filter(it -> it.origin().range().contains(range)).toList();
-            pieces.add(new Piece(tableId, range, lineage, stores));
+            keySpans.add(new KeySpan(tableId, range, lineage, stores));
         }
-        return pieces;
+        return keySpans;
     }
 }

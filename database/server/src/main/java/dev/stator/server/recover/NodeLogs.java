@@ -20,21 +20,21 @@ import java.util.TreeMap;
  */
 final class NodeLogs implements WalReader.Visitor {
     private final WalReader wal;
-    private final SortedMap<GroupId, Log> logs = new TreeMap<>();
+    private final SortedMap<GroupId, GroupLog> logs = new TreeMap<>();
     private long interruptions;
     private long undecodable;
 
     /** The records of one group. */
-    static final class Log {
-        private final List<Stretch> stretches = new ArrayList<>();
+    static final class GroupLog {
+        private final List<LogRange> ranges = new ArrayList<>();
         private Optional<ReplicaDescriptor> descriptor = Optional.empty();
         private boolean isHosted;
 
         /** The WAL's interruptions at the group's last entries. */
         private long interruptions;
 
-        List<Stretch> stretches() {
-            return stretches;
+        List<LogRange> ranges() {
+            return ranges;
         }
 
         Optional<ReplicaDescriptor> descriptor() {
@@ -51,7 +51,7 @@ final class NodeLogs implements WalReader.Visitor {
         this.wal = wal;
     }
 
-    SortedMap<GroupId, Log> byGroup() {
+    SortedMap<GroupId, GroupLog> byGroup() {
         return logs;
     }
 
@@ -61,32 +61,33 @@ final class NodeLogs implements WalReader.Visitor {
     }
 
     @Override
-    public void record(long groupId, byte[] payload, long place) {
+    public void record(long groupId, byte[] payload, long walPosition) {
         GroupId group = new GroupId(groupId);
         if (ReplicaRecord.Ended.isKey(group)) {
             return;
         }
         try {
             add(
-                    logs.computeIfAbsent(group, _ -> new Log()),
+                    logs.computeIfAbsent(group, _ -> new GroupLog()),
                     ReplicaRecordCodec.decode(payload),
-                    place);
+                    walPosition);
         } catch (MalformedEncodingException e) {
             undecodable++;
             interrupted();
         }
     }
 
-    private void add(Log log, ReplicaRecord record, long place) {
+    private void add(GroupLog log, ReplicaRecord record, long walPosition) {
         switch (record) {
             case ReplicaRecord.Hosted(var descriptor, var state, var _) -> {
                 log.descriptor = Optional.of(descriptor);
                 log.isHosted = true;
-                begin(log, state, place);
+                begin(log, state, walPosition);
             }
-            case ReplicaRecord.Progress(GroupRecord.Checkpoint state) -> begin(log, state, place);
+            case ReplicaRecord.Progress(GroupRecord.Checkpoint state) ->
+                    begin(log, state, walPosition);
             case ReplicaRecord.Progress(GroupRecord.Appended(var entries)) ->
-                    append(log, entries, place);
+                    append(log, entries, walPosition);
             case ReplicaRecord.Progress(GroupRecord.Promised _), ReplicaRecord.Ended _ -> {}
             case ReplicaRecord.Dropped dropped -> {
                 log.descriptor = Optional.of(dropped.descriptor());
@@ -96,28 +97,28 @@ final class NodeLogs implements WalReader.Visitor {
         }
     }
 
-    private void begin(Log log, GroupRecord.Checkpoint state, long place) {
-        Stretch stretch = new Stretch(wal, state.baseLsn(), Optional.of(state.baseBallot()));
-        stretch.append(state.entries(), place);
-        log.stretches.add(stretch);
+    private void begin(GroupLog log, GroupRecord.Checkpoint state, long walPosition) {
+        LogRange range = new LogRange(wal, state.baseLsn(), Optional.of(state.baseBallot()));
+        range.append(state.entries(), walPosition);
+        log.ranges.add(range);
         log.interruptions = interruptions;
     }
 
-    private void append(Log log, List<LogEntry> entries, long place) {
+    private void append(GroupLog log, List<LogEntry> entries, long walPosition) {
         if (entries.isEmpty()) {
             return;
         }
         LogEntry first = entries.getFirst();
-        if (log.stretches.isEmpty() || !continues(log, first)) {
-            log.stretches.add(new Stretch(wal, first.lsn() - 1, Optional.empty()));
+        if (log.ranges.isEmpty() || !continues(log, first)) {
+            log.ranges.add(new LogRange(wal, first.lsn() - 1, Optional.empty()));
         }
-        log.stretches.getLast().append(entries, place);
+        log.ranges.getLast().append(entries, walPosition);
         log.interruptions = interruptions;
     }
 
     /** A lost record may have replaced the preceding entry, unless that has the same ballot. */
-    private boolean continues(Log log, LogEntry entry) {
-        Stretch last = log.stretches.getLast();
+    private boolean continues(GroupLog log, LogEntry entry) {
+        LogRange last = log.ranges.getLast();
         long before = entry.lsn() - 1;
         return log.interruptions == interruptions
                 ? before == last.baseLsn() || last.has(before)
@@ -126,7 +127,7 @@ final class NodeLogs implements WalReader.Visitor {
 
     @Override
     public void forgotten(long groupId) {
-        Log log = logs.get(new GroupId(groupId));
+        GroupLog log = logs.get(new GroupId(groupId));
         if (log != null) {
             log.isHosted = false;
         }

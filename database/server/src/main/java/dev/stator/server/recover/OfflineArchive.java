@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 public final class OfflineArchive implements AutoCloseable {
     public static final long MEMORY_BYTES = 64 << 20;
 
-    private final Location.Opener places;
-    private final Origin origin;
-    private final Progress progress;
+    private final Location.Opener locations;
+    private final ArchiveSource origin;
+    private final ProgressReporter progress;
     private final OldArchive archive;
 
     /** Is present once every object is to be checked. */
@@ -32,52 +32,54 @@ public final class OfflineArchive implements AutoCloseable {
      * @param directories its directory, unless it is in a bucket
      * @param subject is the same whenever a command names this archive
      */
-    public record Origin(Location place, OldEpoch old, List<Path> directories, String subject) {}
+    public record ArchiveSource(
+            Location location, OldEpoch old, List<Path> directories, String subject) {}
 
     /** It is repeated with the next view for as long as it meets bad objects that are new. */
-    public interface Read<T> {
+    public interface ViewReader<T> {
         T of(OldArchive.View view) throws IOException;
     }
 
-    public OfflineArchive(Location.Opener places, Origin origin, Progress progress) {
-        this.places = places;
+    public OfflineArchive(
+            Location.Opener locations, ArchiveSource origin, ProgressReporter progress) {
+        this.locations = locations;
         this.origin = origin;
         this.progress = progress;
-        this.archive = new OldArchive(origin.place(), origin.old(), MEMORY_BYTES);
+        this.archive = new OldArchive(origin.location(), origin.old(), MEMORY_BYTES);
     }
 
-    public Origin origin() {
+    public ArchiveSource origin() {
         return origin;
     }
 
     /** Has the next reads check every object that the state does not know to be sound. */
     public void checkAll(VerifyState state) {
         check = Optional.of(state);
-        archive.resumeCheck(state::isSound, state::noteSound);
+        archive.resumeCheck(state::isIntact, state::markIntact);
         archive.readAgain(true);
     }
 
-    public <T> T read(Read<T> read) throws IOException {
+    public <T> T read(ViewReader<T> read) throws IOException {
         return read(archive, read);
     }
 
     /** Reads this epoch or another. */
-    public <T> T read(OldEpoch where, Read<T> read) throws IOException {
+    public <T> T read(OldEpoch where, ViewReader<T> read) throws IOException {
         if (where.equals(origin.old())) {
             return read(read);
         }
         try (OldArchive other =
-                new OldArchive(places.open(where.location()), where, MEMORY_BYTES)) {
+                new OldArchive(locations.open(where.location()), where, MEMORY_BYTES)) {
             other.readAgain(check.isPresent());
             return read(other, read);
         }
     }
 
-    private <T> T read(OldArchive from, Read<T> read) throws IOException {
+    private <T> T read(OldArchive from, ViewReader<T> read) throws IOException {
         while (true) {
             while (!from.isCurrent()) {
                 from.step(nowMicros());
-                progress.show(from::progress);
+                progress.printIfDue(from::progress);
             }
             try {
                 return read.of(from.view().orElseThrow());
@@ -98,15 +100,15 @@ public final class OfflineArchive implements AutoCloseable {
         try (OtherEpochs others =
                 new OtherEpochs(
                         new Inventory(view, MEMORY_BYTES, Map.of()).orders(List.of()),
-                        places,
+                        locations,
                         view.old().cluster(),
                         MEMORY_BYTES,
                         OfflineArchive::nowMicros)) {
             others.resumeCheck(
-                    name -> check.isEmpty() || check.get().isSound(name),
-                    name -> check.ifPresent(state -> state.noteSound(name)));
+                    name -> check.isEmpty() || check.get().isIntact(name),
+                    name -> check.ifPresent(state -> state.markIntact(name)));
             while (others.step()) {
-                progress.show(others::progress);
+                progress.printIfDue(others::progress);
             }
             return new Inventory(view, MEMORY_BYTES, others.results());
         }

@@ -55,21 +55,21 @@ final class OpenTransactions {
                     .thenComparing(Participant::key);
 
     private final Map<TableId, FoundTable> tables = new LinkedHashMap<>();
-    private final Map<Piece, Long> maxDeleteMicros = new HashMap<>();
+    private final Map<KeySpan, Long> maxDeleteMicros = new HashMap<>();
     private final SortedMap<TransactionId, Transaction> transactions = new TreeMap<>();
-    private final Overlay committed = new Overlay(ReadOnlyStore.ALL_KEYS, Long.MAX_VALUE);
-    private final Map<TableId, List<Finding>> findings = new HashMap<>();
+    private final LogOverlay committed = new LogOverlay(ReadOnlyStore.ALL_KEYS, Long.MAX_VALUE);
+    private final Map<TableId, List<RecoveryFinding>> findings = new HashMap<>();
 
     /** The timestamps of the items that are not prepared; an absent item has none. */
     private final Map<Participant, Long> itemMicros = new HashMap<>();
 
     private static final class Transaction {
-        private final TransactionIntent mark;
+        private final TransactionIntent intent;
         private final SortedMap<Participant, Command.Prepared> prepared = new TreeMap<>(BY_KEY);
         private Optional<LedgerRecord> record = Optional.empty();
 
-        Transaction(TransactionIntent mark) {
-            this.mark = mark;
+        Transaction(TransactionIntent intent) {
+            this.intent = intent;
         }
 
         boolean is(LedgerRecord.State state) {
@@ -86,17 +86,17 @@ final class OpenTransactions {
     /**
      * @param ledger its pieces; none if the directories know no ledger
      */
-    OpenTransactions(List<FoundTable> all, List<Piece> ledger, Progress progress)
+    OpenTransactions(List<FoundTable> all, List<KeySpan> ledger, ProgressReporter progress)
             throws IOException {
         progress.begin("looking for open transactions");
         all.forEach(table -> tables.put(table.id(), table));
-        List<Piece> pieces = all.stream().flatMap(table -> table.pieces().stream()).toList();
-        for (Piece piece : pieces) {
-            addPrepared(piece);
-            progress.now(Double.NaN, transactions.size());
+        List<KeySpan> keySpans = all.stream().flatMap(table -> table.keySpans().stream()).toList();
+        for (KeySpan keySpan : keySpans) {
+            addPrepared(keySpan);
+            progress.update(Double.NaN, transactions.size());
         }
-        if (!ledger.isEmpty() && !pieces.stream().allMatch(Piece::isExact)) {
-            addRecent(pieces);
+        if (!ledger.isEmpty() && !keySpans.stream().allMatch(KeySpan::isExact)) {
+            addRecent(keySpans);
         }
         if (transactions.isEmpty()) {
             return;
@@ -105,52 +105,52 @@ final class OpenTransactions {
         records.read((_, item) -> addRecord(item), progress);
         boolean isLedgerExact =
                 !ledger.isEmpty()
-                        && ledger.stream().allMatch(Piece::isExact)
-                        && records.findings().stream().noneMatch(Finding::isLoss);
+                        && ledger.stream().allMatch(KeySpan::isExact)
+                        && records.findings().stream().noneMatch(RecoveryFinding::isLoss);
         readTimestamps();
-        transactions.values().forEach(transaction -> end(transaction, isLedgerExact));
+        transactions.values().forEach(transaction -> resolve(transaction, isLedgerExact));
     }
 
     /** Returns the prepared changes of committed transactions. */
-    Overlay committed() {
+    LogOverlay committed() {
         return committed;
     }
 
-    List<Finding> findingsOf(TableId table) {
+    List<RecoveryFinding> findingsOf(TableId table) {
         return findings.getOrDefault(table, List.of());
     }
 
-    private void addPrepared(Piece piece) throws IOException {
-        TableId table = new TableId(piece.tableId());
-        PreparedWrites writes = PreparedWrites.of(piece);
-        maxDeleteMicros.put(piece, writes.maxDeleteMicros());
+    private void addPrepared(KeySpan keySpan) throws IOException {
+        TableId table = new TableId(keySpan.tableId());
+        PreparedWrites writes = PreparedWrites.of(keySpan);
+        maxDeleteMicros.put(keySpan, writes.maxDeleteMicros());
         writes.byKey()
                 .forEach(
                         (key, it) -> of(it.intent()).prepared.put(new Participant(table, key), it));
-        if (!writes.isWhole()) {
-            long group = piece.owner().orElseThrow().origin().group().value();
+        if (!writes.isIntact()) {
+            long group = keySpan.owner().orElseThrow().origin().group().value();
             torn(
                     table,
                     "what transactions had prepared in partition %d is damaged".formatted(group));
         }
     }
 
-    private Transaction of(TransactionIntent mark) {
-        return transactions.computeIfAbsent(mark.id(), _ -> new Transaction(mark));
+    private Transaction of(TransactionIntent intent) {
+        return transactions.computeIfAbsent(intent.id(), _ -> new Transaction(intent));
     }
 
-    private void addRecent(List<Piece> pieces) throws IOException {
+    private void addRecent(List<KeySpan> keySpans) throws IOException {
         NavigableSet<TransactionIntent> recent =
                 new TreeSet<>(
                         Comparator.comparingLong(TransactionIntent::timestampMicros)
                                 .thenComparing(TransactionIntent::id));
-        for (KnownGroup group : pieces.stream().flatMap(it -> it.owner().stream()).toList()) {
+        for (KnownGroup group : keySpans.stream().flatMap(it -> it.owner().stream()).toList()) {
             long lastLsn = group.log().lastLsn();
             group.log()
                     .read(
                             lastLsn - RECENT_ENTRIES,
                             lastLsn,
-                            it -> markIn(it).ifPresent(recent::add));
+                            it -> intentIn(it).ifPresent(recent::add));
             while (recent.size() > RECENT_MAX) {
                 recent.pollFirst();
             }
@@ -158,7 +158,7 @@ final class OpenTransactions {
         recent.forEach(this::of);
     }
 
-    private static Optional<TransactionIntent> markIn(LogEntry entry) {
+    private static Optional<TransactionIntent> intentIn(LogEntry entry) {
         try {
             return entry.kind() == LogEntry.Kind.COMMAND
                             && CommandCodec.decode(entry.payload()) instanceof Command.Prepared it
@@ -180,19 +180,20 @@ final class OpenTransactions {
     private void readTimestamps() throws IOException {
         SortedSet<Participant> wanted = new TreeSet<>(BY_KEY);
         transactions.values().forEach(transaction -> wanted.addAll(transaction.unprepared()));
-        Map<Piece, PieceReader> reader = new HashMap<>();
+        Map<KeySpan, KeySpanReader> reader = new HashMap<>();
         for (Participant item : wanted) {
-            Optional<Piece> piece = pieceOf(item);
-            if (piece.isPresent()) {
-                reader.keySet().retainAll(List.of(piece.get()));
-                reader.computeIfAbsent(piece.get(), it -> new PieceReader(it, new Coverage()))
+            Optional<KeySpan> keySpan = keySpanOf(item);
+            if (keySpan.isPresent()) {
+                reader.keySet().retainAll(List.of(keySpan.get()));
+                reader.computeIfAbsent(
+                                keySpan.get(), it -> new KeySpanReader(it, new KeyCoverage()))
                         .get(StoreKey.of(item.table().value(), item.key()))
-                        .ifPresent(value -> noteTimestamp(item, value));
+                        .ifPresent(value -> recordTimestamp(item, value));
             }
         }
     }
 
-    private void noteTimestamp(Participant item, StoreValue value) {
+    private void recordTimestamp(Participant item, StoreValue value) {
         try {
             itemMicros.put(item, StoredItem.parse(value).timestampMicros());
         } catch (MalformedEncodingException e) {
@@ -200,15 +201,15 @@ final class OpenTransactions {
         }
     }
 
-    private Optional<Piece> pieceOf(Participant item) {
+    private Optional<KeySpan> keySpanOf(Participant item) {
         return Optional.ofNullable(tables.get(item.table())).stream()
-                .flatMap(table -> table.pieces().stream())
-                .filter(piece -> piece.range().contains(item.key()))
+                .flatMap(table -> table.keySpans().stream())
+                .filter(keySpan -> keySpan.range().contains(item.key()))
                 .findFirst();
     }
 
-    private void end(Transaction transaction, boolean isLedgerExact) {
-        long micros = transaction.mark.timestampMicros();
+    private void resolve(Transaction transaction, boolean isLedgerExact) {
+        long micros = transaction.intent.timestampMicros();
         String name = "the transaction of " + Instant.ofEpochMilli(micros / 1_000);
         if (transaction.is(LedgerRecord.State.CANCELED)) {
             return;
@@ -224,8 +225,10 @@ final class OpenTransactions {
                     .forEach(item -> torn(item, "lacks " + name + ", which was committed"));
         } else if (!isLedgerExact) {
             // If the record names all items and none has the change, nothing is torn.
-            Finding.Kind kind =
-                    transaction.record.isPresent() ? Finding.Kind.UNCONFIRMED : Finding.Kind.TORN;
+            RecoveryFinding.Kind kind =
+                    transaction.record.isPresent()
+                            ? RecoveryFinding.Kind.UNCONFIRMED
+                            : RecoveryFinding.Kind.TORN;
             transaction
                     .prepared
                     .keySet()
@@ -245,33 +248,33 @@ final class OpenTransactions {
 
     /** The latest delete of a partition stands for the timestamps of its absent items. */
     private boolean lacks(Participant item, long micros) {
-        return pieceOf(item)
-                .filter(piece -> !piece.isExact())
-                .map(piece ->
-                        itemMicros.getOrDefault(item, maxDeleteMicros.getOrDefault(piece, 0L)))
+        return keySpanOf(item)
+                .filter(keySpan -> !keySpan.isExact())
+                .map(keySpan ->
+                        itemMicros.getOrDefault(item, maxDeleteMicros.getOrDefault(keySpan, 0L)))
                 .filter(found -> found < micros)
                 .isPresent();
     }
 
     private void torn(Participant item, String text) {
-        add(item, Finding.Kind.TORN, text);
+        add(item, RecoveryFinding.Kind.TORN, text);
     }
 
     private void torn(TableId table, String text) {
-        add(table, new Finding(Finding.Kind.TORN, text));
+        add(table, new RecoveryFinding(RecoveryFinding.Kind.TORN, text));
     }
 
-    private void add(Participant item, Finding.Kind kind, String text) {
+    private void add(Participant item, RecoveryFinding.Kind kind, String text) {
         ByteArrayOutputStream key = new ByteArrayOutputStream();
         try (JsonGenerator json = JsonWriter.to(key)) {
             JsonWriter.write(new AttributeValue.L(item.key().values()), json);
         }
         String list = key.toString(StandardCharsets.UTF_8);
         String values = list.substring(list.indexOf('['), list.length() - 1);
-        add(item.table(), new Finding(kind, "the item %s %s".formatted(values, text)));
+        add(item.table(), new RecoveryFinding(kind, "the item %s %s".formatted(values, text)));
     }
 
-    private void add(TableId table, Finding finding) {
+    private void add(TableId table, RecoveryFinding finding) {
         findings.computeIfAbsent(table, _ -> new ArrayList<>()).add(finding);
     }
 }

@@ -52,13 +52,13 @@ final class OutputFolder implements AutoCloseable {
 
     private void claim(byte[] fingerprint) throws IOException {
         DurableFile source = new DurableFile(disk, SOURCE_FILE);
-        Optional<byte[]> noted = source.read();
+        Optional<byte[]> stored = source.read();
         List<String> harmless = List.of(DurableFile.unfinishedName(SOURCE_FILE), "lost+found");
-        if (noted.isEmpty() && !harmless.containsAll(disk.list())) {
+        if (stored.isEmpty() && !harmless.containsAll(disk.list())) {
             throw new ConfigException(path + " is not empty; give a new folder");
-        } else if (noted.isEmpty()) {
+        } else if (stored.isEmpty()) {
             source.replace(fingerprint);
-        } else if (!Arrays.equals(noted.get(), fingerprint)) {
+        } else if (!Arrays.equals(stored.get(), fingerprint)) {
             throw new ConfigException(
                     path
                             + " is the output of other directories or another point in time, or these have changed; give a new folder");

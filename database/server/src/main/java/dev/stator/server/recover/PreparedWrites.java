@@ -22,23 +22,23 @@ import java.util.TreeMap;
  * What transactions have prepared in a piece and not finished.
  *
  * @param maxDeleteMicros the latest timestamp of a delete in the piece's groups
- * @param isWhole false if every copy of the prepared rows is damaged
+ * @param isIntact false if every copy of the prepared rows is damaged
  */
 record PreparedWrites(
-        SortedMap<PlacementKey, Command.Prepared> byKey, long maxDeleteMicros, boolean isWhole) {
+        SortedMap<PlacementKey, Command.Prepared> byKey, long maxDeleteMicros, boolean isIntact) {
 
-    static PreparedWrites of(Piece piece) throws IOException {
-        for (KnownGroup.Copy copy : piece.copies()) {
-            Collector rows = new Collector(piece.range(), copy.state().maxDeleteMicros());
+    static PreparedWrites of(KeySpan keySpan) throws IOException {
+        for (KnownGroup.StoreCopy copy : keySpan.copies()) {
+            Collector rows = new Collector(keySpan.range(), copy.state().maxDeleteMicros());
             if (rows.read(copy)) {
-                piece.replayAbove(Optional.of(copy), rows::apply);
+                keySpan.replayAbove(Optional.of(copy), rows::apply);
                 return new PreparedWrites(rows.byKey, rows.maxDeleteMicros, true);
             }
         }
-        Collector rows = new Collector(piece.range(), 0);
-        piece.replayAbove(Optional.empty(), rows::apply);
-        boolean isWhole = piece.copies().isEmpty() || piece.hasEntriesAbove(Optional.empty());
-        return new PreparedWrites(rows.byKey, rows.maxDeleteMicros, isWhole);
+        Collector rows = new Collector(keySpan.range(), 0);
+        keySpan.replayAbove(Optional.empty(), rows::apply);
+        boolean isIntact = keySpan.copies().isEmpty() || keySpan.hasEntriesAbove(Optional.empty());
+        return new PreparedWrites(rows.byKey, rows.maxDeleteMicros, isIntact);
     }
 
     private static final class Collector {
@@ -52,7 +52,7 @@ record PreparedWrites(
         }
 
         /** Returns false if the copy's rows are damaged. */
-        boolean read(KnownGroup.Copy copy) {
+        boolean read(KnownGroup.StoreCopy copy) {
             if (!copy.state().records().ownRows()) {
                 return true;
             }
@@ -60,12 +60,12 @@ record PreparedWrites(
             byte[] key = StoreKey.prepared(copy.group(), PlacementKey.FIRST);
             try {
                 while (!Arrays.equals(key, end)) {
-                    IntactRows step = copy.store().rows().read(new StoreRange(key, end));
-                    if (step.lostTo().isPresent()) {
+                    IntactRows chunk = copy.store().rows().read(new StoreRange(key, end));
+                    if (chunk.lostTo().isPresent()) {
                         return false;
                     }
-                    step.rows().forEach(this::apply);
-                    key = step.end();
+                    chunk.rows().forEach(this::apply);
+                    key = chunk.end();
                 }
                 return true;
             } catch (IOException | MalformedEncodingException e) {

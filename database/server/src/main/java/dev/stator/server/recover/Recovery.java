@@ -6,7 +6,7 @@ import dev.stator.interchange.DisplayText;
 import dev.stator.model.table.TableStatus;
 import dev.stator.replication.Invariants;
 import dev.stator.server.config.ConfigException;
-import dev.stator.server.recover.Finding.Kind;
+import dev.stator.server.recover.RecoveryFinding.Kind;
 import dev.stator.server.startup.launch.StartException;
 import dev.stator.storageengine.disk.FileDisk;
 import java.io.IOException;
@@ -30,9 +30,9 @@ public final class Recovery {
     /** After so many failed imports in a row, the fault is taken to be the cluster's. */
     private static final int FAILURES_IN_A_ROW_MAX = 3;
 
-    private final Plan plan;
-    private final Report report;
-    private final Progress progress;
+    private final RecoveryPlan plan;
+    private final RecoveryReport report;
+    private final ProgressReporter progress;
     private Map<String, Map<String, String>> keys = Map.of();
     private int failuresInARow;
     private boolean hasFailed;
@@ -46,7 +46,7 @@ public final class Recovery {
      * @param output the folder that keeps the files
      * @param scratch where the files are until their import if there is no output
      */
-    public record Plan(
+    public record RecoveryPlan(
             List<Path> directories,
             List<String> accounts,
             List<String> tables,
@@ -54,7 +54,7 @@ public final class Recovery {
             Path scratch,
             Optional<TargetCluster> target) {}
 
-    public Recovery(Plan plan, Report report, Progress progress) {
+    public Recovery(RecoveryPlan plan, RecoveryReport report, ProgressReporter progress) {
         this.plan = plan;
         this.report = report;
         this.progress = progress;
@@ -119,21 +119,22 @@ public final class Recovery {
         return true;
     }
 
-    private static Report.Section withIgnoredPolicy(Report.Section section) {
+    private static RecoveryReport.TableSection withIgnoredPolicy(
+            RecoveryReport.TableSection section) {
         Optional<TableRecord> record = section.table().record();
-        Report.Section noted = section;
+        RecoveryReport.TableSection result = section;
         if (record.filter(it -> ResourcePolicy.isIgnored(it.policy())).isPresent()) {
-            noted = noted.with(ignored("its"));
+            result = result.with(ignored("its"));
         }
         if (record.filter(it -> ResourcePolicy.isIgnored(it.ofEnabledStream().policy()))
                 .isPresent()) {
-            noted = noted.with(ignored("its stream's"));
+            result = result.with(ignored("its stream's"));
         }
-        return noted;
+        return result;
     }
 
-    private static Finding ignored(String whose) {
-        return new Finding(
+    private static RecoveryFinding ignored(String whose) {
+        return new RecoveryFinding(
                 Kind.NOTE,
                 "%s resource policy had no effect, and is not put again; with --output, %s has it as %s"
                         .formatted(whose, TableSchemaFile.NAME, TableSchemaFile.IGNORED_POLICY));
@@ -167,7 +168,8 @@ public final class Recovery {
         return chosen;
     }
 
-    private Report.Section recover(FoundTable table, TableSource found, OutputFolder folder)
+    private RecoveryReport.TableSection recover(
+            FoundTable table, TableSource found, OutputFolder folder)
             throws IOException, InterruptedException {
         if (plan.target().isEmpty()) {
             return write(table, found, folder);
@@ -176,7 +178,7 @@ public final class Recovery {
             keepsFiles = true;
             return write(table, found, folder)
                     .with(
-                            new Finding(
+                            new RecoveryFinding(
                                     Kind.NOTE,
                                     (table.record().isPresent()
                                                     ? "it was being deleted, and"
@@ -185,24 +187,24 @@ public final class Recovery {
                                             + folder.pathOf(table)));
         }
         TargetCluster target = plan.target().get();
-        Path notes = Files.createDirectories(notesOf(target, folder.path()));
+        Path stateDirectory = Files.createDirectories(stateDirectoryOf(target, folder.path()));
         if (isImported(table, folder.path())) {
             return found.read(table, (_, _) -> {}, progress)
-                    .with(new Finding(Kind.NOTE, "an earlier run has imported it"));
+                    .with(new RecoveryFinding(Kind.NOTE, "an earlier run has imported it"));
         }
-        Report.Section section = write(table, found, folder);
-        Optional<String> failure = load(table, folder, target, notes);
+        RecoveryReport.TableSection section = write(table, found, folder);
+        Optional<String> failure = load(table, folder, target, stateDirectory);
         failuresInARow = failure.isPresent() ? failuresInARow + 1 : 0;
         if (failure.isPresent()) {
             hasFailed = true;
             String text =
                     "its import from %s has failed: %s"
                             .formatted(folder.pathOf(table), failure.get());
-            return section.with(new Finding(Kind.MISSING, text));
+            return section.with(new RecoveryFinding(Kind.MISSING, text));
         }
         if (plan.output().isEmpty()) {
-            Files.write(doneOf(table, notes), new byte[0]);
-            FileDisk.syncDirectory(notes);
+            Files.write(doneMarkerOf(table, stateDirectory), new byte[0]);
+            FileDisk.syncDirectory(stateDirectory);
             folder.delete(table);
         }
         return section;
@@ -212,38 +214,39 @@ public final class Recovery {
         return table.record().filter(it -> it.status() != TableStatus.DELETING).isPresent();
     }
 
-    private static Path notesOf(TargetCluster target, Path folder) {
+    private static Path stateDirectoryOf(TargetCluster target, Path folder) {
         return folder.resolve(".imports-" + target.fingerprint());
     }
 
-    private static Path doneOf(FoundTable table, Path notes) {
-        return notes.resolve(table.id().value() + ".done");
+    private static Path doneMarkerOf(FoundTable table, Path stateDirectory) {
+        return stateDirectory.resolve(table.id().value() + ".done");
     }
 
     private boolean isImported(FoundTable table, Path folder) {
         return plan.target()
-                .filter(target -> Files.exists(doneOf(table, notesOf(target, folder))))
+                .filter(target ->
+                        Files.exists(doneMarkerOf(table, stateDirectoryOf(target, folder))))
                 .isPresent();
     }
 
-    private Report.Section write(FoundTable table, TableSource found, OutputFolder folder)
-            throws IOException {
+    private RecoveryReport.TableSection write(
+            FoundTable table, TableSource found, OutputFolder folder) throws IOException {
         try (TableFolder files = folder.begin(table, TableFolder.FILE_BYTES)) {
-            Report.Section section = found.read(table, files, progress);
+            RecoveryReport.TableSection section = found.read(table, files, progress);
             files.finish();
             return section;
         }
     }
 
     private Optional<String> load(
-            FoundTable table, OutputFolder folder, TargetCluster target, Path notes)
+            FoundTable table, OutputFolder folder, TargetCluster target, Path stateDirectory)
             throws IOException, InterruptedException {
-        progress.note("importing " + table);
+        progress.print("importing " + table);
         return target.runImport(
                 List.of(
                         "--create",
                         "--table=" + table.name(),
-                        "--state=" + notes.resolve(table.id().value() + ".state"),
+                        "--state=" + stateDirectory.resolve(table.id().value() + ".state"),
                         folder.pathOf(table).toAbsolutePath().toString()),
                 keys.getOrDefault(table.account(), Map.of()),
                 progress);

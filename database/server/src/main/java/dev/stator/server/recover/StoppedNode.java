@@ -47,17 +47,17 @@ import java.util.stream.Stream;
 final class StoppedNode implements AutoCloseable {
     private final Path path;
     private final ReadOnlyDisk disk;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<RecoveryFinding> findings = new ArrayList<>();
     private final List<Store> stores = new ArrayList<>();
     private Optional<NodeIdentity> identity = Optional.empty();
     private Optional<UUID> id = Optional.empty();
-    private Optional<InitialCluster> genesis = Optional.empty();
-    private Optional<IncarnationHistory> runs = Optional.empty();
-    private Optional<PeerIncarnations> peerRuns = Optional.empty();
+    private Optional<InitialCluster> initialCluster = Optional.empty();
+    private Optional<IncarnationHistory> incarnations = Optional.empty();
+    private Optional<PeerIncarnations> peerIncarnations = Optional.empty();
     private Optional<WalReader> wal = Optional.empty();
-    private SortedMap<GroupId, NodeLogs.Log> logs = new TreeMap<>();
-    private boolean isLogSound;
-    private boolean isOlderCopy;
+    private SortedMap<GroupId, NodeLogs.GroupLog> logs = new TreeMap<>();
+    private boolean isLogIntact;
+    private boolean isStaleCopy;
 
     /** Groups up to this one may have lost entries with an earlier disk. */
     private long lastGroupLost = Long.MAX_VALUE;
@@ -65,7 +65,7 @@ final class StoppedNode implements AutoCloseable {
     /** A store of the node, with the positions of its groups. */
     record Store(Path path, ReadOnlyStore rows, Map<Long, StorePosition> positions) {}
 
-    private interface Reading {
+    private interface ReadAction {
         void run() throws IOException;
     }
 
@@ -104,9 +104,9 @@ final class StoppedNode implements AutoCloseable {
     }
 
     /** Returns false if the reading has met damage, which is then a finding. */
-    private boolean attempt(String what, Reading reading) throws IOException {
+    private boolean attempt(String what, ReadAction action) throws IOException {
         try {
-            reading.run();
+            action.run();
             return true;
         } catch (AccessDeniedException | OtherFormatException refusal) {
             throw refusal;
@@ -123,7 +123,7 @@ final class StoppedNode implements AutoCloseable {
     }
 
     private void damaged(String text) {
-        findings.add(new Finding(Finding.Kind.DAMAGED, text));
+        findings.add(new RecoveryFinding(RecoveryFinding.Kind.DAMAGED, text));
     }
 
     private void readSmallFiles() throws IOException {
@@ -135,15 +135,15 @@ final class StoppedNode implements AutoCloseable {
         DurableFile cluster = new DurableFile(disk, IdentityFiles.CLUSTER_FILE);
         attempt(
                 IdentityFiles.CLUSTER_FILE,
-                () -> genesis = cluster.read().map(InitialCluster::decode));
-        attempt(IncarnationHistory.FILE_NAME, () -> runs = IncarnationHistory.read(disk));
+                () -> initialCluster = cluster.read().map(InitialCluster::decode));
+        attempt(IncarnationHistory.FILE_NAME, () -> incarnations = IncarnationHistory.read(disk));
         attempt(
                 PeerIncarnations.FILE_NAME,
-                () -> peerRuns = Optional.of(PeerIncarnations.open(disk)));
+                () -> peerIncarnations = Optional.of(PeerIncarnations.open(disk)));
         attempt(
                 Replacement.FILE_NAME,
                 () -> lastGroupLost = Replacement.lastGroupLost(disk).orElse(0));
-        isOlderCopy = !attempt("an older copy", () -> new IdentityFiles(disk).checkNotStaleCopy());
+        isStaleCopy = !attempt("an older copy", () -> new IdentityFiles(disk).checkNotStaleCopy());
     }
 
     private boolean hostsReplicas() {
@@ -162,13 +162,13 @@ final class StoppedNode implements AutoCloseable {
                     wal = Optional.of(reader);
                     logs = found.byGroup();
                     reader.read(found);
-                    SharedWal.check(files, node, new Unvisited());
+                    SharedWal.check(files, node, new IgnoringVisitor());
                     if (found.undecodable() > 0) {
                         throw new IOException(
                                 DisplayText.counted(found.undecodable(), "record")
                                         + " cannot be decoded");
                     }
-                    isLogSound = true;
+                    isLogIntact = true;
                 });
     }
 
@@ -181,8 +181,8 @@ final class StoppedNode implements AutoCloseable {
                 openStore(earlier);
             } catch (IOException e) {
                 findings.add(
-                        new Finding(
-                                Finding.Kind.NOTE,
+                        new RecoveryFinding(
+                                RecoveryFinding.Kind.NOTE,
                                 "%s, which the node has set aside, cannot be read"
                                         .formatted(earlier.getFileName())));
             }
@@ -198,7 +198,7 @@ final class StoppedNode implements AutoCloseable {
     }
 
     /** Reads every row of the present store, those of indexes too, and notes what is damaged. */
-    void checkStore(VerifyState state, Progress progress) throws IOException {
+    void checkStore(VerifyState state, ProgressReporter progress) throws IOException {
         Path present = ReadOnlyStore.present(path.resolve(NodeFiles.STORE_DIRECTORY));
         if (stores.isEmpty() || !stores.getFirst().path().equals(present)) {
             return;
@@ -211,14 +211,14 @@ final class StoppedNode implements AutoCloseable {
         long lost = 0;
         try {
             while (!Arrays.equals(key, end)) {
-                IntactRows step = stores.getFirst().rows().read(new StoreRange(key, end));
-                rows += step.rows().size();
-                lost += step.lostTo().isPresent() ? 1 : 0;
-                key = step.next();
+                IntactRows chunk = stores.getFirst().rows().read(new StoreRange(key, end));
+                rows += chunk.rows().size();
+                lost += chunk.lostTo().isPresent() ? 1 : 0;
+                key = chunk.next();
                 if (lost == 0 && (state.isDue() || Arrays.equals(key, end))) {
-                    state.note(name, new VerifyState.Cursor(key, rows, 0));
+                    state.saveCursor(name, new VerifyState.Cursor(key, rows, 0));
                 }
-                progress.now(Double.NaN, rows);
+                progress.update(Double.NaN, rows);
             }
         } catch (IOException e) {
             damaged("store: " + e.getMessage());
@@ -229,45 +229,47 @@ final class StoppedNode implements AutoCloseable {
     }
 
     /** Notes it if another node has heard of runs that this directory lacks. */
-    void compareRunsWith(StoppedNode other) {
-        if (!isOlderCopy
+    void compareIncarnationsWith(StoppedNode other) {
+        if (!isStaleCopy
                 && id.isPresent()
-                && runs.isPresent()
-                && other.peerRuns.filter(it -> it.isStaleCopy(id.get(), runs.get())).isPresent()) {
-            isOlderCopy = true;
+                && incarnations.isPresent()
+                && other.peerIncarnations
+                        .filter(it -> it.isStaleCopy(id.get(), incarnations.get()))
+                        .isPresent()) {
+            isStaleCopy = true;
             damaged("an older copy: " + other.path + " has seen a later start of this node");
         }
     }
 
     /** Returns whether the node hosts a replica of the group, and has the end of its log. */
-    boolean hostsSoundly(GroupId group) {
-        return isLogSound && log(group).filter(NodeLogs.Log::isHosted).isPresent();
+    boolean hasIntactLog(GroupId group) {
+        return isLogIntact && log(group).filter(NodeLogs.GroupLog::isHosted).isPresent();
     }
 
     /**
      * Returns the node if its directory has every entry of the group that it has ever accepted. A
      * node with a replaced disk has them again once it has the items.
      */
-    Optional<NodeId> asWitnessOf(GroupId group) {
+    Optional<NodeId> asCompleteMemberOf(GroupId group) {
         boolean wasDropped = log(group).filter(log -> !log.isHosted()).isPresent();
         boolean hasItems =
                 stores.stream()
                         .limit(1)
                         .map(store -> store.positions().get(group.value()))
                         .anyMatch(position -> position != null && !position.isNoStore());
-        boolean remembers = group.value() > lastGroupLost || hasItems;
-        return nodeId().filter(_ -> isLogSound && !isOlderCopy && !wasDropped && remembers);
+        boolean hasAllEntries = group.value() > lastGroupLost || hasItems;
+        return nodeId().filter(_ -> isLogIntact && !isStaleCopy && !wasDropped && hasAllEntries);
     }
 
     private Optional<NodeId> nodeId() {
         return id.map(it -> new NodeId(it.getMostSignificantBits(), it.getLeastSignificantBits()));
     }
 
-    Optional<NodeLogs.Log> log(GroupId group) {
+    Optional<NodeLogs.GroupLog> log(GroupId group) {
         return Optional.ofNullable(logs.get(group));
     }
 
-    Collection<NodeLogs.Log> logs() {
+    Collection<NodeLogs.GroupLog> logs() {
         return logs.values();
     }
 
@@ -280,22 +282,23 @@ final class StoppedNode implements AutoCloseable {
     }
 
     Optional<UUID> clusterId() {
-        return genesis.map(InitialCluster::clusterId);
+        return initialCluster.map(InitialCluster::clusterId);
     }
 
-    List<Finding> findings() {
+    List<RecoveryFinding> findings() {
         return findings;
     }
 
     /** Returns the directory's line of a report. */
     String describe() {
         List<String> facts = new ArrayList<>();
-        genesis.flatMap(it -> nodeId().flatMap(it::nameOf))
+        initialCluster
+                .flatMap(it -> nodeId().flatMap(it::nameOf))
                 .ifPresent(name -> facts.add("node " + name));
         identity.ifPresent(it -> facts.add("feature level " + it.level()));
         facts.add(
                 DisplayText.counted(
-                        logs().stream().filter(NodeLogs.Log::isHosted).count(), "replica"));
+                        logs().stream().filter(NodeLogs.GroupLog::isHosted).count(), "replica"));
         return path + ": " + String.join(", ", facts);
     }
 
@@ -311,7 +314,7 @@ final class StoppedNode implements AutoCloseable {
         }
     }
 
-    private static final class Unvisited implements WalVisitor {
+    private static final class IgnoringVisitor implements WalVisitor {
         @Override
         public void record(long groupId, boolean reset, byte[] payload) {}
 

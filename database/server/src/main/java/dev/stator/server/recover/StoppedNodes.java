@@ -50,7 +50,7 @@ public final class StoppedNodes implements AutoCloseable {
      * @throws ConfigException if one is no data directory, or they are of several clusters
      * @throws StartException see {@link StoppedNode#open}
      */
-    public static StoppedNodes open(List<Path> given, Progress progress)
+    public static StoppedNodes open(List<Path> given, ProgressReporter progress)
             throws StartException, IOException {
         StoppedNodes opened = new StoppedNodes();
         try {
@@ -103,8 +103,8 @@ public final class StoppedNodes implements AutoCloseable {
                         "%s and %s belong to different clusters"
                                 .formatted(other.path(), node.path()));
             }
-            node.compareRunsWith(other);
-            other.compareRunsWith(node);
+            node.compareIncarnationsWith(other);
+            other.compareIncarnationsWith(node);
         }
     }
 

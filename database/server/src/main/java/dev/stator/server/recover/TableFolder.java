@@ -31,7 +31,7 @@ import tools.jackson.core.JsonGenerator;
  * .progress             table-id(varint) files(varint) last-key(bytes) of the durable files
  * </pre>
  */
-final class TableFolder implements TableItems.Receiver, AutoCloseable {
+final class TableFolder implements TableItems.ItemSink, AutoCloseable {
     /** A file ends after so much JSON, which an interruption can cost. */
     static final long FILE_BYTES = 64L << 20;
 
@@ -44,7 +44,7 @@ final class TableFolder implements TableItems.Receiver, AutoCloseable {
     private final long fileBytes;
     private final Disk disk;
     private final DurableFile progress;
-    private final boolean isWhole;
+    private final boolean isComplete;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
     private long files;
     private byte[] lastKey = {};
@@ -57,26 +57,26 @@ final class TableFolder implements TableItems.Receiver, AutoCloseable {
         this.table = table;
         this.fileBytes = fileBytes;
         this.progress = new DurableFile(disk, ".progress");
-        this.isWhole = Files.exists(path.resolve(DATA));
-        Optional<BinaryReader> noted = progress.read().map(BinaryReader::new);
-        if (noted.isEmpty()) {
-            noteProgress();
-        } else if (noted.get().readVarint() == table.id().value()) {
-            files = noted.get().readVarint();
-            lastKey = noted.get().readByteArray();
+        this.isComplete = Files.exists(path.resolve(DATA));
+        Optional<BinaryReader> saved = progress.read().map(BinaryReader::new);
+        if (saved.isEmpty()) {
+            saveProgress();
+        } else if (saved.get().readVarint() == table.id().value()) {
+            files = saved.get().readVarint();
+            lastKey = saved.get().readByteArray();
         } else {
             throw new IOException(
                     path
                             + " holds another table; use a file system that tells upper from lower case");
         }
-        if (!isWhole) {
+        if (!isComplete) {
             Files.createDirectories(path.resolve(UNFINISHED));
         }
     }
 
     @Override
-    public void take(byte[] key, Item item) throws IOException {
-        if (isWhole || Arrays.compareUnsigned(key, lastKey) <= 0) {
+    public void accept(byte[] key, Item item) throws IOException {
+        if (isComplete || Arrays.compareUnsigned(key, lastKey) <= 0) {
             return;
         }
         line.reset();
@@ -108,7 +108,7 @@ final class TableFolder implements TableItems.Receiver, AutoCloseable {
         sync(nextFile());
         FileDisk.syncDirectory(path.resolve(UNFINISHED));
         files++;
-        noteProgress();
+        saveProgress();
     }
 
     private static void sync(Path file) throws IOException {
@@ -117,7 +117,7 @@ final class TableFolder implements TableItems.Receiver, AutoCloseable {
         }
     }
 
-    private void noteProgress() throws IOException {
+    private void saveProgress() throws IOException {
         BinaryWriter writer = new BinaryWriter();
         writer.writeVarint(table.id().value());
         writer.writeVarint(files);
@@ -130,7 +130,7 @@ final class TableFolder implements TableItems.Receiver, AutoCloseable {
         if (open != null) {
             endFile();
         }
-        if (!isWhole) {
+        if (!isComplete) {
             Files.deleteIfExists(nextFile());
             disk.rename(UNFINISHED, DATA);
         }

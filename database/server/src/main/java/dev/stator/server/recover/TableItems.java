@@ -15,47 +15,47 @@ import java.util.Map;
 
 /** Reads all items of a table in the order of their keys, and tells what they may lack. */
 final class TableItems {
-    private final List<Piece> pieces;
-    private final Overlay committed;
-    private final Coverage coverage = new Coverage();
+    private final List<KeySpan> keySpans;
+    private final LogOverlay committed;
+    private final KeyCoverage coverage = new KeyCoverage();
     private long count;
     private long newestMicros;
 
     /** Takes the items, each with its key in the store. */
-    interface Receiver {
-        void take(byte[] key, Item item) throws IOException;
+    interface ItemSink {
+        void accept(byte[] key, Item item) throws IOException;
     }
 
     /**
      * @param committed the changes of transactions that were committed and not finished
      */
-    TableItems(List<Piece> pieces, Overlay committed) {
-        this.pieces = pieces;
+    TableItems(List<KeySpan> keySpans, LogOverlay committed) {
+        this.keySpans = keySpans;
         this.committed = committed;
     }
 
     /** Reads a table in which no transaction takes part. */
-    TableItems(List<Piece> pieces) {
-        this(pieces, new Overlay(ReadOnlyStore.ALL_KEYS, 0));
+    TableItems(List<KeySpan> keySpans) {
+        this(keySpans, new LogOverlay(ReadOnlyStore.ALL_KEYS, 0));
     }
 
-    void read(Receiver receiver, Progress progress) throws IOException {
-        read(receiver, VerifyState.none(), progress);
+    void read(ItemSink sink, ProgressReporter progress) throws IOException {
+        read(sink, VerifyState.none(), progress);
     }
 
     /** The items below the checkpoints are counted, and neither read nor passed on. */
-    void read(Receiver receiver, VerifyState state, Progress progress) throws IOException {
-        for (Piece piece : pieces) {
-            read(piece, receiver, state, progress);
+    void read(ItemSink sink, VerifyState state, ProgressReporter progress) throws IOException {
+        for (KeySpan keySpan : keySpans) {
+            read(keySpan, sink, state, progress);
         }
     }
 
-    private void read(Piece piece, Receiver receiver, VerifyState state, Progress progress)
+    private void read(KeySpan keySpan, ItemSink sink, VerifyState state, ProgressReporter progress)
             throws IOException {
-        String name = "items " + HexFormat.of().formatHex(piece.storeKeys().from());
+        String name = "items " + HexFormat.of().formatHex(keySpan.storeKeys().from());
         long countBefore = count;
-        long flawsBefore = coverage.flaws();
-        PieceReader reader = new PieceReader(piece, coverage);
+        long problemsBefore = coverage.problemCount();
+        KeySpanReader reader = new KeySpanReader(keySpan, coverage);
         state.cursorOf(name)
                 .ifPresent(saved -> {
                     reader.skipTo(saved.key());
@@ -63,24 +63,25 @@ final class TableItems {
                     newestMicros = Math.max(newestMicros, saved.measure());
                 });
         for (var next = reader.next(); next.isPresent(); next = reader.next()) {
-            Page page = next.get();
+            RowPage page = next.get();
             committed.changesOf(page.keys()).forEach(page::apply);
             for (Map.Entry<byte[], StoreValue> row : page.rows().entrySet()) {
-                take(row.getKey(), row.getValue(), receiver);
+                accept(row.getKey(), row.getValue(), sink);
             }
             byte[] end = page.keys().to();
-            if (coverage.flaws() == flawsBefore
-                    && (state.isDue() || Arrays.equals(end, piece.storeKeys().to()))) {
-                state.note(name, new VerifyState.Cursor(end, count - countBefore, newestMicros));
+            if (coverage.problemCount() == problemsBefore
+                    && (state.isDue() || Arrays.equals(end, keySpan.storeKeys().to()))) {
+                state.saveCursor(
+                        name, new VerifyState.Cursor(end, count - countBefore, newestMicros));
             }
-            progress.now(Coverage.shareBelow(end, piece.tableId()), count);
+            progress.update(KeyCoverage.shareBelow(end, keySpan.tableId()), count);
         }
     }
 
-    private void take(byte[] key, StoreValue value, Receiver receiver) throws IOException {
+    private void accept(byte[] key, StoreValue value, ItemSink sink) throws IOException {
         try {
             StoredItem stored = StoredItem.parse(value);
-            receiver.take(key, stored.item());
+            sink.accept(key, stored.item());
             newestMicros = Math.max(newestMicros, stored.timestampMicros());
             count++;
         } catch (MalformedEncodingException e) {
@@ -98,17 +99,17 @@ final class TableItems {
     }
 
     /** Returns what the items that were read may lack. */
-    List<Finding> findings() {
-        List<Finding> all = coverage.findings();
-        long unconfirmed = pieces.stream().filter(piece -> !piece.isConfirmed()).count();
+    List<RecoveryFinding> findings() {
+        List<RecoveryFinding> all = coverage.findings();
+        long unconfirmed = keySpans.stream().filter(keySpan -> !keySpan.isConfirmed()).count();
         if (unconfirmed > 0) {
             all.add(
-                    new Finding(
-                            Finding.Kind.UNCONFIRMED,
+                    new RecoveryFinding(
+                            RecoveryFinding.Kind.UNCONFIRMED,
                             "the items may be stale, because other nodes may have later writes of %d of %s%s"
                                     .formatted(
                                             unconfirmed,
-                                            DisplayText.counted(pieces.size(), "partition"),
+                                            DisplayText.counted(keySpans.size(), "partition"),
                                             count == 0
                                                     ? ""
                                                     : "; the newest item here was written at "

@@ -9,6 +9,7 @@ interface TableSource {
     List<FoundTable> all();
 
     /** Reads a table in the order of its keys, and returns its part of the report. */
-    Report.Section read(FoundTable table, TableItems.Receiver receiver, Progress progress)
+    RecoveryReport.TableSection read(
+            FoundTable table, TableItems.ItemSink sink, ProgressReporter progress)
             throws IOException;
 }

@@ -88,7 +88,8 @@ public record TargetCluster(
      *
      * @return its last line if it has failed
      */
-    Optional<String> runImport(List<String> arguments, Map<String, String> key, Progress progress)
+    Optional<String> runImport(
+            List<String> arguments, Map<String, String> key, ProgressReporter progress)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(program);
         command.add("import");
@@ -103,7 +104,7 @@ public record TargetCluster(
             String last = "";
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 last = line.replaceFirst("^stator: ", "");
-                progress.note(last);
+                progress.print(last);
             }
             boolean lacksKey = credentials.isEmpty() && last.contains("UnrecognizedClient");
             return process.waitFor() == 0
@@ -112,11 +113,11 @@ public record TargetCluster(
                             lacksKey ? last + " Give the cluster's keys with --credentials" : last);
         } finally {
             process.destroy();
-            forget(stop);
+            removeShutdownHook(stop);
         }
     }
 
-    private static void forget(Thread hook) throws InterruptedException {
+    private static void removeShutdownHook(Thread hook) throws InterruptedException {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException endingAnyway) {

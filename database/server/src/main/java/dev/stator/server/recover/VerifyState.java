@@ -53,7 +53,7 @@ public final class VerifyState implements AutoCloseable {
      * @param file as the user has named it; otherwise it is in the folder
      * @param restarts whether the checkpoints of an earlier run are dropped
      */
-    public record Choice(Optional<Path> file, Path folder, boolean restarts) {}
+    public record FileOptions(Optional<Path> file, Path folder, boolean restarts) {}
 
     /**
      * All keys below this one are sound, and so many rows or items lie there.
@@ -71,7 +71,7 @@ public final class VerifyState implements AutoCloseable {
     }
 
     private final Path path;
-    private final Consumer<String> notes;
+    private final Consumer<String> messages;
     private final Map<UUID, String> values = new HashMap<>();
 
     /** Null where nothing is saved. */
@@ -80,9 +80,9 @@ public final class VerifyState implements AutoCloseable {
     private long appended;
     private long savedNanos = System.nanoTime();
 
-    private VerifyState(Path path, Consumer<String> notes) {
+    private VerifyState(Path path, Consumer<String> messages) {
         this.path = path;
-        this.notes = notes;
+        this.messages = messages;
     }
 
     /** Returns checkpoints that keep nothing. */
@@ -99,27 +99,27 @@ public final class VerifyState implements AutoCloseable {
      * @throws ConfigException if the user's file lies in one of them, or is not of a verification
      */
     public static VerifyState open(
-            Choice choice,
+            FileOptions options,
             String subject,
             String version,
             List<Path> checked,
-            Consumer<String> notes)
+            Consumer<String> messages)
             throws IOException {
-        Path path = choice.file().orElse(choice.folder().resolve("verify-" + idOf(subject)));
-        VerifyState opened = new VerifyState(path, notes);
+        Path path = options.file().orElse(options.folder().resolve("verify-" + idOf(subject)));
+        VerifyState opened = new VerifyState(path, messages);
         try {
             StoppedNodes.checkOutside(path, checked, "--state");
             opened.read();
-            opened.begin(idOf(subject + "\n" + version).toString(), choice.restarts());
-            if (choice.file().isEmpty()) {
-                Files.createDirectories(choice.folder());
+            opened.begin(idOf(subject + "\n" + version).toString(), options.restarts());
+            if (options.file().isEmpty()) {
+                Files.createDirectories(options.folder());
             }
             opened.rewrite();
         } catch (IOException | ConfigException e) {
-            if (choice.file().isPresent()) {
+            if (options.file().isPresent()) {
                 throw e;
             }
-            opened.giveUp(e);
+            opened.disableSaving(e);
         }
         return opened;
     }
@@ -162,11 +162,11 @@ public final class VerifyState implements AutoCloseable {
         Optional<Instant> began = find(BEGAN).map(Instant::parse).filter(_ -> !restarts);
         if (began.isPresent()) {
             if (!find(SUBJECT).equals(Optional.of(subject))) {
-                notes.accept("starting over: the interrupted run has read other or older data");
+                messages.accept("starting over: the interrupted run has read other or older data");
             } else if (began.get().plus(AGE_MAX).isBefore(now)) {
-                notes.accept("starting over: the interrupted run began at " + began.get());
+                messages.accept("starting over: the interrupted run began at " + began.get());
             } else {
-                notes.accept(
+                messages.accept(
                         "continuing the run that began at %s; --restart reads everything again"
                                 .formatted(began.get()));
                 return;
@@ -189,8 +189,8 @@ public final class VerifyState implements AutoCloseable {
         appended = 0;
     }
 
-    private void giveUp(Exception cause) {
-        notes.accept(
+    private void disableSaving(Exception cause) {
+        messages.accept(
                 "the progress is not saved, so an interrupted run will repeat work: "
                         + (cause instanceof IOException io
                                 ? StartFailures.describe(io)
@@ -226,16 +226,16 @@ public final class VerifyState implements AutoCloseable {
                 rewrite();
             }
         } catch (IOException e) {
-            giveUp(e);
+            disableSaving(e);
         }
     }
 
     /** Returns whether an object, which never changes, was found sound. */
-    public boolean isSound(String object) {
+    public boolean isIntact(String object) {
         return find("object " + object).isPresent();
     }
 
-    public void noteSound(String object) {
+    public void markIntact(String object) {
         put("object " + object, "sound");
     }
 
@@ -251,7 +251,7 @@ public final class VerifyState implements AutoCloseable {
         return out != null && System.nanoTime() - savedNanos >= CURSOR_NANOS;
     }
 
-    public void note(String range, Cursor cursor) {
+    public void saveCursor(String range, Cursor cursor) {
         savedNanos = System.nanoTime();
         put("range " + range, cursor.count() + " " + cursor.measure() + " " + cursor.keyHex());
     }

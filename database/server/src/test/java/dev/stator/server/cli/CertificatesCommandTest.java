@@ -72,7 +72,7 @@ class CertificatesCommandTest {
         assertThat(into.resolve("authority.key")).hasBinaryContent(authority);
         NodeCertificate read =
                 new NodeCertificate(new CertificateDirectory(into), "alpha", Optional.empty());
-        assertThat(Duration.between(Instant.now(), read.end()).toDays()).isBetween(18L, 20L);
+        assertThat(Duration.between(Instant.now(), read.expiry()).toDays()).isBetween(18L, 20L);
     }
 
     @Test

@@ -155,7 +155,7 @@ class CredentialsFileTest {
                 "vpc.json",
                 READS.replace("}}", ", \"Condition\": {\"Null\": {\"aws:SourceVpc\": true}}}}"));
         String key = KEY.formatted("policies: [vpc.json]");
-        assertThat(read(key + key.replace(": k", ": l")).doubts().warnings())
+        assertThat(read(key + key.replace(": k", ": l")).warnings().notices())
                 .singleElement()
                 .asString()
                 .contains("vpc.json", "aws:SourceVpc");
@@ -198,8 +198,8 @@ class CredentialsFileTest {
 
         assertThat(
                         CredentialsFile.read(write("keys.yaml", text.replace("ARN", resource)))
-                                .doubts()
-                                .warnings())
+                                .warnings()
+                                .notices())
                 .hasSize(warnings);
     }
 }

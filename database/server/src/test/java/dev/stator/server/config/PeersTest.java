@@ -42,8 +42,8 @@ class PeersTest {
 
     @Test
     void theRegionsOfOneProcessDoNotShareTheSystemAccount() {
-        PeerEntry peer =
-                new PeerEntry(
+        RemoteRegionEntry peer =
+                new RemoteRegionEntry(
                         "eu-west-1",
                         List.of(),
                         SECRET,

@@ -7,7 +7,7 @@ import dev.stator.model.policy.Principal;
 import dev.stator.protocol.alarms.AlarmKind;
 import dev.stator.protocol.alarms.Condition;
 import dev.stator.server.config.CredentialsFile;
-import dev.stator.server.config.FileWatch;
+import dev.stator.server.config.FileMonitor;
 import dev.stator.server.security.signature.CredentialStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,13 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 class AccessKeysTest {
     private final Path file;
     private final AccessKeys keys;
-    private final FileWatch watch;
+    private final FileMonitor watch;
 
     AccessKeysTest(@TempDir Path directory) throws Exception {
         file = directory.resolve("keys.yaml");
         write("credentials: [{accessKeyId: old, secretAccessKey: s, account: '000000000001'}]");
         keys = new AccessKeys(CredentialsFile.read(file));
-        watch = keys.watch(CredentialsFile.at(file));
+        watch = keys.newMonitor(CredentialsFile.at(file));
     }
 
     private void write(String text) throws Exception {
@@ -35,7 +35,7 @@ class AccessKeysTest {
     @Test
     void aNewFileReplacesAllKeys() throws Exception {
         write("credentials: [{accessKeyId: new, secretAccessKey: s, account: '000000000002'}]");
-        watch.look();
+        watch.check();
         assertThat(keys.find("new").orElseThrow().accountId()).isEqualTo("000000000002");
         assertThat(keys.find("old")).isEmpty();
     }
@@ -43,10 +43,10 @@ class AccessKeysTest {
     @Test
     void theAuditLogIsToldOnlyRightsThatComeIntoForce() throws Exception {
         List<String> told = new ArrayList<>();
-        keys.tell(rights -> told.add(rights.entries().firstKey().name()));
+        keys.reportRightsTo(rights -> told.add(rights.entries().firstKey().name()));
         for (String secret : List.of("", "s", "s ")) {
             write("credentials: [{accessKeyId: new, secretAccessKey: " + secret + "}]");
-            watch.look();
+            watch.check();
         }
 
         assertThat(told).containsExactly("old", "new");
@@ -56,14 +56,14 @@ class AccessKeysTest {
     void aFileThatCannotBeUsedLeavesTheKeysAsTheyWere() throws Exception {
         for (String bad : List.of("credentials: [{accessKeyId: x}]", "credentials: []", "{", "")) {
             write(bad);
-            watch.look();
+            watch.check();
             assertThat(keys.find("old")).isPresent();
         }
         Files.delete(file);
-        watch.look();
+        watch.check();
         assertThat(keys.find("old")).isPresent();
         write("credentials: [{accessKeyId: new, secretAccessKey: s}]");
-        watch.look();
+        watch.check();
         assertThat(keys.find("new")).isPresent();
     }
 
@@ -73,24 +73,24 @@ class AccessKeysTest {
         String allows =
                 "{\"Statement\": {\"Effect\": \"Allow\", \"Action\": \"*\", \"Resource\": \"*\"}}";
         write("- {accessKeyId: new, secretAccessKey: s, policies: [policy.json]}");
-        watch.look();
-        watch.look();
+        watch.check();
+        watch.check();
         assertThat(keys.find("new")).isEmpty();
         assertThat(keys.conditions())
                 .extracting(Condition::kind)
                 .containsExactly(AlarmKind.CREDENTIALS_INVALID);
 
         Files.writeString(policy, allows);
-        watch.look();
+        watch.check();
         assertThat(newKeyMayScan()).isTrue();
         assertThat(keys.conditions()).isEmpty();
 
         Files.writeString(policy, allows.replace("Allow", "Deny"));
-        watch.look();
+        watch.check();
         assertThat(newKeyMayScan()).isFalse();
 
         Files.writeString(policy, allows.substring(0, 40));
-        watch.look();
+        watch.check();
         assertThat(newKeyMayScan()).isFalse();
         assertThat(keys.conditions()).hasSize(1);
     }
@@ -103,7 +103,7 @@ class AccessKeysTest {
     @Test
     void theAlarmNamesThePlaceAndQuotesNothing() throws Exception {
         write("- {accessKeyId: new, secretAccessKey: half,of-the-secret}");
-        watch.look();
+        watch.check();
         assertThat(keys.conditions().getFirst().message())
                 .endsWith("keys.yaml:1")
                 .doesNotContain("of-the-secret");
@@ -121,7 +121,7 @@ class AccessKeysTest {
                         - {Effect: Allow, Action: ["dynamodb:Scan", "dynamodb:Qery"], Resource: "*"}
                         - {Effect: Deny, Action: "dynamodb:Sacn", Resource: "*"}
                 """);
-        watch.look();
+        watch.check();
 
         assertThat(newKeyMayScan()).isTrue();
         assertThat(keys.conditions())
@@ -139,13 +139,13 @@ class AccessKeysTest {
     @Test
     void aFileIsReadOnceForEachChange() throws Exception {
         int[] reads = {0};
-        FileWatch counting = new FileWatch(List.of(file), () -> reads[0]++);
-        counting.look();
-        counting.look();
+        FileMonitor counting = new FileMonitor(List.of(file), () -> reads[0]++);
+        counting.check();
+        counting.check();
         assertThat(reads[0]).isEqualTo(1);
         write("credentials: [{accessKeyId: new, secretAccessKey: s}]");
-        counting.look();
-        counting.look();
+        counting.check();
+        counting.check();
         assertThat(reads[0]).isEqualTo(2);
     }
 }

@@ -44,7 +44,7 @@ class StoredPoliciesTest {
     }
 
     private List<Condition> look() {
-        return policies.look((_, then) -> {
+        return policies.poll((_, then) -> {
             questions++;
             then.accept(new AdminResponse.Access(Optional.empty(), new TreeMap<>(), stored));
         });
@@ -52,7 +52,7 @@ class StoredPoliciesTest {
 
     @Test
     void aDenyWhoseUserHasGoneIsReportedWhileThePolicyIsInForce() throws IOException {
-        policies.met(TABLE);
+        policies.onPolicySeen(TABLE);
         assertThat(look()).isEmpty();
         assertThat(look()).isEmpty();
         assertThat(questions).isOne();
@@ -72,7 +72,7 @@ class StoredPoliciesTest {
     void aPolicyThatWasNotStoredRaisesNothing() throws IOException {
         identities = withUser("other");
         stored = Optional.empty();
-        policies.met(TABLE);
+        policies.onPolicySeen(TABLE);
 
         assertThat(look()).isEmpty();
     }

@@ -54,7 +54,7 @@ class ExpectedReplicasTest {
                 FeatureLevel.HIGHEST,
                 _ -> new AdminResponse.Failed(new ApiError.ServiceUnavailable("no leader")));
         assertThat(expected.missing("b", Set.of())).isEmpty();
-        assertThat(expected.isSettled()).isFalse();
+        assertThat(expected.isComplete()).isFalse();
     }
 
     @Test
@@ -62,10 +62,10 @@ class ExpectedReplicasTest {
         expected.update(Map.of("b", upTo(100)), FeatureLevel.HEALTH, ExpectedReplicasTest::list);
         assertThat(expected.missing("b", upTo(100))).hasValue(1_200);
         assertThat(expected.missing("b", upTo(GROUPS - 1))).hasValue(1);
-        assertThat(expected.isSettled()).isFalse();
+        assertThat(expected.isComplete()).isFalse();
 
         expected.update(Map.of("b", upTo(GROUPS)), FeatureLevel.HEALTH, ExpectedReplicasTest::list);
-        assertThat(expected.isSettled()).isTrue();
+        assertThat(expected.isComplete()).isTrue();
         assertThat(expected.missing("b", upTo(100))).as("after tables were deleted").hasValue(0);
     }
 
@@ -98,7 +98,7 @@ class ExpectedReplicasTest {
                                 });
         update.run();
         update.run();
-        expected.doubt();
+        expected.invalidate();
         update.run();
         assertThat(pages).containsExactly(0L, 1_000L, 2_000L, 2_401L, 0L, 1_000L, 2_000L);
     }

@@ -15,7 +15,7 @@ class KnownLossesTest {
     private final KnownLosses losses = new KnownLosses();
 
     private void tell(long windows, boolean isComplete) {
-        losses.take(
+        losses.update(
                 new AdminResponse.Answered(
                         new LossListing(new Losses(0, windows, 0, List.of()), isComplete)));
     }
@@ -23,7 +23,7 @@ class KnownLossesTest {
     @Test
     void onlyALeaderThatHasReadTheArchiveEndsTheAlarm() {
         tell(1, true);
-        losses.take(new AdminResponse.NotLeader(Optional.empty()));
+        losses.update(new AdminResponse.NotLeader(Optional.empty()));
         tell(0, false);
         assertThat(losses.condition()).isPresent();
 
@@ -40,7 +40,7 @@ class KnownLossesTest {
                         Optional.empty(),
                         Optional.empty(),
                         "why");
-        losses.take(
+        losses.update(
                 new AdminResponse.Answered(
                         new LossListing(new Losses(0, 0, 0, List.of(waiting)), false)));
         assertThat(losses.condition()).isEmpty();

@@ -18,7 +18,7 @@ import dev.stator.protocol.messages.MetadataMessage.PushTables;
 import dev.stator.protocol.messages.MetadataMessage.TableEntry;
 import dev.stator.protocol.messages.MetadataMessage.TablePage;
 import dev.stator.replication.NodeId;
-import dev.stator.router.metering.Resource;
+import dev.stator.router.metering.MeteredResource;
 import dev.stator.server.roles.runtime.ProcessMeter;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -67,8 +67,8 @@ class ProcessMetricsTest {
                 ProcessMetrics.shownTables(
                                 List.of(new TableId(others + 2), new TableId(others + 9)),
                                 List.of(
-                                        new Resource("1", "table-" + (others + 4), ""),
-                                        Resource.OTHERS))
+                                        new MeteredResource("1", "table-" + (others + 4), ""),
+                                        MeteredResource.OTHERS))
                         .apply(memDs);
 
         assertThat(shown.subList(others - 1, shown.size()))

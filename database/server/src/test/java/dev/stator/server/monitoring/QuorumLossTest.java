@@ -10,9 +10,9 @@ class QuorumLossTest {
     @Test
     void aLossIsAConditionWhileItLastsAndItsEndIsToldOnce() {
         QuorumLoss loss = new QuorumLoss("the control plane");
-        assertThat(loss.held(0)).isEmpty();
+        assertThat(loss.onQuorum(0)).isEmpty();
         for (int second = 10; second < 100; second += 5) {
-            loss.lost(
+            loss.onLost(
                     "at " + second,
                     List.of(second < 50 ? "c" : "b"),
                     TimeUnit.SECONDS.toNanos(second));
@@ -20,17 +20,17 @@ class QuorumLossTest {
         assertThat(loss.condition().orElseThrow().message())
                 .startsWith("no quorum: at 95.")
                 .contains("'stator recover'");
-        assertThat(loss.held(TimeUnit.SECONDS.toNanos(100)))
+        assertThat(loss.onQuorum(TimeUnit.SECONDS.toNanos(100)))
                 .contains(
                         "has a quorum of the control plane again, after 90 s without; it could not reach b, c");
         assertThat(loss.condition()).isEmpty();
-        assertThat(loss.held(TimeUnit.SECONDS.toNanos(101))).isEmpty();
+        assertThat(loss.onQuorum(TimeUnit.SECONDS.toNanos(101))).isEmpty();
     }
 
     @Test
     void nodesThatAreOnlySlowGetNoAdviceOnLostDisks() {
         QuorumLoss loss = new QuorumLoss("the control plane");
-        loss.lost("too slow", List.of(), 0);
+        loss.onLost("too slow", List.of(), 0);
         assertThat(loss.condition().orElseThrow().message()).isEqualTo("no quorum: too slow");
     }
 }

@@ -87,7 +87,7 @@ class ReplicaCausesTest {
                 null);
     }
 
-    private static List<Condition> read(List<ReplicaStatus> replicas, Hearing hearing) {
+    private static List<Condition> read(List<ReplicaStatus> replicas, Reachability hearing) {
         Scrape all = new Scrape();
         all.add(Metric.NODES_UNHEARD, hearing.names(false).size(), "n0");
         all.add(
@@ -96,13 +96,13 @@ class ReplicaCausesTest {
                 "n0");
         all.add(
                 Metric.REPLICAS_INCOMPLETE,
-                replicas.stream().filter(it -> !it.whole()).count(),
+                replicas.stream().filter(it -> !it.hasItems()).count(),
                 "n0");
         all.add(
                 Metric.MEMBERS_ABSENT,
                 replicas.stream()
                         .flatMap(it -> it.configuration().members().stream())
-                        .filter(hearing::isAbsent)
+                        .filter(hearing::isDown)
                         .count(),
                 "n0");
         return new ReplicaCauses("n0", id(0), replicas, hearing).addTo(MetricAlarms.of(all));
@@ -113,11 +113,11 @@ class ReplicaCausesTest {
         ReplicaStatus follower = replica(1, false, new Ballot(1, id(1)), false, true, _ -> false);
         Predicate<NodeId> isLeader = id(1)::equals;
 
-        assertThat(new Hearing(() -> ALL, isLeader.negate(), isLeader).hasLeader(follower))
+        assertThat(new Reachability(() -> ALL, isLeader.negate(), isLeader).hasLeader(follower))
                 .isTrue();
-        assertThat(new Hearing(() -> ALL, isLeader.negate(), _ -> false).hasLeader(follower))
+        assertThat(new Reachability(() -> ALL, isLeader.negate(), _ -> false).hasLeader(follower))
                 .isFalse();
-        assertThat(new Hearing(() -> ALL, id(0)::equals, isLeader).hasLeader(follower))
+        assertThat(new Reachability(() -> ALL, id(0)::equals, isLeader).hasLeader(follower))
                 .as("without a quorum")
                 .isFalse();
     }
@@ -128,7 +128,7 @@ class ReplicaCausesTest {
         ReplicaStatus restarted = replica(1, false, Ballot.NONE, false, true, _ -> false);
         Predicate<NodeId> isRelayed = id(1)::equals;
 
-        assertThat(new Hearing(() -> ALL, isRelayed.negate(), isRelayed).hasLeader(restarted))
+        assertThat(new Reachability(() -> ALL, isRelayed.negate(), isRelayed).hasLeader(restarted))
                 .isFalse();
     }
 
@@ -139,8 +139,8 @@ class ReplicaCausesTest {
         List<Condition> reading = List.of();
         for (int second = 0; second < 600; second++) {
             Scene scene = scenes.apply(second);
-            Hearing hearing =
-                    new Hearing(
+            Reachability hearing =
+                    new Reachability(
                             () -> ALL, node -> !scene.isAway.test((int) node.low()), _ -> false);
             if (second % 10 == 0) {
                 reading = read(scene.replicas, hearing);

@@ -67,16 +67,18 @@ class OpenTransactionsTest {
                     Stream.of(1L, 2L)
                             .map(id ->
                                     new FoundTable(
-                                            new TableId(id), Optional.empty(), groups.piecesOf(id)))
+                                            new TableId(id),
+                                            Optional.empty(),
+                                            groups.keySpansOf(id)))
                             .toList();
-            OpenTransactions open = new OpenTransactions(tables, groups.piecesOf(LEDGER), SILENT);
+            OpenTransactions open = new OpenTransactions(tables, groups.keySpansOf(LEDGER), SILENT);
             for (FoundTable table : tables) {
-                new TableItems(table.pieces(), open.committed())
+                new TableItems(table.keySpans(), open.committed())
                         .read(
                                 (_, item) ->
                                         found.add(item.equals(item("x", "new")) ? "new" : "old"),
                                 SILENT);
-                for (Finding finding : open.findingsOf(table.id())) {
+                for (RecoveryFinding finding : open.findingsOf(table.id())) {
                     assertThat(finding.text()).startsWith("the item [{\"S\":\"x\"}] ");
                     findings.add(table.id().value() + " " + finding.kind());
                 }

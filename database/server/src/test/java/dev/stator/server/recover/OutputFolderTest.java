@@ -50,7 +50,7 @@ class OutputFolderTest {
         try (OutputFolder folder = OutputFolder.open(root, "same");
                 TableFolder table = folder.begin(TABLE, 400)) {
             for (int i = 0; i < items; i++) {
-                table.take(new byte[] {(byte) i}, item("k" + i, "v"));
+                table.accept(new byte[] {(byte) i}, item("k" + i, "v"));
             }
             if (finishes) {
                 table.finish();

@@ -17,7 +17,7 @@ import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
-import dev.stator.server.recover.Finding.Kind;
+import dev.stator.server.recover.RecoveryFinding.Kind;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ class TableItemsTest {
     @TempDir private Path root;
     private final List<Group> groups = new ArrayList<>();
     private final SortedMap<PlacementKey, Item> expected = new TreeMap<>();
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<RecoveryFinding> findings = new ArrayList<>();
 
     private static final class Group {
         private final ReplicaDescriptor origin;
@@ -155,7 +155,7 @@ class TableItemsTest {
         SortedMap<PlacementKey, Item> found = new TreeMap<>();
         try (StoppedNodes open =
                 StoppedNodes.open(Stream.of(nodes).map(root::resolve).toList(), SILENT)) {
-            List<Piece> pieces = new KnownGroups(open.all()).piecesOf(TABLE);
+            List<KeySpan> pieces = new KnownGroups(open.all()).keySpansOf(TABLE);
             TableItems items = new TableItems(pieces);
             items.read((key, item) -> found.put(StoreKey.placementKey(key), item), SILENT);
             assertThat(items.count()).isEqualTo(found.size());
@@ -167,11 +167,11 @@ class TableItemsTest {
         return found;
     }
 
-    private static SortedMap<PlacementKey, Item> readWithSmallOverlays(List<Piece> pieces)
+    private static SortedMap<PlacementKey, Item> readWithSmallOverlays(List<KeySpan> pieces)
             throws IOException {
         SortedMap<PlacementKey, Item> found = new TreeMap<>();
-        for (Piece piece : pieces) {
-            PieceReader reader = new PieceReader(piece, new Coverage(), 16 << 10);
+        for (KeySpan piece : pieces) {
+            KeySpanReader reader = new KeySpanReader(piece, new KeyCoverage(), 16 << 10);
             for (var page = reader.next(); page.isPresent(); page = reader.next()) {
                 page.get()
                         .rows()
@@ -202,21 +202,21 @@ class TableItemsTest {
     void aLaggingNodeFillsTheDamageOfTheFurthest(long seed) throws Exception {
         damageStore(begin(seed, true));
         assertThat(read("lagging", "ahead")).isEqualTo(expected);
-        assertThat(findings).extracting(Finding::kind).containsExactly(Kind.NOTE);
+        assertThat(findings).extracting(RecoveryFinding::kind).containsExactly(Kind.NOTE);
     }
 
     @Test
     void oneNodeIsUnconfirmedAndItsDamageIsMissing() throws Exception {
         Random random = begin(7, false);
         assertThat(read("ahead")).isEqualTo(expected);
-        assertThat(findings).extracting(Finding::kind).containsExactly(Kind.UNCONFIRMED);
+        assertThat(findings).extracting(RecoveryFinding::kind).containsExactly(Kind.UNCONFIRMED);
 
         damageStore(random);
         SortedMap<PlacementKey, Item> left = read("ahead");
         assertThat(expected).containsAllEntriesOf(left);
         assertThat(left.size()).isBetween(expected.size() - 60, expected.size() - 1);
         assertThat(findings)
-                .extracting(Finding::kind)
+                .extracting(RecoveryFinding::kind)
                 .containsExactly(Kind.MISSING, Kind.UNCONFIRMED);
     }
 
@@ -224,7 +224,7 @@ class TableItemsTest {
     void aFillerThatTheLogsCannotReachIsStale() throws Exception {
         damageStore(begin(8, false));
         assertThat(read("ahead", "lagging")).isNotEqualTo(expected);
-        assertThat(findings).extracting(Finding::kind).contains(Kind.STALE);
+        assertThat(findings).extracting(RecoveryFinding::kind).contains(Kind.STALE);
     }
 
     @Test
@@ -242,9 +242,9 @@ class TableItemsTest {
         SortedMap<PlacementKey, Item> alone = read("n0");
         assertThat(alone.entrySet().stream().filter(expected.entrySet()::contains))
                 .hasSizeGreaterThan(expected.size() - 4);
-        assertThat(findings).extracting(Finding::kind).contains(Kind.DAMAGED, Kind.MISSING);
+        assertThat(findings).extracting(RecoveryFinding::kind).contains(Kind.DAMAGED, Kind.MISSING);
 
         assertThat(read("n0", "n1")).isEqualTo(expected);
-        assertThat(findings).extracting(Finding::kind).doesNotContain(Kind.MISSING);
+        assertThat(findings).extracting(RecoveryFinding::kind).doesNotContain(Kind.MISSING);
     }
 }

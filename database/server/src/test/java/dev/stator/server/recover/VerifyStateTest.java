@@ -19,20 +19,20 @@ class VerifyStateTest {
     @TempDir private Path checked;
     private final List<String> notes = new ArrayList<>();
 
-    private VerifyState open(VerifyState.Choice choice, String version) throws IOException {
+    private VerifyState open(VerifyState.FileOptions choice, String version) throws IOException {
         return VerifyState.open(choice, "subject", version, List.of(checked), notes::add);
     }
 
-    private VerifyState.Choice named(Path file) {
-        return new VerifyState.Choice(Optional.of(file), folder, false);
+    private VerifyState.FileOptions named(Path file) {
+        return new VerifyState.FileOptions(Optional.of(file), folder, false);
     }
 
     private Path interrupted() throws IOException {
         Path file = folder.resolve("state");
         try (VerifyState first = open(named(file), "1")) {
-            first.noteSound("object");
-            first.note("range", CURSOR);
-            first.note("range", new VerifyState.Cursor(new byte[] {2, 7}, 40, 3));
+            first.markIntact("object");
+            first.saveCursor("range", CURSOR);
+            first.saveCursor("range", new VerifyState.Cursor(new byte[] {2, 7}, 40, 3));
         }
         return file;
     }
@@ -44,8 +44,8 @@ class VerifyStateTest {
         Files.writeString(file, text.substring(0, text.length() - 3));
 
         try (VerifyState second = open(named(file), "1")) {
-            assertThat(second.isSound("object")).isTrue();
-            assertThat(second.isSound("other")).isFalse();
+            assertThat(second.isIntact("object")).isTrue();
+            assertThat(second.isIntact("other")).isFalse();
             assertThat(second.cursorOf("range")).contains(CURSOR);
             second.finish();
         }
@@ -57,11 +57,11 @@ class VerifyStateTest {
     @Test
     void changedDataAndARestartDropTheCheckpoints() throws IOException {
         try (VerifyState changed = open(named(interrupted()), "2")) {
-            assertThat(changed.isSound("object")).isFalse();
+            assertThat(changed.isIntact("object")).isFalse();
             assertThat(notes).singleElement().asString().startsWith("starting over");
         }
         try (VerifyState anew =
-                open(new VerifyState.Choice(Optional.of(interrupted()), folder, true), "1")) {
+                open(new VerifyState.FileOptions(Optional.of(interrupted()), folder, true), "1")) {
             assertThat(anew.cursorOf("range")).isEmpty();
         }
     }
@@ -75,9 +75,10 @@ class VerifyStateTest {
 
         try (VerifyState atHome =
                 open(
-                        new VerifyState.Choice(Optional.empty(), checked.resolve("home"), false),
+                        new VerifyState.FileOptions(
+                                Optional.empty(), checked.resolve("home"), false),
                         "1")) {
-            atHome.noteSound("object");
+            atHome.markIntact("object");
             atHome.finish();
         }
 

@@ -39,7 +39,7 @@ final class WrittenDirectory implements AutoCloseable {
             IntStream.range(0, 3)
                     .mapToObj(node -> new Member(new NodeId(1, node), Member.Role.STORAGE))
                     .toList();
-    static final Progress SILENT = new Progress(_ -> {});
+    static final ProgressReporter SILENT = new ProgressReporter(_ -> {});
 
     private final FileDisk disk;
     private final SharedWal wal;

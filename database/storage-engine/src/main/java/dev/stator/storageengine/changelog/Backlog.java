@@ -55,7 +55,7 @@ public final class Backlog implements AutoCloseable {
      */
     public static Backlog open(Disk disk, ChangeLog streams, Consumer<String> onLoss)
             throws IOException {
-        long keptMillis = ShardPort.BACKLOG_KEPT.toMillis();
+        long keptMillis = ShardPort.BACKLOG_RETENTION.toMillis();
         ChangeLogOptions options =
                 new ChangeLogOptions(
                         streams.options().fileBytes(),

@@ -7,7 +7,7 @@ import dev.stator.storageengine.changelog.BlockIndex.Block;
 import dev.stator.storageengine.changelog.SectionWriter.Section;
 import dev.stator.storageengine.disk.Disk;
 import dev.stator.storageengine.disk.DiskFile;
-import dev.stator.storagenode.shard.port.HealingPort;
+import dev.stator.storagenode.shard.port.StreamRepairPort;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -280,7 +280,7 @@ public final class ChangeLog implements AutoCloseable {
         return repaired.count() == 0 ? 0 : repaired.newestMillis() + options.retentionMillis();
     }
 
-    public HealingPort repair() {
+    public StreamRepairPort repair() {
         return repair;
     }
 

@@ -1,7 +1,7 @@
 package dev.stator.storageengine.changelog;
 
 import dev.stator.replication.LogEntry;
-import dev.stator.storagenode.shard.port.HealingPort.Gap;
+import dev.stator.storagenode.shard.port.StreamRepairPort.Gap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import dev.stator.protocol.messages.StreamRepairMessage.TimedEntry;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import dev.stator.storageengine.changelog.BlockIndex.Block;
-import dev.stator.storagenode.shard.port.HealingPort;
+import dev.stator.storagenode.shard.port.StreamRepairPort;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  * Finds the gaps of a change log, and keeps what fills them within the log's retention and budget.
  * Any thread uses the port; the log's owner calls the other methods.
  */
-final class GapRepair implements HealingPort {
+final class GapRepair implements StreamRepairPort {
     private final ChangeLog log;
     private final DeletedEntries deleted;
 

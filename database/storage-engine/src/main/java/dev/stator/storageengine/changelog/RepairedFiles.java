@@ -5,7 +5,7 @@ import dev.stator.storageengine.changelog.ChangeFiles.FileHandle;
 import dev.stator.storageengine.changelog.ChangeFiles.LocatedBlock;
 import dev.stator.storageengine.changelog.SectionWriter.Section;
 import dev.stator.storageengine.disk.DiskFile;
-import dev.stator.storagenode.shard.port.HealingPort.Gap;
+import dev.stator.storagenode.shard.port.StreamRepairPort.Gap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -112,7 +112,7 @@ public final class SharedVectorCache implements VectorCache {
     }
 
     @Override
-    public synchronized long roomBytes() {
+    public synchronized long availableBytes() {
         long wanted = capacityBytes / PAGE_DIVISOR;
         long free = evictIdle(content(), wanted);
         return free < wanted / 2 ? 0 : Math.min(free, wanted);

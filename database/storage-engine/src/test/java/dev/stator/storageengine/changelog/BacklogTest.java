@@ -96,7 +96,7 @@ class BacklogTest {
         backlog = Backlog.open(disk, streams, losses::add);
         assertThat(kept()).containsExactly(1L, 2L, 3L);
 
-        backlog.cleanUp(ShardPort.BACKLOG_KEPT.toMillis(), Long.MAX_VALUE);
+        backlog.cleanUp(ShardPort.BACKLOG_RETENTION.toMillis(), Long.MAX_VALUE);
 
         assertThat(backlog.has(GROUP)).isFalse();
         assertThat(disk.list()).isEmpty();

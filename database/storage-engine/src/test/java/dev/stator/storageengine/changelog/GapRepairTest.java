@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.protocol.messages.StreamRepairMessage.TimedEntry;
 import dev.stator.replication.GroupId;
 import dev.stator.storageengine.disk.SimulatedDisk;
-import dev.stator.storagenode.shard.port.HealingPort.Gap;
+import dev.stator.storagenode.shard.port.StreamRepairPort.Gap;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.LongStream;

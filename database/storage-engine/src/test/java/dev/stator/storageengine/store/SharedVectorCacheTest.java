@@ -97,12 +97,12 @@ class SharedVectorCacheTest {
     @Test
     void aFullCacheEvictsOnlyIdleBlocks() {
         cache.keep("b", block(0, 10));
-        assertThat(cache.roomBytes()).isZero();
+        assertThat(cache.availableBytes()).isZero();
         assertThat(starts("b", 0, 30)).isEmpty();
 
         nanos += SharedVectorCache.IDLE_NANOS;
         assertThat(starts("a", 0, 10)).containsExactly(0);
-        assertThat(cache.roomBytes()).isPositive();
+        assertThat(cache.availableBytes()).isPositive();
         cache.keep("b", block(0, 10));
         assertThat(starts("a", 0, 30)).containsExactly(0, 20);
         assertThat(starts("b", 0, 30)).containsExactly(0);

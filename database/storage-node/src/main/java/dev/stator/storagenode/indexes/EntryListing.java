@@ -25,32 +25,33 @@ public final class EntryListing {
      * @param answer given nothing where the partition does not serve all of the range here and now
      */
     public static void list(
-            Partition partition, ListEntries asked, Consumer<Optional<EntriesListed>> answer) {
-        Projection keys = new Projection(asked.keyNames().stream().map(DocumentPath::of).toList());
-        PartitionHost.OwnCaller caller =
+            Partition partition, ListEntries request, Consumer<Optional<EntriesListed>> answer) {
+        Projection keys =
+                new Projection(request.keyNames().stream().map(DocumentPath::of).toList());
+        PartitionHost.InternalCaller caller =
                 response ->
                         answer.accept(
                                 response instanceof PartitionResponse.Page page
-                                        ? Optional.of(listed(asked, page))
+                                        ? Optional.of(listed(request, page))
                                         : Optional.empty());
         partition.handle(
                 caller,
                 new PartitionRequest.Range(
-                        asked.range(),
+                        request.range(),
                         true,
                         true,
                         Optional.empty(),
                         Optional.of(keys),
                         BOUNDS,
                         false,
-                        asked.keyNames()));
+                        request.keyNames()));
     }
 
-    private static EntriesListed listed(ListEntries asked, PartitionResponse.Page page) {
+    private static EntriesListed listed(ListEntries request, PartitionResponse.Page page) {
         return new EntriesListed(
-                asked.callId(),
-                asked.group(),
-                asked.source(),
+                request.callId(),
+                request.group(),
+                request.source(),
                 page.items(),
                 page.lastKey().isPresent());
     }

@@ -31,7 +31,7 @@ public final class EntryLookup {
 
     private final Partition partition;
     private final PartitionHost host;
-    private final FindEntries asked;
+    private final FindEntries request;
     private final Consumer<Optional<EntriesListed>> answer;
     private final ReplicaDescriptor descriptor;
     private final Iterator<PlacementKey> keys;
@@ -44,24 +44,24 @@ public final class EntryLookup {
     public EntryLookup(
             Partition partition,
             PartitionHost host,
-            FindEntries asked,
+            FindEntries request,
             Consumer<Optional<EntriesListed>> answer) {
         this.partition = partition;
         this.host = host;
-        this.asked = asked;
+        this.request = request;
         this.answer = answer;
         this.descriptor = partition.descriptor();
-        this.keys = asked.keys().iterator();
+        this.keys = request.keys().iterator();
     }
 
     public void begin() {
-        if (asked.keys().isEmpty()
-                || !asked.keys().stream().allMatch(descriptor.range()::contains)) {
+        if (request.keys().isEmpty()
+                || !request.keys().stream().allMatch(descriptor.range()::contains)) {
             answer.accept(Optional.empty());
             return;
         }
-        PlacementKey first = asked.keys().getFirst();
-        PartitionHost.OwnCaller caller =
+        PlacementKey first = request.keys().getFirst();
+        PartitionHost.InternalCaller caller =
                 response -> {
                     if (response instanceof PartitionResponse.Page) {
                         readNext();
@@ -89,18 +89,18 @@ public final class EntryLookup {
             answer.accept(
                     Optional.of(
                             new EntriesListed(
-                                    asked.callId(),
-                                    asked.group(),
-                                    asked.source(),
+                                    request.callId(),
+                                    request.group(),
+                                    request.source(),
                                     found,
                                     keys.hasNext())));
         } else {
             byte[] key = StoreKey.of(descriptor.tableId(), keys.next());
-            host.read(key, value -> take(key, value), () -> answer.accept(Optional.empty()));
+            host.read(key, value -> onRead(key, value), () -> answer.accept(Optional.empty()));
         }
     }
 
-    private void take(byte[] key, byte @Nullable [] value) {
+    private void onRead(byte[] key, byte @Nullable [] value) {
         if (value != null) {
             bytes += value.length;
             try {

@@ -25,7 +25,7 @@ public interface FeedHost {
     ReplicaDescriptor partition();
 
     /** The table's indexes; empty where this replica does not lead, or does not know them yet. */
-    Optional<TableMetadata> catalog();
+    Optional<TableMetadata> metadata();
 
     /** Up to where the store holds the effects of the log. */
     long appliedLsn();
@@ -34,10 +34,10 @@ public interface FeedHost {
     long committedLsn();
 
     /** Whether all entries above this one are in memory still. */
-    boolean remembersAfter(long lsn);
+    boolean isInMemoryAfter(long lsn);
 
     /** A committed entry that is in memory. */
-    LogEntry committed(long lsn);
+    LogEntry logEntry(long lsn);
 
     /**
      * Reads a page of committed entries that are in memory no more from the node's files.
@@ -53,16 +53,16 @@ public interface FeedHost {
     boolean serves();
 
     /** Has later change records kept in the log alone, if all nodes can read them there. */
-    void endRows();
+    void keepRecordsInLog();
 
     /** This leader has begun to repair an index, or is done with it. */
-    void repairs(TableId index, boolean repairs);
+    void repairChanged(TableId index, boolean repairs);
 
     /** What there is of change records at the last committed entry. */
     ChangeRecords records();
 
     /** The feed goes on once the store has what is committed. A hint only. */
-    void hastenStore();
+    void expediteStore();
 
     /**
      * Reads values of the store in the order of their keys, as {@link
@@ -74,7 +74,7 @@ public interface FeedHost {
     void corrupt(byte[] key, String detail);
 
     /** Has change records removed, those up to an LSN, if the log takes it. */
-    void trim(long upToLsn, long upToBytes);
+    void truncateRecords(long upToLsn, long upToBytes);
 
     /** Sends to the storage node that may lead the group which the message is for. */
     void send(NodeId to, IndexMessage message);
@@ -86,9 +86,9 @@ public interface FeedHost {
      * How far an index has got with this partition; told whenever that changes.
      *
      * @param recordedBytes of all change records that there ever were
-     * @param takenBytes of those that the index has taken
+     * @param appliedBytes of those that the index has taken
      */
-    void progressed(TableId index, long recordedBytes, long takenBytes);
+    void progressed(TableId index, long recordedBytes, long appliedBytes);
 
     /** Monotonic time. */
     long nowNanos();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects a page of what a feed reads. Used by one thread at a time. */
 abstract class FeedPage implements Collector {
     /** A page ends with the record or item that reaches so many, or {@link FeedHost#PAGE_BYTES}. */
-    private static final int COUNT = 1_000;
+    private static final int COUNT_MAX = 1_000;
 
     private long bytes;
     private int count;
@@ -17,11 +17,11 @@ abstract class FeedPage implements Collector {
     private String corruptDetail = "";
 
     boolean full() {
-        return bytes >= FeedHost.PAGE_BYTES || count >= COUNT;
+        return bytes >= FeedHost.PAGE_BYTES || count >= COUNT_MAX;
     }
 
-    void count(long bytesOfOne) {
-        bytes += bytesOfOne;
+    void count(long sizeBytes) {
+        bytes += sizeBytes;
         count++;
     }
 
@@ -46,9 +46,9 @@ abstract class FeedPage implements Collector {
     /**
      * Fills it from the store.
      *
-     * @param sound not called where the page ends at a row that cannot be decoded
+     * @param then not called where the page ends at a row that cannot be decoded
      */
-    void read(FeedHost host, StoreRange range, Runnable sound) {
+    void read(FeedHost host, StoreRange range, Runnable then) {
         host.scan(
                 range,
                 this,
@@ -59,7 +59,7 @@ abstract class FeedPage implements Collector {
                             host.corrupt(corruptKey, corruptDetail);
                         }
                         if (corruptKey == null || skipsUndecodable()) {
-                            sound.run();
+                            then.run();
                         }
                     }
 

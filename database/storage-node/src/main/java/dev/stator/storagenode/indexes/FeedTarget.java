@@ -41,29 +41,29 @@ final class FeedTarget {
     private final List<NodeId> members = new ArrayList<>();
     private int member;
     private @Nullable FeedPosition position;
-    private @Nullable IndexMessage unanswered;
-    private @Nullable FeedPosition wanted;
+    private @Nullable IndexMessage inFlight;
+    private @Nullable FeedPosition expectedPosition;
     private long sendAtNanos;
 
     /** What came of an answer. */
-    enum Answer {
+    enum SendResult {
         /** It is not about what is under way. */
-        STRANGE,
+        STALE,
         /** The target is where it was to be. */
         REACHED,
         /** The target is elsewhere: what was to be sent must be made anew. */
-        ELSEWHERE
+        MISMATCH
     }
 
     FeedTarget(FeedHost host, PartitionDescriptor partition) {
         this.host = host;
         this.group = new GroupId(partition.groupId());
         this.range = partition.range();
-        movedTo(partition);
+        updateMembers(partition);
     }
 
     /** The partition has these members now. */
-    void movedTo(PartitionDescriptor partition) {
+    void updateMembers(PartitionDescriptor partition) {
         List<NodeId> present = new ArrayList<>();
         for (Member each : Members.of(partition)) {
             if (each.role() == Member.Role.STORAGE) {
@@ -87,10 +87,10 @@ final class FeedTarget {
     }
 
     boolean busy() {
-        return unanswered != null;
+        return inFlight != null;
     }
 
-    void ask() {
+    void requestPosition() {
         begin(FeedPosition.START, null, Bytes.EMPTY);
     }
 
@@ -108,35 +108,35 @@ final class FeedTarget {
 
     /** Asks for the first entries of a part of its range. */
     void list(KeyRange part, List<String> keyNames) {
-        wanted = null;
-        unanswered =
+        expectedPosition = null;
+        inFlight =
                 new ListEntries(host.newCallId(), group, host.partition().group(), part, keyNames);
-        transmit(unanswered);
+        transmit(inFlight);
     }
 
     /** Asks for the entries of some keys of its range. */
     void find(List<PlacementKey> keys) {
-        wanted = null;
-        unanswered =
+        expectedPosition = null;
+        inFlight =
                 new IndexMessage.FindEntries(
                         host.newCallId(), group, host.partition().group(), keys);
-        transmit(unanswered);
+        transmit(inFlight);
     }
 
     /** Whether this is the answer to {@link #list} or {@link #find}. */
-    boolean listed(EntriesListed answer) {
-        boolean isAwaited = unanswered != null && answer.callId() == unanswered.callId();
+    boolean onListed(EntriesListed answer) {
+        boolean isAwaited = inFlight != null && answer.callId() == inFlight.callId();
         if (isAwaited) {
-            forget();
+            cancel();
         }
         return isAwaited;
     }
 
     private void begin(FeedPosition from, @Nullable FeedPosition to, Bytes command) {
-        wanted = to;
-        unanswered =
+        expectedPosition = to;
+        inFlight =
                 new ApplyChanges(host.newCallId(), group, host.partition().group(), from, command);
-        transmit(unanswered);
+        transmit(inFlight);
     }
 
     private void transmit(IndexMessage message) {
@@ -146,7 +146,7 @@ final class FeedTarget {
 
     /** Repeats what was not answered. */
     void tick() {
-        IndexMessage message = unanswered;
+        IndexMessage message = inFlight;
         if (message != null && host.nowNanos() - sendAtNanos >= 0) {
             member = (member + 1) % members.size();
             transmit(message);
@@ -154,24 +154,24 @@ final class FeedTarget {
     }
 
     /** What is under way is of no interest any more; it may be taken all the same. */
-    void forget() {
-        unanswered = null;
-        wanted = null;
+    void cancel() {
+        inFlight = null;
+        expectedPosition = null;
     }
 
-    Answer taken(ChangesApplied answer) {
-        IndexMessage message = unanswered;
+    SendResult onApplied(ChangesApplied answer) {
+        IndexMessage message = inFlight;
         if (message == null || answer.callId() != message.callId()) {
-            return Answer.STRANGE;
+            return SendResult.STALE;
         }
-        boolean reached = wanted == null || answer.position().equals(wanted);
+        boolean reached = expectedPosition == null || answer.position().equals(expectedPosition);
         position = answer.position();
-        forget();
-        return reached ? Answer.REACHED : Answer.ELSEWHERE;
+        cancel();
+        return reached ? SendResult.REACHED : SendResult.MISMATCH;
     }
 
-    void notTaken(ChangesRefused answer) {
-        IndexMessage message = unanswered;
+    void onRefused(ChangesRefused answer) {
+        IndexMessage message = inFlight;
         if (message == null || answer.callId() != message.callId()) {
             return;
         }

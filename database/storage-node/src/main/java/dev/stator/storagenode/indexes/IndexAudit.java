@@ -27,8 +27,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Compares one page of a partition with a global index, as a backfill or a {@link Sweep} that
- * writes nothing. A page of items shows missing and stale entries, and a page of entries shows
+ * Compares one page of a partition with a global index, as a backfill or a {@link IndexCleanup}
+ * that writes nothing. A page of items shows missing and stale entries, and a page of entries shows
  * those that are left over.
  *
  * <p><b>Why a difference is no lag.</b> The audit begins at a committed LSN, and notes the items
@@ -52,12 +52,12 @@ public final class IndexAudit {
      *
      * @param next the key at which the next page begins; empty after the last page of the range
      * @param wrong the keys of the entries that are missing, stale or left over
-     * @param isDoubtful whether further entries differed whose items were written meanwhile
+     * @param isInconclusive whether further entries differed whose items were written meanwhile
      */
     public record Result(
-            Optional<PlacementKey> next, List<PlacementKey> wrong, boolean isDoubtful) {}
+            Optional<PlacementKey> next, List<PlacementKey> wrong, boolean isInconclusive) {}
 
-    private enum State {
+    private enum AuditState {
         WAITING,
         READING,
         ASKING,
@@ -89,7 +89,7 @@ public final class IndexAudit {
     private final NavigableMap<PlacementKey, PlacementKey> suspects = new TreeMap<>();
 
     private Optional<PlacementKey> next = Optional.empty();
-    private State state = State.WAITING;
+    private AuditState state = AuditState.WAITING;
 
     /**
      * @param range of the side's keys; the page is its start
@@ -98,7 +98,7 @@ public final class IndexAudit {
             FeedHost host, IndexFeed feed, SecondaryIndex.Global index, Side side, KeyRange range) {
         this.host = host;
         this.feed = feed;
-        this.tableKey = host.catalog().orElseThrow().schema().key();
+        this.tableKey = host.metadata().orElseThrow().schema().key();
         this.entries = new IndexEntries(tableKey, index);
         this.side = side;
         this.range = range;
@@ -111,7 +111,7 @@ public final class IndexAudit {
     }
 
     /** Notes the batch of an entry that the replica has taken. */
-    public void onTaken(StoreBatch batch) {
+    public void onBatch(StoreBatch batch) {
         if (written.size() > WRITTEN_MAX) {
             close();
         } else {
@@ -121,7 +121,7 @@ public final class IndexAudit {
 
     /** Ends the audit without a result. */
     public void close() {
-        state = State.FAILED;
+        state = AuditState.FAILED;
     }
 
     /** Does what can be done, and returns whether the audit is over. */
@@ -129,20 +129,20 @@ public final class IndexAudit {
         if (feed.isClosed() || !host.partition().equals(partition)) {
             close();
         }
-        if (state == State.WAITING
+        if (state == AuditState.WAITING
                 && host.appliedLsn() >= beganLsn
-                && feed.hasTaken(recordedBytes)) {
+                && feed.hasApplied(recordedBytes)) {
             begin();
         }
-        if (state == State.ASKING) {
+        if (state == AuditState.ASKING) {
             targets.values().forEach(FeedTarget::tick);
         }
-        return state == State.DONE || state == State.FAILED;
+        return state == AuditState.DONE || state == AuditState.FAILED;
     }
 
     /** Returns empty if the audit has failed. It must be over. */
     public Optional<Result> result() {
-        if (state != State.DONE || !host.serves() || feed.repairs()) {
+        if (state != AuditState.DONE || !host.serves() || feed.isRepairing()) {
             return Optional.empty();
         }
         List<PlacementKey> wrong =
@@ -163,26 +163,26 @@ public final class IndexAudit {
 
     private void begin() {
         if (side == Side.ITEMS) {
-            state = State.READING;
+            state = AuditState.READING;
             ItemPage.read(host, range, this::findEntries);
         } else {
-            state = State.ASKING;
+            state = AuditState.ASKING;
             FeedTarget target = targetOf(range.from());
             target.list(range.intersect(target.range()).orElseThrow(), entries.keyNames());
         }
     }
 
-    void answered(IndexMessage answer) {
+    void onAnswer(IndexMessage answer) {
         for (FeedTarget target : targets.values()) {
-            if (state == State.ASKING && answer instanceof ChangesRefused notTaken) {
-                target.notTaken(notTaken);
-            } else if (state == State.ASKING
+            if (state == AuditState.ASKING && answer instanceof ChangesRefused refused) {
+                target.onRefused(refused);
+            } else if (state == AuditState.ASKING
                     && answer instanceof EntriesListed page
-                    && target.listed(page)) {
+                    && target.onListed(page)) {
                 if (side == Side.ITEMS) {
                     compare(page);
                 } else {
-                    sweep(target, page);
+                    findLeftovers(target, page);
                 }
             }
         }
@@ -191,11 +191,11 @@ public final class IndexAudit {
     // ---- A page of items
 
     private void findEntries(ItemPage page) {
-        if (state != State.READING) {
+        if (state != AuditState.READING) {
             return;
         }
-        next = page.full() ? Optional.of(page.found().getLast().key().next()) : Optional.empty();
-        for (ItemPage.Found found : page.found()) {
+        next = page.full() ? Optional.of(page.items().getLast().key().next()) : Optional.empty();
+        for (ItemPage.KeyedItem found : page.items()) {
             entries.of(found.item().item())
                     .ifPresent(entry ->
                             expected.put(
@@ -206,7 +206,7 @@ public final class IndexAudit {
                 .forEach(key ->
                         keys.computeIfAbsent(targetOf(key), _ -> new ArrayList<>()).add(key));
         keys.forEach(FeedTarget::find);
-        state = keys.isEmpty() ? State.DONE : State.ASKING;
+        state = keys.isEmpty() ? AuditState.DONE : AuditState.ASKING;
     }
 
     private void compare(EntriesListed page) {
@@ -222,13 +222,13 @@ public final class IndexAudit {
             close();
         } else if (targets.values().stream().noneMatch(FeedTarget::busy)) {
             expected.forEach((key, wanted) -> suspects.put(key, wanted.item()));
-            state = State.DONE;
+            state = AuditState.DONE;
         }
     }
 
     // ---- A page of entries
 
-    private void sweep(FeedTarget target, EntriesListed page) {
+    private void findLeftovers(FeedTarget target, EntriesListed page) {
         Map<PlacementKey, PlacementKey> items = new TreeMap<>();
         for (Item entry : page.keys()) {
             Optional<PlacementKey> key = entries.placementOf(entry).filter(range::contains);
@@ -238,21 +238,21 @@ public final class IndexAudit {
             }
             items.put(key.get(), tableKey.placementKey(entry));
         }
-        Sweep sweep = new Sweep(host, tableKey, entries);
+        IndexCleanup cleanup = new IndexCleanup(host, tableKey, entries);
         next =
-                sweep.rest(range, page)
+                cleanup.rest(range, page)
                         .map(KeyRange::from)
                         .or(() -> Optional.ofNullable(target.range().to()).filter(range::contains));
-        state = State.READING;
-        sweep.check(
+        state = AuditState.READING;
+        cleanup.check(
                 page.keys().iterator(),
                 leftOver -> {
-                    if (state == State.READING) {
+                    if (state == AuditState.READING) {
                         leftOver.forEach(entry ->
                                 suspects.put(
                                         entry.key(),
                                         Objects.requireNonNull(items.get(entry.key()))));
-                        state = State.DONE;
+                        state = AuditState.DONE;
                     }
                 });
     }

@@ -22,7 +22,7 @@ import dev.stator.protocol.messages.IndexMessage.EntriesListed;
 import dev.stator.protocol.messages.IndexMessage.LogEntries;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.replication.NodeId;
-import dev.stator.storagenode.indexes.Propagator.Lag;
+import dev.stator.storagenode.indexes.FeedSender.Lag;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,10 +64,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Repair.</b> Where no member has the next records, each target is moved past all that is
  * committed, to a position that says so. It then gets all items as in a backfill, and a {@link
- * Sweep} deletes what is left over; pages of both stand among the records as above. The positions
- * are all that the next leader needs. Items are read for a repair only under the lease: every later
- * leader then finds the repair, and does not split the partition before it is done. Else a late
- * page could undo what a child has told the index.
+ * IndexCleanup} deletes what is left over; pages of both stand among the records as above. The
+ * positions are all that the next leader needs. Items are read for a repair only under the lease:
+ * every later leader then finds the repair, and does not split the partition before it is done.
+ * Else a late page could undo what a child has told the index.
  */
 final class IndexFeed {
     private final FeedHost host;
@@ -83,11 +83,11 @@ final class IndexFeed {
     private final NavigableMap<PlacementKey, FeedTarget> byFirstKey = new TreeMap<>();
     private boolean backfills;
     private boolean backfillIsNext;
-    private State state = State.ASKING;
+    private FeedState state = FeedState.ASKING;
     private boolean closed;
 
     /** Whether the host was told that a repair has begun, and not yet that it is done. */
-    private boolean toldRepair;
+    private boolean isRepairReported;
 
     /** What follows from the records up to here is in the index. */
     private long doneLsn;
@@ -97,9 +97,9 @@ final class IndexFeed {
     private final LagMeter lag = new LagMeter();
 
     /** What the host was told last. */
-    private long toldRecordedBytes;
+    private long reportedRecordedBytes;
 
-    private long toldDoneBytes;
+    private long reportedDoneBytes;
 
     /** No page of items that the index may have says anything of a later entry than this one. */
     private long itemsLsn;
@@ -109,20 +109,20 @@ final class IndexFeed {
 
     private long pageBytes;
 
-    private enum State {
+    private enum FeedState {
         ASKING,
         IDLE,
         READING,
         SENDING
     }
 
-    IndexFeed(FeedHost host, TableMetadata catalog, SecondaryIndex.Global index) {
+    IndexFeed(FeedHost host, TableMetadata metadata, SecondaryIndex.Global index) {
         this.host = host;
-        this.entries = new IndexEntries(catalog.schema().key(), index);
+        this.entries = new IndexEntries(metadata.schema().key(), index);
         this.id = index.placement().id();
-        this.tableKey = catalog.schema().key();
+        this.tableKey = metadata.schema().key();
         this.finder = new RecordFinder(host, id);
-        this.sinceLsn = catalog.since().getOrDefault(id, 0L);
+        this.sinceLsn = metadata.since().getOrDefault(id, 0L);
         this.doneLsn = host.records().truncatedLsn();
         this.doneBytes = host.records().truncatedBytes();
         this.itemsLsn = host.appliedLsn();
@@ -142,7 +142,7 @@ final class IndexFeed {
     void redefine(SecondaryIndex.Global index) {
         backfills = index.state().status() == IndexStatus.CREATING;
         for (int i = 0; i < targets.size(); i++) {
-            targets.get(i).movedTo(index.placement().partitions().get(i));
+            targets.get(i).updateMembers(index.placement().partitions().get(i));
         }
     }
 
@@ -153,11 +153,11 @@ final class IndexFeed {
     }
 
     /** Tells the host how far the index has got, where that has changed. */
-    void tellProgress() {
+    void reportProgress() {
         long recordedBytes = host.records().recordedBytes();
-        if (recordedBytes != toldRecordedBytes || doneBytes != toldDoneBytes) {
-            toldRecordedBytes = recordedBytes;
-            toldDoneBytes = doneBytes;
+        if (recordedBytes != reportedRecordedBytes || doneBytes != reportedDoneBytes) {
+            reportedRecordedBytes = recordedBytes;
+            reportedDoneBytes = doneBytes;
             host.progressed(id, recordedBytes, doneBytes);
         }
     }
@@ -172,7 +172,7 @@ final class IndexFeed {
 
     Lag lag() {
         return lag.read(host.records().recordedBytes(), doneBytes, host.nowNanos())
-                .withRepair(repairs());
+                .withRepair(isRepairing());
     }
 
     /** Of all records up to {@link #doneLsn}. */
@@ -186,26 +186,29 @@ final class IndexFeed {
      */
     boolean isBackfilled() {
         boolean isCurrent = doneLsn >= itemsLsn || doneBytes == host.records().recordedBytes();
-        return isCurrent && hasAllItems() && !repairs();
+        return isCurrent && hasAllItems() && !isRepairing();
     }
 
     /**
      * Returns whether the index holds exactly what follows from the first change records of this
      * size, or from more.
      */
-    boolean hasTaken(long recordedBytes) {
-        return knowsPositions() && !isBeingMade() && !repairs() && doneBytes >= recordedBytes;
+    boolean hasApplied(long recordedBytes) {
+        return knowsPositions()
+                && !isBeingCreated()
+                && !isRepairing()
+                && doneBytes >= recordedBytes;
     }
 
-    boolean isBeingMade() {
+    boolean isBeingCreated() {
         return backfills && knowsPositions() && !isBackfilled();
     }
 
     boolean knowsPositions() {
-        return state != State.ASKING;
+        return state != FeedState.ASKING;
     }
 
-    boolean repairs() {
+    boolean isRepairing() {
         for (FeedTarget target : targets) {
             FeedPosition position = target.position();
             if (position != null && position.isInRepair()) {
@@ -231,28 +234,28 @@ final class IndexFeed {
     boolean advance() {
         targets.forEach(FeedTarget::tick);
         finder.tick();
-        if (state == State.ASKING) {
-            ask();
+        if (state == FeedState.ASKING) {
+            requestPositions();
         }
         endPage();
-        if (state == State.IDLE) {
+        if (state == FeedState.IDLE) {
             readNext();
             endPage(); // It may be of no interest to anybody.
         }
-        tellProgress();
-        lag.note(host.records().recordedBytes(), doneBytes, host.nowNanos());
-        if (repairs() != toldRepair) {
-            toldRepair = !toldRepair;
-            host.repairs(id, toldRepair);
+        reportProgress();
+        lag.update(host.records().recordedBytes(), doneBytes, host.nowNanos());
+        if (isRepairing() != isRepairReported) {
+            isRepairReported = !isRepairReported;
+            host.repairChanged(id, isRepairReported);
         }
-        return state != State.IDLE || toldRepair;
+        return state != FeedState.IDLE || isRepairReported;
     }
 
     /** For the end of a read: nothing happens where the feed was closed meanwhile. */
     private <T> Consumer<T> thenSends(Consumer<T> send) {
         return read -> {
             if (!closed) {
-                state = State.SENDING;
+                state = FeedState.SENDING;
                 send.accept(read);
                 advance();
             }
@@ -260,25 +263,25 @@ final class IndexFeed {
     }
 
     private void endPage() {
-        if (state == State.SENDING && noneIsBusy()) {
+        if (state == FeedState.SENDING && noneIsBusy()) {
             doneLsn = pageLsn;
             doneBytes = pageBytes;
-            state = State.IDLE;
+            state = FeedState.IDLE;
         }
     }
 
-    private void ask() {
+    private void requestPositions() {
         boolean known = true;
         for (FeedTarget target : targets) {
             if (target.position() == null) {
                 known = false;
                 if (!target.busy()) {
-                    target.ask();
+                    target.requestPosition();
                 }
             }
         }
         if (known && noneIsBusy()) {
-            state = State.IDLE;
+            state = FeedState.IDLE;
         }
     }
 
@@ -297,10 +300,10 @@ final class IndexFeed {
             doneLsn = Math.max(doneLsn, records.truncatedLsn()); // The log may be cut up to there.
         }
         boolean hasRecords = records.recordedBytes() > doneBytes;
-        boolean repairs = repairs();
-        boolean lacksItems = repairs || (backfills && !hasAllItems());
+        boolean isRepairing = isRepairing();
+        boolean lacksItems = isRepairing || (backfills && !hasAllItems());
         long to = lacksItems ? host.appliedLsn() : host.committedLsn();
-        boolean mayReadItems = lacksItems && isAsNewAsIndex() && (!repairs || host.serves());
+        boolean mayReadItems = lacksItems && isAsNewAsIndex() && (!isRepairing || host.serves());
         if (mayReadItems && (backfillIsNext || !hasRecords)) {
             backfillIsNext = false;
             readItems();
@@ -311,7 +314,7 @@ final class IndexFeed {
             doneLsn = Math.max(doneLsn, to);
         }
         if (lacksItems && host.appliedLsn() < host.committedLsn()) {
-            host.hastenStore();
+            host.expediteStore();
         }
     }
 
@@ -332,14 +335,14 @@ final class IndexFeed {
 
     private void readRecords(long to) {
         RecordPage page = new RecordPage(doneLsn, doneBytes);
-        if (host.remembersAfter(doneLsn)) {
+        if (host.isInMemoryAfter(doneLsn)) {
             while (page.lsn() < to && !page.full()) {
-                page.offer(host.committed(page.lsn() + 1));
+                page.offer(host.logEntry(page.lsn() + 1));
             }
-            state = State.SENDING;
+            state = FeedState.SENDING;
             send(page);
         } else {
-            state = State.READING;
+            state = FeedState.READING;
             finder.read(
                     page, to, thenSends(found -> found.ifPresentOrElse(this::send, this::repair)));
         }
@@ -415,13 +418,13 @@ final class IndexFeed {
     // ---- Items that were there before
 
     private void readItems() {
-        state = State.READING;
+        state = FeedState.READING;
         pageLsn = doneLsn;
         pageBytes = doneBytes;
         KeyRange own = host.partition().range();
         PlacementKey least = leastBackfilled();
         if (least == null) {
-            beginSweep();
+            beginCleanup();
             return;
         }
         // A partition that was split since may end below it.
@@ -451,7 +454,7 @@ final class IndexFeed {
         itemsLsn = host.appliedLsn();
         PlacementKey to =
                 items.full()
-                        ? items.found().getLast().key().next()
+                        ? items.items().getLast().key().next()
                         : host.partition().range().from();
         for (FeedTarget target : targets) {
             FeedPosition position = Objects.requireNonNull(target.position());
@@ -460,7 +463,7 @@ final class IndexFeed {
                 continue;
             }
             List<Change> changes = new ArrayList<>();
-            for (ItemPage.Found found : items.found()) {
+            for (ItemPage.KeyedItem found : items.items()) {
                 Optional<IndexEntry> entry = entries.of(found.item().item());
                 if (entry.isPresent()
                         && found.key().compareTo(position.backfilledTo()) >= 0
@@ -476,16 +479,16 @@ final class IndexFeed {
 
     // ---- Entries that are left over
 
-    private void beginSweep() {
+    private void beginCleanup() {
         for (FeedTarget target : targets) {
             FeedPosition position = Objects.requireNonNull(target.position());
             if (position.isInRepair()) {
-                Optional<KeyRange> unswept =
+                Optional<KeyRange> remaining =
                         position.cleanupRange().flatMap(target.range()::intersect);
-                if (unswept.isPresent()) {
-                    target.list(unswept.get(), entries.keyNames());
+                if (remaining.isPresent()) {
+                    target.list(remaining.get(), entries.keyNames());
                 } else {
-                    state = State.SENDING;
+                    state = FeedState.SENDING;
                     target.send(position, List.of());
                 }
                 return;
@@ -493,30 +496,31 @@ final class IndexFeed {
         }
     }
 
-    private void sweep(FeedTarget target, EntriesListed page) {
+    private void cleanUp(FeedTarget target, EntriesListed page) {
         FeedPosition position = Objects.requireNonNull(target.position());
-        Sweep sweep = new Sweep(host, tableKey, entries);
+        IndexCleanup cleanup = new IndexCleanup(host, tableKey, entries);
         FeedPosition next =
-                position.withCleanupRange(sweep.rest(position.cleanupRange().orElseThrow(), page));
-        sweep.check(page.keys().iterator(), thenSends(deletes -> target.send(next, deletes)));
+                position.withCleanupRange(
+                        cleanup.rest(position.cleanupRange().orElseThrow(), page));
+        cleanup.check(page.keys().iterator(), thenSends(deletes -> target.send(next, deletes)));
     }
 
     // ---- Answers
 
-    void answered(NodeId from, IndexMessage answer) {
-        if (answer instanceof LogEntries told) {
-            finder.told(from, told);
+    void onAnswer(NodeId from, IndexMessage answer) {
+        if (answer instanceof LogEntries logEntries) {
+            finder.onEntries(from, logEntries);
             return;
         }
         for (FeedTarget target : targets) {
-            if (answer instanceof ChangesRefused notTaken) {
-                target.notTaken(notTaken);
-            } else if (answer instanceof EntriesListed page && target.listed(page)) {
-                sweep(target, page);
-            } else if (answer instanceof ChangesApplied taken
-                    && target.taken(taken) == FeedTarget.Answer.ELSEWHERE) {
-                targets.forEach(FeedTarget::forget);
-                state = State.IDLE;
+            if (answer instanceof ChangesRefused refused) {
+                target.onRefused(refused);
+            } else if (answer instanceof EntriesListed page && target.onListed(page)) {
+                cleanUp(target, page);
+            } else if (answer instanceof ChangesApplied applied
+                    && target.onApplied(applied) == FeedTarget.SendResult.MISMATCH) {
+                targets.forEach(FeedTarget::cancel);
+                state = FeedState.IDLE;
             }
         }
     }

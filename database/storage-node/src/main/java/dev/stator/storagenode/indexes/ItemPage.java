@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 
 /** Items of a partition of a table, in the order of their keys. */
 final class ItemPage extends FeedPage {
-    private final List<Found> found = new ArrayList<>();
+    private final List<KeyedItem> items = new ArrayList<>();
 
-    record Found(PlacementKey key, StoredItem item) {}
+    record KeyedItem(PlacementKey key, StoredItem item) {}
 
     /** Reads the first items of a range. */
     static void read(FeedHost host, KeyRange range, Consumer<ItemPage> then) {
@@ -22,8 +22,8 @@ final class ItemPage extends FeedPage {
         page.read(host, items, () -> then.accept(page));
     }
 
-    List<Found> found() {
-        return found;
+    List<KeyedItem> items() {
+        return items;
     }
 
     /** Such an item is reported, and gets no entry; the other items get theirs. */
@@ -36,6 +36,6 @@ final class ItemPage extends FeedPage {
     void add(byte[] key, byte[] value) {
         StoredItem item = StoredItem.parse(value);
         item.item();
-        found.add(new Found(StoreKey.placementKey(key), item));
+        items.add(new KeyedItem(StoreKey.placementKey(key), item));
     }
 }

@@ -1,6 +1,6 @@
 package dev.stator.storagenode.indexes;
 
-import dev.stator.storagenode.indexes.Propagator.Lag;
+import dev.stator.storagenode.indexes.FeedSender.Lag;
 
 /**
  * How far one index is behind. In time that is known from marks: so many bytes were recorded by
@@ -14,28 +14,28 @@ final class LagMeter {
     private long currentAtNanos;
 
     /** So many bytes were recorded... */
-    private long markBytes;
+    private long sampleBytes;
 
     /** ...at this time. */
-    private long markNanos;
+    private long sampleNanos;
 
     /** To be told often: as records come, and as the index takes them. */
-    void note(long recordedBytes, long doneBytes, long nowNanos) {
+    void update(long recordedBytes, long doneBytes, long nowNanos) {
         if (recordedBytes == doneBytes) {
             behind = false;
         } else if (!behind) {
             behind = true;
             currentAtNanos = nowNanos;
-            mark(recordedBytes, nowNanos);
-        } else if (doneBytes >= markBytes) {
-            currentAtNanos = markNanos;
-            mark(recordedBytes, nowNanos);
+            sample(recordedBytes, nowNanos);
+        } else if (doneBytes >= sampleBytes) {
+            currentAtNanos = sampleNanos;
+            sample(recordedBytes, nowNanos);
         }
     }
 
-    private void mark(long recordedBytes, long nowNanos) {
-        markBytes = recordedBytes;
-        markNanos = nowNanos;
+    private void sample(long recordedBytes, long nowNanos) {
+        sampleBytes = recordedBytes;
+        sampleNanos = nowNanos;
     }
 
     Lag read(long recordedBytes, long doneBytes, long nowNanos) {

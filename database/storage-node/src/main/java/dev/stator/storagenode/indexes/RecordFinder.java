@@ -29,18 +29,19 @@ final class RecordFinder {
     private final TableId index;
 
     /** Null while no other member is asked. */
-    private @Nullable Search search;
+    private @Nullable MemberQuery query;
 
-    private static final class Search {
-        private final AskLog question;
+    private static final class MemberQuery {
+        private final AskLog request;
         private final RecordPage page;
         private final Consumer<Optional<RecordPage>> then;
         private final Set<NodeId> lacking = new HashSet<>();
         private long sinceNanos;
         private long askAtNanos;
 
-        Search(AskLog question, RecordPage page, Consumer<Optional<RecordPage>> then, long now) {
-            this.question = question;
+        MemberQuery(
+                AskLog request, RecordPage page, Consumer<Optional<RecordPage>> then, long now) {
+            this.request = request;
             this.page = page;
             this.then = then;
             this.sinceNanos = now;
@@ -85,9 +86,9 @@ final class RecordFinder {
     }
 
     private void askMembers(RecordPage page, long toLsn, Consumer<Optional<RecordPage>> then) {
-        AskLog question =
+        AskLog request =
                 new AskLog(host.newCallId(), host.partition().group(), index, page.lsn(), toLsn);
-        search = new Search(question, page, then, host.nowNanos());
+        query = new MemberQuery(request, page, then, host.nowNanos());
         tick();
     }
 
@@ -100,7 +101,7 @@ final class RecordFinder {
 
     /** Asks again who has not answered, or gives up. */
     void tick() {
-        Search open = search;
+        MemberQuery open = query;
         if (open == null) {
             return;
         }
@@ -111,23 +112,23 @@ final class RecordFinder {
         left.removeAll(open.lacking);
         boolean isOver = left.isEmpty() || host.nowNanos() - open.sinceNanos >= ASK_NANOS_MAX;
         if (isOver && host.serves()) { // Else a successor may have had them, and trimmed them.
-            search = null;
+            query = null;
             open.then.accept(Optional.empty());
         } else if (host.nowNanos() - open.askAtNanos >= 0) {
             open.askAtNanos = host.nowNanos() + FeedTarget.RESEND_NANOS;
-            left.forEach(member -> host.send(member, open.question));
+            left.forEach(member -> host.send(member, open.request));
         }
     }
 
-    void told(NodeId member, LogEntries answer) {
-        Search open = search;
-        if (open == null || answer.callId() != open.question.callId()) {
+    void onEntries(NodeId member, LogEntries answer) {
+        MemberQuery open = query;
+        if (open == null || answer.callId() != open.request.callId()) {
             return;
         }
         if (answer.entries().isEmpty()) {
             open.lacking.add(member);
         } else {
-            search = null;
+            query = null;
             open.then.accept(filled(open.page, answer.entries()));
         }
     }

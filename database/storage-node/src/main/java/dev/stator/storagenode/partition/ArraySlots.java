@@ -11,22 +11,22 @@ import org.jspecify.annotations.Nullable;
  * <p>Single owner.
  */
 final class ArraySlots {
-    private static final int SLOTS_AT_FIRST = 64;
+    private static final int INITIAL_SLOTS = 64;
 
-    private byte[] @Nullable [] arrays = new byte[SLOTS_AT_FIRST][];
-    private int[] free = new int[SLOTS_AT_FIRST];
+    private byte[] @Nullable [] arrays = new byte[INITIAL_SLOTS][];
+    private int[] free = new int[INITIAL_SLOTS];
     private int freeCount;
 
     /** Slots from here on have never been taken. */
     private int end;
 
     /** How many slots are taken. */
-    int taken() {
+    int allocatedCount() {
         return end - freeCount;
     }
 
     /** A free slot, from now on taken and empty. */
-    int take() {
+    int allocate() {
         if (freeCount > 0) {
             return free[--freeCount];
         }

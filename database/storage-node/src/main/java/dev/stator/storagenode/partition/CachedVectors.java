@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class CachedVectors {
     /** At the bound the writes are forgotten, and no block is kept that may lack them. */
-    private static final int REMEMBERED_KEY_BYTES_MAX = 256 << 10;
+    private static final int RECENT_KEY_BYTES_MAX = 256 << 10;
 
-    private record Written(long lsn, byte[] key) {}
+    private record WrittenKey(long lsn, byte[] key) {}
 
     private final VectorCache cache;
     private final CommittedItems items;
     private final StoreRange keys;
-    private final Queue<Written> remembered = new ArrayDeque<>();
-    private int rememberedBytes;
+    private final Queue<WrittenKey> recentWrites = new ArrayDeque<>();
+    private int recentKeyBytes;
 
     /** Blocks are kept only from a store that had applied this LSN. */
     private long trustedLsn;
@@ -41,7 +41,7 @@ final class CachedVectors {
     /** What the store had applied when that page began; negative if its blocks are unwanted. */
     private long buildingLsn;
 
-    /** Bounded by {@link Bounds#SCANS_MAX}. */
+    /** Bounded by {@link PartitionLimits#SCANS_MAX}. */
     private final List<IntConsumer> waiting = new ArrayList<>();
 
     CachedVectors(VectorCache cache, CommittedItems items, StoreRange keys) {
@@ -57,7 +57,7 @@ final class CachedVectors {
      *
      * @param page is given the most entries that it may examine
      */
-    void inTurn(StoreRange range, int entriesMax, IntConsumer page) {
+    void schedule(StoreRange range, int entriesMax, IntConsumer page) {
         if (building != null && Arrays.equals(building.range().from(), range.from())) {
             waiting.add(
                     built -> page.accept(built == 0 ? entriesMax : Math.min(built, entriesMax)));
@@ -67,12 +67,12 @@ final class CachedVectors {
     }
 
     SearchPage begin(PartitionRequest.Range request, StoreRange range) {
-        long roomBytes =
-                building == null && items.appliedLsn() >= trustedLsn ? cache.roomBytes() : 0;
+        long availableBytes =
+                building == null && items.appliedLsn() >= trustedLsn ? cache.availableBytes() : 0;
         SearchPage page =
                 new SearchPage(
-                        request, range, cache.find(this, range, request.bounds()), roomBytes);
-        if (roomBytes > 0 && !page.isCached()) {
+                        request, range, cache.find(this, range, request.bounds()), availableBytes);
+        if (availableBytes > 0 && !page.isCached()) {
             building = page;
             buildingLsn = items.appliedLsn();
         }
@@ -80,17 +80,17 @@ final class CachedVectors {
     }
 
     /**
-     * @param isWhole whether the page has read all rows of its scans, and they are still the
+     * @param isComplete whether the page has read all rows of its scans, and they are still the
      *     replica's
      */
-    void end(SearchPage page, boolean isWhole) {
+    void end(SearchPage page, boolean isComplete) {
         if (!page.equals(building)) {
             return;
         }
-        if (isWhole && buildingLsn >= trustedLsn && !page.builtBlocks().isEmpty()) {
+        if (isComplete && buildingLsn >= trustedLsn && !page.builtBlocks().isEmpty()) {
             forgetApplied();
             page.builtBlocks().forEach(block -> cache.keep(this, block));
-            remembered.forEach(write -> cache.drop(this, StoreRange.of(write.key())));
+            recentWrites.forEach(write -> cache.drop(this, StoreRange.of(write.key())));
         }
         building = null;
         List<IntConsumer> due = List.copyOf(waiting);
@@ -102,10 +102,10 @@ final class CachedVectors {
         forgetApplied();
         for (StoreWrite write : writes) {
             cache.drop(this, StoreRange.of(write.key()));
-            remembered.add(new Written(lsn, write.key()));
-            rememberedBytes += write.key().length;
+            recentWrites.add(new WrittenKey(lsn, write.key()));
+            recentKeyBytes += write.key().length;
         }
-        if (rememberedBytes > REMEMBERED_KEY_BYTES_MAX) {
+        if (recentKeyBytes > RECENT_KEY_BYTES_MAX) {
             trustedLsn = Math.max(trustedLsn, lsn);
             forgetUpTo(lsn);
         }
@@ -116,8 +116,8 @@ final class CachedVectors {
     }
 
     private void forgetUpTo(long lsn) {
-        while (!remembered.isEmpty() && remembered.element().lsn() <= lsn) {
-            rememberedBytes -= remembered.remove().key().length;
+        while (!recentWrites.isEmpty() && recentWrites.element().lsn() <= lsn) {
+            recentKeyBytes -= recentWrites.remove().key().length;
         }
     }
 

@@ -30,10 +30,10 @@ final class CollectionSizes {
     private final LocalIndexes indexes;
     private final CommittedItems rows;
     private final PartitionHost host;
-    private final SequencedMap<PlacementKey, Collection> open = new LinkedHashMap<>();
+    private final SequencedMap<PlacementKey, ItemCollection> open = new LinkedHashMap<>();
 
     /** One item collection. */
-    static final class Collection {
+    static final class ItemCollection {
         private final PlacementKey key;
         private final List<KeyQueue> waiting = new ArrayList<>(1);
         private int queues;
@@ -41,7 +41,7 @@ final class CollectionSizes {
         private long bytes;
         private @Nullable PendingWrite newest;
 
-        private Collection(PlacementKey key) {
+        private ItemCollection(PlacementKey key) {
             this.key = key;
         }
 
@@ -54,11 +54,11 @@ final class CollectionSizes {
             return newest;
         }
 
-        void proposed(PendingWrite write, long bytesThen) {
+        void proposed(PendingWrite write, long bytesAfter) {
             Invariants.check(!reading, "a size that is not known yet");
-            Invariants.check(bytesThen >= 0, "a collection below nothing", key, bytesThen);
+            Invariants.check(bytesAfter >= 0, "a collection below nothing", key, bytesAfter);
             newest = write;
-            bytes = bytesThen;
+            bytes = bytesAfter;
         }
     }
 
@@ -71,26 +71,26 @@ final class CollectionSizes {
     /**
      * Opens the collection of a key.
      *
-     * @param known called with the queue when the size is known, perhaps from within the call
+     * @param onSizeKnown called with the queue when the size is known, perhaps from within the call
      * @param refused called with it and the answer where the size cannot be read
      */
     void join(
             KeyQueue queue,
-            Consumer<KeyQueue> known,
+            Consumer<KeyQueue> onSizeKnown,
             BiConsumer<KeyQueue, PartitionResponse> refused) {
         PlacementKey key = queue.key().collection();
-        Collection present = open.get(key);
+        ItemCollection present = open.get(key);
         if (present != null) {
             present.queues++;
             queue.joined(present);
             if (present.reading) {
                 present.waiting.add(queue);
             } else {
-                known.accept(queue);
+                onSizeKnown.accept(queue);
             }
             return;
         }
-        Collection opened = new Collection(key);
+        ItemCollection opened = new ItemCollection(key);
         open.put(key, opened);
         opened.queues++;
         queue.joined(opened);
@@ -102,12 +102,12 @@ final class CollectionSizes {
                         release(
                                 opened,
                                 sizeRead(opened, row, value)
-                                        ? known
+                                        ? onSizeKnown
                                         : waiting -> refused.accept(waiting, Refusals.UNDECODABLE)),
                 () -> release(opened, waiting -> refused.accept(waiting, Refusals.DAMAGED)));
     }
 
-    private boolean sizeRead(Collection collection, byte[] row, @Nullable StoreValue value) {
+    private boolean sizeRead(ItemCollection collection, byte[] row, @Nullable StoreValue value) {
         try {
             collection.bytes = SealedRow.size(value == null ? null : value.toArray());
             collection.reading = false;
@@ -118,7 +118,7 @@ final class CollectionSizes {
         }
     }
 
-    private static void release(Collection collection, Consumer<KeyQueue> then) {
+    private static void release(ItemCollection collection, Consumer<KeyQueue> then) {
         List<KeyQueue> released = new ArrayList<>(collection.waiting);
         collection.waiting.clear();
         for (KeyQueue queue : released) {
@@ -130,7 +130,7 @@ final class CollectionSizes {
 
     /** What a change does to local indexes; empty where the table has none. */
     Optional<CollectionEffect> effect(KeyQueue queue, @Nullable StoredItem after) {
-        Collection collection = queue.collection();
+        ItemCollection collection = queue.collection();
         return collection == null
                 ? Optional.empty()
                 : Optional.of(indexes.effect(queue.image(), after, collection.bytes()));
@@ -138,14 +138,14 @@ final class CollectionSizes {
 
     /** Whether a change lets a collection grow beyond what is allowed; shrinking always is. */
     boolean isTooLarge(KeyQueue queue, CollectionEffect effect) {
-        Collection collection = queue.collection();
+        ItemCollection collection = queue.collection();
         return collection != null
                 && effect.collectionBytes() > collection.bytes()
                 && effect.collectionBytes() > host.collectionBytesMax();
     }
 
     /** The queue of a key is gone. */
-    void leave(Collection collection) {
+    void leave(ItemCollection collection) {
         collection.queues--;
         if (collection.queues == 0) {
             open.remove(collection.key, collection);

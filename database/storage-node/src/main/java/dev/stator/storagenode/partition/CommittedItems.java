@@ -23,10 +23,10 @@ final class CommittedItems implements ItemCache.Owner {
     private boolean closed;
 
     /** While positive, the store may show wrong rows until it has applied this LSN. */
-    private long healedAtLsn;
+    private long repairedAtLsn;
 
     /** Rises when the store has healed rows. A read that began before is not remembered. */
-    private int healings;
+    private int repairCount;
 
     CommittedItems(ItemCache cache, PartitionHost host, long appliedLsn) {
         this.cache = cache;
@@ -40,31 +40,31 @@ final class CommittedItems implements ItemCache.Owner {
      * from within the call where the item is in memory.
      */
     void read(byte[] key, Consumer<@Nullable StoreValue> then, Runnable damaged) {
-        ItemCache.Image known = remembered(key);
-        if (known == null) {
+        ItemCache.Image image = cached(key);
+        if (image == null) {
             readStore(key, then, damaged);
         } else {
-            then.accept(known.value());
+            then.accept(image.value());
         }
     }
 
     /** Returns an item until the next call, or null if the store has its last write. */
-    ItemCache.@Nullable Image remembered(byte[] key) {
+    ItemCache.@Nullable Image cached(byte[] key) {
         return cache.find(this, Bytes.wrap(key));
     }
 
-    /** Reads an item that is not {@linkplain #remembered remembered}. */
+    /** Reads an item that is not {@linkplain #cached remembered}. */
     void readStore(byte[] key, Consumer<@Nullable StoreValue> then, Runnable damaged) {
         long lsn = committedLsn;
-        int healingsBefore = healings;
+        int repairCountBefore = repairCount;
         host.read(
                 key,
                 bytes -> {
                     StoreValue value = bytes == null ? null : StoreValue.of(bytes);
                     if (lsn == committedLsn
                             && !closed
-                            && healedAtLsn == 0
-                            && healings == healingsBefore) {
+                            && repairedAtLsn == 0
+                            && repairCount == repairCountBefore) {
                         cache.loaded(this, lsn, Bytes.wrap(key), value);
                     }
                     then.accept(value);
@@ -81,12 +81,12 @@ final class CommittedItems implements ItemCache.Owner {
 
     void applied(long lsn) {
         appliedLsn = lsn;
-        if (healedAtLsn > 0 && lsn >= healedAtLsn) {
-            healedAtLsn = 0;
-            healings++;
-            cache.forgetStored(this);
+        if (repairedAtLsn > 0 && lsn >= repairedAtLsn) {
+            repairedAtLsn = 0;
+            repairCount++;
+            cache.evictStored(this);
         }
-        cache.trim();
+        cache.evict();
     }
 
     /**
@@ -94,8 +94,8 @@ final class CommittedItems implements ItemCache.Owner {
      * own, so the cache is cleared when the store reports the next entry. A new leader serves only
      * after that. Dropped tombstones leave the cache in the same way.
      */
-    void distrust() {
-        healedAtLsn = committedLsn + 1;
+    void invalidate() {
+        repairedAtLsn = committedLsn + 1;
     }
 
     @Override
@@ -109,7 +109,7 @@ final class CommittedItems implements ItemCache.Owner {
 
     /** Returns the LSN with which the store has all that is committed or repaired so far. */
     long trustedLsn() {
-        return Math.max(committedLsn, healedAtLsn);
+        return Math.max(committedLsn, repairedAtLsn);
     }
 
     boolean allApplied() {
@@ -119,6 +119,6 @@ final class CommittedItems implements ItemCache.Owner {
     /** From now on the store may hold anything, and this replica reads it no more. */
     void close() {
         closed = true;
-        cache.forget(this);
+        cache.evictLater(this);
     }
 }

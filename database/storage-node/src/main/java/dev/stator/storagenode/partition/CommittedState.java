@@ -32,8 +32,8 @@ public final class CommittedState {
     private PartitionState state;
     private byte[] encodedState;
 
-    /** The last entry that {@link #take} was called with. */
-    private long takenLsn;
+    /** The last entry that {@link #apply} was called with. */
+    private long lsn;
 
     /** The last of these entries that was not the scrub's. */
     private long changedLsn;
@@ -48,7 +48,7 @@ public final class CommittedState {
         this.descriptor = state.splits().narrow(origin);
         this.state = state;
         this.encodedState = state.encode();
-        this.takenLsn = appliedLsn;
+        this.lsn = appliedLsn;
         this.changedLsn = appliedLsn;
     }
 
@@ -57,7 +57,7 @@ public final class CommittedState {
      *
      * @throws UnappliableEntryException if this replica cannot; nothing was done
      */
-    Transition take(LogEntry entry) {
+    Transition apply(LogEntry entry) {
         EntryEffects effects;
         PartitionState after;
         byte[] encoded;
@@ -71,9 +71,9 @@ public final class CommittedState {
         } catch (RuntimeException e) {
             throw new UnappliableEntryException(entry.lsn(), e);
         }
-        takenLsn = entry.lsn();
+        lsn = entry.lsn();
         if (!effects.isOfScrub()) {
-            changedLsn = takenLsn;
+            changedLsn = lsn;
         }
         boolean changesState = !after.equals(state);
         if (changesState) {
@@ -87,8 +87,7 @@ public final class CommittedState {
     }
 
     private void checkOrder(LogEntry entry) {
-        Invariants.check(
-                entry.lsn() == takenLsn + 1, "entries out of order", entry.lsn(), takenLsn);
+        Invariants.check(entry.lsn() == lsn + 1, "entries out of order", entry.lsn(), lsn);
         Ballot ballotBefore = state.appliedBallot();
         Invariants.check(
                 entry.ballot().compareTo(ballotBefore) >= 0,
@@ -98,7 +97,7 @@ public final class CommittedState {
     }
 
     long lsn() {
-        return takenLsn;
+        return lsn;
     }
 
     /** Returns the last entry that was taken, apart from those of the scrub. */
@@ -141,10 +140,10 @@ public final class CommittedState {
      * partition. With it the change log knows how far it has everything.
      */
     public Optional<LogEntry> endOfChanges() {
-        return takenLsn > 0 && state.records().ownRows()
+        return lsn > 0 && state.records().ownRows()
                 ? Optional.of(
                         new LogEntry(
-                                takenLsn,
+                                lsn,
                                 state.appliedBallot(),
                                 LogEntry.Kind.BALLOT_START,
                                 new byte[0]))
@@ -154,10 +153,6 @@ public final class CommittedState {
     /** Returns the batch that gives a range these rows, at the last entry that was taken. */
     public StoreBatch replacing(StoreRange range, List<StoreWrite> rows) {
         return new StoreBatch(
-                origin.group().value(),
-                takenLsn,
-                encodedState,
-                rows,
-                List.of(new RangeDelete(range)));
+                origin.group().value(), lsn, encodedState, rows, List.of(new RangeDelete(range)));
     }
 }

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxPutMicros the latest timestamp of an item that the entry writes; zero for none
  * @param maxDeleteMicros the latest timestamp of a delete in the entry; zero where there is none
  * @param tracked what else follows from a change of an item; null where nothing does
- * @param ofState the command, where it makes or declines a split, logs the scrub, bounds the
+ * @param stateCommand the command, where it makes or declines a split, logs the scrub, bounds the
  *     timestamps or drops the tombstones; else null
  */
 record EntryEffects(
@@ -50,12 +50,12 @@ record EntryEffects(
         long maxDeleteMicros,
         ChangeRecords records,
         Command.@Nullable TrackedChange tracked,
-        @Nullable Command ofState) {
+        @Nullable Command stateCommand) {
 
-    private static final byte[] NOTHING_MORE = {};
+    private static final byte[] EMPTY_VALUE = {};
 
     /** Between two trims there are as many entries as a second brings, or less. */
-    private static final long ROWS_TRIMMED_MAX = 32_768;
+    private static final long ROW_DELETES_MAX = 32_768;
 
     /** The bound in the state rises in steps of about a second, so that most entries leave it. */
     private static final long BOUND_STEP_MICROS = 1 << 20;
@@ -86,7 +86,7 @@ record EntryEffects(
             return withoutWrites(before);
         }
         EncodedCommand command = EncodedCommand.of(entry.payload());
-        return of(new Entry(entry.lsn(), command), partition, local, before);
+        return of(new LoggedCommand(entry.lsn(), command), partition, local, before);
     }
 
     /** Most entries change nothing of it, and cost no new object. */
@@ -99,7 +99,7 @@ record EntryEffects(
                 && entry.ballot().equals(before.appliedBallot())
                 && records.equals(before.records())
                 && !changesMembers
-                && ofState == null) {
+                && stateCommand == null) {
             return before;
         }
         return new PartitionState(
@@ -108,22 +108,22 @@ record EntryEffects(
                 records,
                 changesMembers ? Optional.of(Configuration.of(entry)) : before.configuration(),
                 splitsAfter(before.splits(), entry.lsn()),
-                ofState instanceof Command.Scrubbed(ScrubState scrub) ? scrub : before.scrub(),
+                stateCommand instanceof Command.Scrubbed(ScrubState scrub) ? scrub : before.scrub(),
                 bound);
     }
 
     private long boundAfter(long before) {
         if (before == PartitionState.UNBOUNDED
-                && ofState instanceof Command.TimestampsBounded(long micros)) {
+                && stateCommand instanceof Command.TimestampsBounded(long micros)) {
             return micros;
         }
         return maxPutMicros <= before ? before : maxPutMicros | (BOUND_STEP_MICROS - 1);
     }
 
     private SplitHistory splitsAfter(SplitHistory before, long lsn) {
-        return switch (ofState) {
-            case Command.SplitOff made ->
-                    SplitHistory.after(new SplitHistory.Split(lsn, made.child(), made.range()));
+        return switch (stateCommand) {
+            case Command.SplitOff split ->
+                    SplitHistory.after(new SplitHistory.Split(lsn, split.child(), split.range()));
             case Command.SplitDeclined(GroupId child) -> before.declined(child);
             case null, default -> before;
         };
@@ -143,18 +143,21 @@ record EntryEffects(
                         Optional.empty(),
                         Optional.empty(),
                         entry.sizeBytes());
-        if (ofState instanceof Command.SplitOff made) {
+        if (stateCommand instanceof Command.SplitOff split) {
             return batch.splitting(
-                    SplitRows.firstBatch(made, entry.lsn(), PartitionState.decode(state)));
+                    SplitRows.firstBatch(split, entry.lsn(), PartitionState.decode(state)));
         }
         return isForStream() ? batch.logging(entry) : batch;
     }
 
     /** A command, and the entry that holds it. */
-    private record Entry(long lsn, EncodedCommand command) {}
+    private record LoggedCommand(long lsn, EncodedCommand command) {}
 
     private static EntryEffects of(
-            Entry entry, ReplicaDescriptor partition, LocalIndexes local, ChangeRecords before) {
+            LoggedCommand entry,
+            ReplicaDescriptor partition,
+            LocalIndexes local,
+            ChangeRecords before) {
         GroupId group = partition.group();
         EncodedCommand encoded = entry.command();
         return switch (CommandCodec.decode(encoded)) {
@@ -172,7 +175,11 @@ record EntryEffects(
                     ofCollection(entry, command, partition, local, before);
             case Command.TrackedChange tracked -> {
                 EntryEffects change =
-                        of(new Entry(entry.lsn(), tracked.change()), partition, local, before);
+                        of(
+                                new LoggedCommand(entry.lsn(), tracked.change()),
+                                partition,
+                                local,
+                                before);
                 yield change.with(partition, tracked);
             }
             case Command.Prepared prepared -> {
@@ -187,7 +194,7 @@ record EntryEffects(
                         finished.change().isEmpty()
                                 ? withoutWrites(before)
                                 : of(
-                                        new Entry(entry.lsn(), finished.change().get()),
+                                        new LoggedCommand(entry.lsn(), finished.change().get()),
                                         partition,
                                         local,
                                         before);
@@ -198,10 +205,10 @@ record EntryEffects(
             case Command.ExpiriesChanged changed ->
                     new EntryEffects(List.of(), rows(group, changed), List.of(), List.of(), before);
             case Command.RecordsTruncated(long upToLsn, long upToBytes) ->
-                    trimmed(group, before, before.truncated(upToLsn, upToBytes));
+                    truncated(group, before, before.truncated(upToLsn, upToBytes));
             case Command.RecordsInLog _ -> withoutWrites(before.inLogAbove(entry.lsn()));
-            case Command.SplitOff made ->
-                    changingState(made, SplitRows.ofParent(made, partition), before);
+            case Command.SplitOff split ->
+                    changingState(split, SplitRows.ofParent(split, partition), before);
             case Command.SplitDeclined declined -> changingState(declined, List.of(), before);
             case Command.Scrubbed scrubbed -> changingState(scrubbed, List.of(), before);
             case Command.TimestampsBounded bounded -> changingState(bounded, List.of(), before);
@@ -224,7 +231,7 @@ record EntryEffects(
     }
 
     private static EntryEffects ofCollection(
-            Entry entry,
+            LoggedCommand entry,
             Command.CollectionChanges command,
             ReplicaDescriptor partition,
             LocalIndexes local,
@@ -248,26 +255,26 @@ record EntryEffects(
             EncodedCommand encoded,
             ChangeRecords before) {
         GroupId group = partition.group();
-        TableMetadata catalog = defined.metadata();
+        TableMetadata metadata = defined.metadata();
         StoreWrite row = new StoreWrite.Put(StoreKey.metadata(group), SealedRow.of(encoded));
-        TableSettings.TimeToLive timeToLive = catalog.definition().timeToLive();
-        boolean expiresNoMore = timeToLive != null && !timeToLive.enabled();
-        List<RangeDelete> forgotten = new ArrayList<>();
+        TableSettings.TimeToLive timeToLive = metadata.definition().timeToLive();
+        boolean isTtlDisabled = timeToLive != null && !timeToLive.enabled();
+        List<RangeDelete> deletes = new ArrayList<>();
         if (defined.dropsTombstones()) {
             Invariants.check(
-                    catalog.definition().global() == null, "a global table keeps its tombstones");
-            forgotten.add(
+                    metadata.definition().global() == null, "a global table keeps its tombstones");
+            deletes.add(
                     new RangeDelete(
                             StoreKey.itemsOf(
                                     StoreKey.tombstones(partition.tableId()), partition.range())));
         }
-        if (expiresNoMore) {
-            forgotten.add(new RangeDelete(StoreKey.allExpiries(group)));
+        if (isTtlDisabled) {
+            deletes.add(new RangeDelete(StoreKey.allExpiries(group)));
         }
         return new EntryEffects(
                 List.of(),
                 List.of(row),
-                forgotten,
+                deletes,
                 0,
                 0,
                 before.withOwnRows(),
@@ -277,9 +284,9 @@ record EntryEffects(
 
     private static EntryEffects purged(
             ReplicaDescriptor partition, Command.TombstonePurged purged, ChangeRecords before) {
-        StoreWrite gone = new StoreWrite.Delete(tombstoneKey(partition, purged.key()));
+        StoreWrite delete = new StoreWrite.Delete(tombstoneKey(partition, purged.key()));
         return new EntryEffects(
-                List.of(gone), List.of(), List.of(), 0, purged.micros(), before, null, null);
+                List.of(delete), List.of(), List.of(), 0, purged.micros(), before, null, null);
     }
 
     private static byte[] tombstoneKey(ReplicaDescriptor partition, PlacementKey key) {
@@ -295,12 +302,13 @@ record EntryEffects(
      * Row by row, also where an entry has none: a store that has many ranges deleted reads slowly
      * after each write.
      */
-    private static EntryEffects trimmed(GroupId group, ChangeRecords before, ChangeRecords after) {
+    private static EntryEffects truncated(
+            GroupId group, ChangeRecords before, ChangeRecords after) {
         long first = before.truncatedLsn() + 1;
         long last = Math.min(after.truncatedLsn(), after.rowsToLsn());
-        if (last - first >= ROWS_TRIMMED_MAX) {
-            RangeDelete gone = new RangeDelete(StoreKey.changes(group, first - 1, last));
-            return new EntryEffects(List.of(), List.of(), List.of(gone), List.of(), after);
+        if (last - first >= ROW_DELETES_MAX) {
+            RangeDelete delete = new RangeDelete(StoreKey.changes(group, first - 1, last));
+            return new EntryEffects(List.of(), List.of(), List.of(delete), List.of(), after);
         }
         List<StoreWrite> rows = new ArrayList<>();
         for (long lsn = first; lsn <= last; lsn++) {
@@ -320,7 +328,7 @@ record EntryEffects(
                 Math.max(maxDeleteMicros, deletedMicros),
                 records,
                 tracked,
-                ofState);
+                stateCommand);
     }
 
     /** The same with what follows for the stream, for expiry, and for other regions. */
@@ -338,14 +346,21 @@ record EntryEffects(
             }
         }
         List<StoreWrite> single = items;
-        Tombstone left = change.stamp().isPresent() ? change.stamp().get().tombstone() : null;
-        if (left != null) {
+        Tombstone tombstone = change.stamp().isPresent() ? change.stamp().get().tombstone() : null;
+        if (tombstone != null) {
             PlacementKey key = StoreKey.placementKey(items.getFirst().key());
             single = new ArrayList<>(items);
-            single.add(new StoreWrite.Put(tombstoneKey(partition, key), left.toRow()));
+            single.add(new StoreWrite.Put(tombstoneKey(partition, key), tombstone.toRow()));
         }
         return new EntryEffects(
-                single, all, rangeDeletes, maxPutMicros, maxDeleteMicros, records, change, ofState);
+                single,
+                all,
+                rangeDeletes,
+                maxPutMicros,
+                maxDeleteMicros,
+                records,
+                change,
+                stateCommand);
     }
 
     private static List<StoreWrite> rows(GroupId group, Command.ExpiriesChanged changed) {
@@ -365,10 +380,11 @@ record EntryEffects(
     }
 
     private static StoreWrite putExpiry(GroupId group, long seconds, PlacementKey key) {
-        return new StoreWrite.Put(StoreKey.expiry(group, seconds, key), SealedRow.of(NOTHING_MORE));
+        return new StoreWrite.Put(StoreKey.expiry(group, seconds, key), SealedRow.of(EMPTY_VALUE));
     }
 
-    private static List<StoreWrite> recordRow(GroupId group, Entry entry, ChangeRecords after) {
+    private static List<StoreWrite> recordRow(
+            GroupId group, LoggedCommand entry, ChangeRecords after) {
         if (after.areInLog()) {
             return List.of();
         }
@@ -383,15 +399,16 @@ record EntryEffects(
 
     /** Returns whether the entry makes or declines a split. */
     boolean decidesSplit() {
-        return ofState instanceof Command.SplitOff || ofState instanceof Command.SplitDeclined;
+        return stateCommand instanceof Command.SplitOff
+                || stateCommand instanceof Command.SplitDeclined;
     }
 
     boolean dropsTombstones() {
-        return ofState instanceof Command.TableDefined;
+        return stateCommand instanceof Command.TableDefined;
     }
 
     boolean isOfScrub() {
-        return ofState instanceof Command.Scrubbed;
+        return stateCommand instanceof Command.Scrubbed;
     }
 
     /** Whether a stream of the table tells of the entry. */

@@ -30,18 +30,18 @@ final class ExpiryCursor {
     private long addedSeconds = Long.MAX_VALUE;
 
     /** Times that are committed, and not yet in the store. */
-    private final ArrayDeque<Added> committed = new ArrayDeque<>();
+    private final ArrayDeque<AddedTime> committed = new ArrayDeque<>();
 
-    private record Added(long lsn, long seconds) {}
+    private record AddedTime(long lsn, long seconds) {}
 
     /** An item expires at a time, in seconds since 1970, from this entry on. */
     void committed(long lsn, long seconds) {
-        committed.add(new Added(lsn, seconds));
+        committed.add(new AddedTime(lsn, seconds));
     }
 
     /** The store has the log up to here. */
     void applied(long lsn) {
-        Added first = committed.peek();
+        AddedTime first = committed.peek();
         while (first != null && first.lsn() <= lsn) {
             addedSeconds = Math.min(addedSeconds, first.seconds());
             committed.remove();
@@ -62,9 +62,9 @@ final class ExpiryCursor {
         }
         backTo(Math.min(addedSeconds, nowSeconds)); // The clock may have gone back.
         addedSeconds = Long.MAX_VALUE;
-        long eldestSeconds = ExpiryRule.eldestSeconds(nowSeconds);
-        if (next.seconds() < eldestSeconds) {
-            next = new Expiry(eldestSeconds, PlacementKey.FIRST);
+        long oldestSeconds = ExpiryRule.oldestSeconds(nowSeconds);
+        if (next.seconds() < oldestSeconds) {
+            next = new Expiry(oldestSeconds, PlacementKey.FIRST);
         }
         toSeconds = nowSeconds;
         return StoreKey.expiries(group, next, toSeconds);

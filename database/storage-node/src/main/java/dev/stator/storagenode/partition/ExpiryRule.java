@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param attributeName on the top level of an item
  */
 record ExpiryRule(String attributeName) {
-    private static final long YEARS_IN_DAYS = 5 * 365;
-    private static final long MAX_AGE_SECONDS = TimeUnit.DAYS.toSeconds(YEARS_IN_DAYS);
+    private static final long MAX_AGE_DAYS = 5 * 365;
+    private static final long MAX_AGE_SECONDS = TimeUnit.DAYS.toSeconds(MAX_AGE_DAYS);
 
     /** Far above every time that can pass. */
     private static final BigDecimal MAX_SECONDS = BigDecimal.valueOf(Long.MAX_VALUE >> 1);
@@ -38,11 +38,11 @@ record ExpiryRule(String attributeName) {
 
     boolean isExpired(Item item, long nowSeconds) {
         long seconds = secondsOf(item);
-        return seconds >= eldestSeconds(nowSeconds) && seconds < nowSeconds;
+        return seconds >= oldestSeconds(nowSeconds) && seconds < nowSeconds;
     }
 
     /** What expired before this time stays. */
-    static long eldestSeconds(long nowSeconds) {
+    static long oldestSeconds(long nowSeconds) {
         return Math.max(1, nowSeconds - MAX_AGE_SECONDS);
     }
 }

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Evaluates the deletes that {@link Expiry} submits. An item is deleted only if its newest image
- * has expired, so a write that has moved the time meanwhile wins. In that case only the outdated
- * expiry time is removed from the store.
+ * Evaluates the deletes that {@link ExpiryWorker} submits. An item is deleted only if its newest
+ * image has expired, so a write that has moved the time meanwhile wins. In that case only the
+ * outdated expiry time is removed from the store.
  */
 final class ExpiryWrites {
     private final PartitionHost host;
     private final TableRules rules;
-    private final Versions versions;
+    private final ItemVersions versions;
     private final PreparedItems prepared;
     private final KeyQueues queues;
     private final ProposedWrites proposed;
@@ -43,10 +43,10 @@ final class ExpiryWrites {
                 && rules.isExpired(before.item(), host.wallClockMillis())
                 && versions.mayExpire(before)) {
             Written answer = new Written(Optional.empty(), Optional.empty(), before.sizeBytes(), 0);
-            itemWrites.propose(queue, caller, new Evaluated.Changed(null, 0, answer), expire);
+            itemWrites.propose(queue, caller, new WriteOutcome.Changed(null, 0, answer), expire);
         } else if (rules.expiresAt(before, expire.seconds())) {
             // The clock went back, or the item was kept. A later look finds it again.
-            queues.answerUnchanged(queue, caller, Evaluated.NOTHING_THERE.answer());
+            queues.answerUnchanged(queue, caller, WriteOutcome.NO_ITEM.answer());
         } else {
             Command.Expiry outdated = new Command.Expiry(expire.seconds(), queue.key());
             byte[] command =

@@ -35,7 +35,7 @@ public final class ItemCache {
     /**
      * Given for each item that leaves: where all have been used, none of them costs a long walk.
      */
-    private static final int CHANCES_MAX = 32;
+    private static final int SECOND_CHANCES_MAX = 32;
 
     /**
      * A full cache takes one of so many items. An item that is used often soon gets in, and a large
@@ -56,7 +56,7 @@ public final class ItemCache {
     /**
      * The others, in the order in which they came. Their values are those of the store's batches.
      */
-    private final Queue<Image> passing = new ArrayDeque<>();
+    private final Queue<Image> unadmitted = new ArrayDeque<>();
 
     /** What the values lie in: the only references that change with each write. */
     final ArraySlots arrays = new ArraySlots();
@@ -67,7 +67,7 @@ public final class ItemCache {
     private long offeredWhileFull;
 
     /** Never iterated. */
-    private final Set<Owner> forgotten = new HashSet<>();
+    private final Set<Owner> closedOwners = new HashSet<>();
 
     /** The partition that an image belongs to. */
     interface Owner {
@@ -87,7 +87,7 @@ public final class ItemCache {
          * Of what the value lies in, and little else does, so that its whole length is counted;
          * empty where there is no such item.
          */
-        private final int slot = arrays.take();
+        private final int slot = arrays.allocate();
 
         private int from;
         private int length;
@@ -165,7 +165,7 @@ public final class ItemCache {
         if (known == null
                 || known.inStore()) { // Else it is a child's, and this a late read of its parent.
             put(known == null ? add(key, owner, true) : use(known, owner), lsn, value);
-            trim();
+            evict();
         }
     }
 
@@ -180,7 +180,7 @@ public final class ItemCache {
         if (admitted) {
             admit(image);
         } else {
-            passing.add(image);
+            unadmitted.add(image);
         }
         return image;
     }
@@ -209,30 +209,30 @@ public final class ItemCache {
      * Forgets what has not been used for longest, until the rest has room, or the next to go is
      * still on its way to the store.
      */
-    void trim() {
-        trimPassing();
-        int chances = CHANCES_MAX;
+    void evict() {
+        evictUnadmitted();
+        int chances = SECOND_CHANCES_MAX;
         while (bytes > bytesMax) {
-            Image eldest = byAge.peek();
-            if (eldest == null) {
+            Image oldest = byAge.peek();
+            if (oldest == null) {
                 return;
             }
-            if (eldest.used && chances > 0) {
+            if (oldest.used && chances > 0) {
                 chances--;
-                eldest.used = false;
+                oldest.used = false;
                 byAge.add(byAge.remove());
-            } else if (eldest.inStore()) {
-                chances = CHANCES_MAX;
+            } else if (oldest.inStore()) {
+                chances = SECOND_CHANCES_MAX;
                 byAge.remove();
-                removed(eldest);
+                removed(oldest);
             } else {
                 return;
             }
         }
     }
 
-    private void trimPassing() {
-        for (Image next = passing.peek(); next != null; next = passing.peek()) {
+    private void evictUnadmitted() {
+        for (Image next = unadmitted.peek(); next != null; next = unadmitted.peek()) {
             if (next.used) {
                 admit(next);
             } else if (next.inStore()) {
@@ -240,7 +240,7 @@ public final class ItemCache {
             } else {
                 return;
             }
-            passing.remove();
+            unadmitted.remove();
         }
     }
 
@@ -251,24 +251,26 @@ public final class ItemCache {
     }
 
     /** Forgets at once those items of a partition that the store has. */
-    void forgetStored(Owner owner) {
+    void evictStored(Owner owner) {
         removeIf(image -> image.owner.equals(owner) && image.inStore());
     }
 
-    /** All of a partition is to go with the next {@link #sweep}, on its way to the store or not. */
-    void forget(Owner owner) {
-        forgotten.add(owner);
+    /**
+     * All of a partition is to go with the next {@link #cleanUp}, on its way to the store or not.
+     */
+    void evictLater(Owner owner) {
+        closedOwners.add(owner);
     }
 
     /**
      * One walk for all partitions that have gone since the last one: a table may have thousands.
      */
-    public void sweep() {
-        if (forgotten.isEmpty()) {
+    public void cleanUp() {
+        if (closedOwners.isEmpty()) {
             return;
         }
-        removeIf(image -> forgotten.contains(image.owner));
-        forgotten.clear();
+        removeIf(image -> closedOwners.contains(image.owner));
+        closedOwners.clear();
     }
 
     private void removeIf(Predicate<Image> isGone) {
@@ -281,6 +283,6 @@ public final class ItemCache {
                     return gone;
                 };
         byAge.removeIf(removes);
-        passing.removeIf(removes);
+        unadmitted.removeIf(removes);
     }
 }

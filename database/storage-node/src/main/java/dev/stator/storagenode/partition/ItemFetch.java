@@ -104,12 +104,12 @@ final class ItemFetch {
                 then.accept(page.get());
                 return;
             }
-            ask();
+            fetchNext();
         }
         advancing = false;
     }
 
-    private void ask() {
+    private void fetchNext() {
         int size = Math.min(FETCHES_MAX, entries.items().size() - next);
         outstanding = size;
         for (int i = 0; i < size; i++) {

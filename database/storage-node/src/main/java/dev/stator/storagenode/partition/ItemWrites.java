@@ -25,7 +25,7 @@ import java.util.Optional;
  *
  * <p>Where the table has local secondary indexes, a write is evaluated on the size of its item
  * collection as well, see {@link CollectionSizes}. In a global table it is evaluated on the key's
- * version, see {@link Versions}.
+ * version, see {@link ItemVersions}.
  *
  * <p>A write has an entry of its own, except within {@link #proposeTogether}. There, writes that
  * need nothing but their change in the log join a {@link SharedEntry}. That entry is empty again
@@ -35,7 +35,7 @@ final class ItemWrites {
     private final PartitionHost host;
     private final TableRules rules;
     private final Timestamps timestamps;
-    private final Versions versions;
+    private final ItemVersions versions;
     private final CollectionSizes collections;
     private final PreparedItems prepared;
     private final KeyQueues queues;
@@ -62,48 +62,48 @@ final class ItemWrites {
             return;
         }
         if (write.change() instanceof PartitionRequest.Change.Load && timestamps.hasDeleted()) {
-            queues.answerUnchanged(queue, caller, Evaluated.LATE_LOAD);
+            queues.answerUnchanged(queue, caller, WriteOutcome.LATE_LOAD);
             return;
         }
         if (queue.isUnread() && write.change() instanceof PartitionRequest.Change.Delete) {
-            propose(queue, caller, Evaluated.BLIND_DELETE, write);
+            propose(queue, caller, WriteOutcome.BLIND_DELETE, write);
             return;
         }
         if (write.change() instanceof PartitionRequest.Change.Purge(Version version)) {
             purge(queue, caller, version);
             return;
         }
-        switch (Evaluated.guarded(host, caller, () -> versions.evaluate(queue, write))) {
-            case Evaluated.Unchanged(Served answer) ->
+        switch (WriteOutcome.guarded(host, caller, () -> versions.evaluate(queue, write))) {
+            case WriteOutcome.Unchanged(Served answer) ->
                     queues.answerUnchanged(queue, caller, answer);
-            case Evaluated.Changed changed -> propose(queue, caller, changed, write);
+            case WriteOutcome.Changed changed -> propose(queue, caller, changed, write);
             case null -> {}
         }
     }
 
     private void purge(KeyQueue queue, Caller caller, Version version) {
         if (!versions.isPurgeable(queue, version)) {
-            queues.answerUnchanged(queue, caller, Versions.OUTDATED);
+            queues.answerUnchanged(queue, caller, ItemVersions.OUTDATED);
             return;
         }
         byte[] command =
                 CommandCodec.encode(new Command.TombstonePurged(queue.key(), version.micros()));
-        if (proposed.propose(queue, caller, command, Evaluated.NOTHING_THERE.answer()) != null) {
+        if (proposed.propose(queue, caller, command, WriteOutcome.NO_ITEM.answer()) != null) {
             queue.tombstone(null);
             timestamps.deleted(version.micros());
         }
     }
 
     /** Gives an evaluated change its timestamp and proposes it, unless it is too large. */
-    void propose(KeyQueue queue, Caller caller, Evaluated.Changed changed, OnItem<?> cause) {
+    void propose(KeyQueue queue, Caller caller, WriteOutcome.Changed changed, OnItem<?> cause) {
         long timestamp = timestamps.next(queue.timestampBoundMicros());
         VersionStamp stamp = versions.stampOf(queue, cause, timestamp, changed.after() == null);
         StoredItem image = versions.stamped(changed.image(timestamp), stamp);
-        TimeRecord dating = timestamps.datingOfWrite(timestamp);
+        TimeRecord timeRecord = timestamps.timeRecordOfWrite(timestamp);
         boolean isAlone = queue.newest() == null && queue.waitingCount() == 0;
-        if (isFlushing && isAlone && rules.isPlain() && !dating.isPresent()) {
+        if (isFlushing && isAlone && rules.isPlain() && !timeRecord.isPresent()) {
             share(
-                    new SharedEntry.Member(
+                    new SharedEntry.BatchedWrite(
                             queue,
                             caller,
                             queue.changeTo(image, timestamp),
@@ -115,16 +115,16 @@ final class ItemWrites {
         if (effect.isPresent()
                 && !cause.isOfReplication()
                 && collections.isTooLarge(queue, effect.get())) {
-            queues.answerUnchanged(queue, caller, Evaluated.collectionTooLarge(queue.image()));
+            queues.answerUnchanged(queue, caller, WriteOutcome.collectionTooLarge(queue.image()));
             return;
         }
         IndexEffects effects = new IndexEffects(rules.indexUnits(queue.image(), image), effect);
         Change change = queue.changeTo(image, timestamp);
         byte[] command =
                 rules.command(change, queue.image(), effects, cause instanceof Expire, stamp);
-        command = CommandCodec.withTimeRecord(command, dating);
-        if (command.length > Bounds.commandBytesMax(cause.isOfReplication())) {
-            queues.answerUnchanged(queue, caller, Evaluated.tooLargeToStore(queue.image()));
+        command = CommandCodec.withTimeRecord(command, timeRecord);
+        if (command.length > PartitionLimits.commandBytesMax(cause.isOfReplication())) {
+            queues.answerUnchanged(queue, caller, WriteOutcome.tooLargeToStore(queue.image()));
             return;
         }
         Written answer = changed.answer().withIndexes(effects.units());
@@ -154,32 +154,32 @@ final class ItemWrites {
         return shared.endsWith(queue);
     }
 
-    private void share(SharedEntry.Member member) {
-        if (!shared.hasRoomFor(member)) {
+    private void share(SharedEntry.BatchedWrite batched) {
+        if (!shared.fits(batched)) {
             proposeShared();
         }
-        shared.add(member);
+        shared.add(batched);
     }
 
     private void proposeShared() {
-        List<SharedEntry.Member> members = shared.take();
-        if (members.isEmpty()) {
+        List<SharedEntry.BatchedWrite> batch = shared.take();
+        if (batch.isEmpty()) {
             return;
         }
-        byte[] command = SharedEntry.commandOf(members);
+        byte[] command = SharedEntry.commandOf(batch);
         boolean isFull = proposed.isFull();
-        boolean isTaken = !isFull && proposed.propose(command);
-        for (SharedEntry.Member member : members) {
-            if (!isTaken) {
-                queues.close(member.queue());
+        boolean isProposed = !isFull && proposed.propose(command);
+        for (SharedEntry.BatchedWrite batched : batch) {
+            if (!isProposed) {
+                queues.close(batched.queue());
                 host.answer(
-                        member.caller(), isFull ? Refusals.TOO_MANY_PENDING : host.notProposed());
+                        batched.caller(), isFull ? Refusals.TOO_MANY_PENDING : host.notProposed());
             } else {
                 PendingWrite write =
-                        proposed.add(member.queue(), command, member.caller(), member.answer());
-                write.changesAt(member.timestampMicros());
-                StoredItem image = member.change() instanceof Change.Put put ? put.item() : null;
-                proposed.changed(write, image, member.timestampMicros(), Optional.empty(), null);
+                        proposed.add(batched.queue(), command, batched.caller(), batched.answer());
+                write.changesAt(batched.timestampMicros());
+                StoredItem image = batched.change() instanceof Change.Put put ? put.item() : null;
+                proposed.changed(write, image, batched.timestampMicros(), Optional.empty(), null);
             }
         }
     }

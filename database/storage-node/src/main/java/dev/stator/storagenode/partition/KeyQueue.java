@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyQueue {
     private final PlacementKey key;
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(2);
+    private final ArrayDeque<WaitingWrite> waiting = new ArrayDeque<>(2);
     private boolean reading = true;
     private boolean abandoned;
     private @Nullable StoredItem image;
@@ -35,10 +35,10 @@ final class KeyQueue {
     private long unreadBoundMicros = Long.MIN_VALUE;
 
     /** A write that waits for the item to be read. */
-    record Waiting(Caller caller, OnItem<?> request) {}
+    record WaitingWrite(Caller caller, OnItem<?> request) {}
 
     /** Null where the table has no local secondary indexes. */
-    private CollectionSizes.@Nullable Collection collection;
+    private CollectionSizes.@Nullable ItemCollection collection;
 
     KeyQueue(PlacementKey key) {
         this.key = key;
@@ -48,11 +48,11 @@ final class KeyQueue {
         return key;
     }
 
-    void joined(CollectionSizes.Collection itsCollection) {
+    void joined(CollectionSizes.ItemCollection itsCollection) {
         collection = itsCollection;
     }
 
-    CollectionSizes.@Nullable Collection collection() {
+    CollectionSizes.@Nullable ItemCollection collection() {
         return collection;
     }
 
@@ -62,7 +62,7 @@ final class KeyQueue {
 
     void await(Caller caller, OnItem<?> request) {
         Invariants.check(reading, "a write waits for nothing");
-        waiting.add(new Waiting(caller, request));
+        waiting.add(new WaitingWrite(caller, request));
     }
 
     int waitingCount() {
@@ -70,11 +70,11 @@ final class KeyQueue {
     }
 
     /** Returns the write that has waited longest. */
-    Waiting firstWaiting() {
+    WaitingWrite firstWaiting() {
         return waiting.element();
     }
 
-    @Nullable Waiting nextWaiting() {
+    @Nullable WaitingWrite nextWaiting() {
         return waiting.poll();
     }
 

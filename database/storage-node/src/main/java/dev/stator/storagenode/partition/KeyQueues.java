@@ -49,8 +49,9 @@ final class KeyQueues {
 
     /** Returns whether no more writes may wait in this queue or, for null, in a new one. */
     boolean isFull(@Nullable KeyQueue queue) {
-        return waitingCount >= Bounds.WAITING_WRITES_MAX
-                || (queue != null && queue.waitingCount() >= Bounds.WAITING_WRITES_PER_KEY_MAX);
+        return waitingCount >= PartitionLimits.WAITING_WRITES_MAX
+                || (queue != null
+                        && queue.waitingCount() >= PartitionLimits.WAITING_WRITES_PER_KEY_MAX);
     }
 
     KeyQueue open(PlacementKey key) {
@@ -66,8 +67,8 @@ final class KeyQueues {
     }
 
     /** Removes and returns the write that has waited longest, or null if none waits. */
-    KeyQueue.@Nullable Waiting nextWaiting(KeyQueue queue) {
-        KeyQueue.Waiting next = queue.nextWaiting();
+    KeyQueue.@Nullable WaitingWrite nextWaiting(KeyQueue queue) {
+        KeyQueue.WaitingWrite next = queue.nextWaiting();
         if (next != null) {
             waitingCount--;
         }
@@ -77,7 +78,7 @@ final class KeyQueues {
     /** Nothing is under way for the key any more. */
     void close(KeyQueue queue) {
         keys.remove(queue.key());
-        CollectionSizes.Collection collection = queue.collection();
+        CollectionSizes.ItemCollection collection = queue.collection();
         if (collection != null) {
             collections.leave(collection);
         }
@@ -93,7 +94,7 @@ final class KeyQueues {
 
     /** Answers a write that changes nothing, as soon as what it has seen is committed. */
     void answerUnchanged(KeyQueue queue, Caller caller, Served unchanged) {
-        CollectionSizes.Collection collection = queue.collection();
+        CollectionSizes.ItemCollection collection = queue.collection();
         Served answer =
                 collection != null && unchanged instanceof Written written
                         ? written.inCollectionOf(collection.bytes())
@@ -101,7 +102,7 @@ final class KeyQueues {
         PendingWrite basis = collection == null ? queue.newest() : collection.newest();
         if (basis == null || basis.committed()) {
             host.answer(caller, answer);
-        } else if (waitingCount >= Bounds.WAITING_WRITES_MAX) {
+        } else if (waitingCount >= PartitionLimits.WAITING_WRITES_MAX) {
             host.answer(caller, Refusals.TOO_MANY_WAITING);
         } else {
             waitingCount++;
@@ -112,8 +113,8 @@ final class KeyQueues {
     /** Answers a committed write, and the writes that depend on it. */
     void committed(PendingWrite write) {
         answer(write);
-        if (write.key().newest() == write) {
-            close(write.key());
+        if (write.queue().newest() == write) {
+            close(write.queue());
         }
     }
 
@@ -157,7 +158,7 @@ final class KeyQueues {
     }
 
     private void answerWaiting(KeyQueue queue, PartitionResponse response) {
-        KeyQueue.Waiting next = nextWaiting(queue);
+        KeyQueue.WaitingWrite next = nextWaiting(queue);
         while (next != null) {
             host.answer(next.caller(), response);
             next = nextWaiting(queue);

@@ -15,18 +15,18 @@ import java.util.function.Consumer;
  */
 final class LeadershipLoader {
     private final PartitionHost host;
-    private final Serving serving;
+    private final ServingState serving;
     private final CommittedState committed;
     private final Consumer<LeadershipRows> loaded;
 
     private boolean readsRows;
 
     /** Rises whenever a leadership begins or ends. */
-    private long term;
+    private long generation;
 
     LeadershipLoader(
             PartitionHost host,
-            Serving serving,
+            ServingState serving,
             CommittedState committed,
             Consumer<LeadershipRows> loaded) {
         this.host = host;
@@ -36,18 +36,18 @@ final class LeadershipLoader {
     }
 
     void start() {
-        term++;
+        generation++;
         prepareToLead();
     }
 
     void stop() {
-        term++;
+        generation++;
         readsRows = false;
     }
 
     /** Begins to read the rows, if this replica needs them and the store is ready. */
     void prepareToLead() {
-        if (serving.knowsRows() || readsRows || !serving.ready()) {
+        if (serving.hasLoadedRows() || readsRows || !serving.ready()) {
             return;
         }
         if (!committed.records().ownRows()) {
@@ -55,7 +55,7 @@ final class LeadershipLoader {
             return;
         }
         readsRows = true;
-        long ofTerm = term;
+        long startedIn = generation;
         LeadershipRows rows = new LeadershipRows();
         StoreRange range = StoreKey.leadershipRowsOf(committed.descriptor().group());
         host.scan(
@@ -66,7 +66,7 @@ final class LeadershipLoader {
                 new PartitionHost.ScanEnd() {
                     @Override
                     public void done() {
-                        if (ofTerm == term) {
+                        if (startedIn == generation) {
                             readsRows = false;
                             finish(rows);
                         }
@@ -74,7 +74,7 @@ final class LeadershipLoader {
 
                     @Override
                     public void damaged() {
-                        if (ofTerm == term) {
+                        if (startedIn == generation) {
                             readRowsAgain();
                         }
                     }
@@ -90,7 +90,7 @@ final class LeadershipLoader {
     }
 
     private void finish(LeadershipRows rows) {
-        PageCollector.Corrupt corrupt = rows.corrupt();
+        PageCollector.CorruptRow corrupt = rows.corrupt();
         if (corrupt != null) {
             host.corrupt(corrupt.key(), corrupt.detail());
             readRowsAgain();

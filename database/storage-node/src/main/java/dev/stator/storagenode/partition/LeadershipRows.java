@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class LeadershipRows implements PartitionHost.Collector {
     private final Map<GroupId, FeedPosition> positions = new TreeMap<>();
     private final List<Command.Prepared> prepared = new ArrayList<>();
-    private @Nullable TableMetadata catalog;
-    private PageCollector.@Nullable Corrupt corrupt;
+    private @Nullable TableMetadata metadata;
+    private PageCollector.@Nullable CorruptRow corrupt;
 
     @Override
     public boolean collect(byte[] key, byte[] value) {
@@ -32,13 +32,13 @@ final class LeadershipRows implements PartitionHost.Collector {
                 prepared.add(preparedIn(value));
             } else if (CommandCodec.decode(SealedRow.open(value))
                     instanceof Command.TableDefined(TableMetadata found, var _)) {
-                catalog = found;
+                metadata = found;
             } else {
                 throw new MalformedEncodingException("not a catalog of indexes");
             }
             return true;
         } catch (MalformedEncodingException e) {
-            corrupt = new PageCollector.Corrupt(key, String.valueOf(e.getMessage()));
+            corrupt = new PageCollector.CorruptRow(key, String.valueOf(e.getMessage()));
             return false;
         }
     }
@@ -58,12 +58,12 @@ final class LeadershipRows implements PartitionHost.Collector {
         return positions;
     }
 
-    @Nullable TableMetadata catalog() {
-        return catalog;
+    @Nullable TableMetadata metadata() {
+        return metadata;
     }
 
     /** Null where everything read was sound. */
-    PageCollector.@Nullable Corrupt corrupt() {
+    PageCollector.@Nullable CorruptRow corrupt() {
         return corrupt;
     }
 }

@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
 final class LocalIndexes {
     private final long tableId;
     private final Optional<TableSchema> schema;
-    private final List<Local> indexes = new ArrayList<>();
+    private final List<NamedIndex> indexes = new ArrayList<>();
     private final SequencedSet<String> keyNames = new LinkedHashSet<>();
 
-    private record Local(String name, IndexEntries entries) {}
+    private record NamedIndex(String name, IndexEntries entries) {}
 
     LocalIndexes(ReplicaDescriptor partition) {
         tableId = partition.tableId();
@@ -50,7 +50,7 @@ final class LocalIndexes {
         if (schema.isPresent()) {
             for (SecondaryIndex.Local index : schema.get().localIndexes()) {
                 IndexEntries entries = new IndexEntries(schema.get().key(), index);
-                indexes.add(new Local(index.name(), entries));
+                indexes.add(new NamedIndex(index.name(), entries));
                 keyNames.addAll(entries.keyNames());
             }
         }
@@ -80,9 +80,9 @@ final class LocalIndexes {
 
     /** What stands before the entries of an index in store keys; empty where there is none such. */
     OptionalLong storePrefix(String index) {
-        for (int place = 0; place < indexes.size(); place++) {
-            if (indexes.get(place).name().equals(index)) {
-                return OptionalLong.of(StoreKey.localIndex(tableId, place));
+        for (int ordinal = 0; ordinal < indexes.size(); ordinal++) {
+            if (indexes.get(ordinal).name().equals(index)) {
+                return OptionalLong.of(StoreKey.localIndex(tableId, ordinal));
             }
         }
         return OptionalLong.empty();
@@ -90,7 +90,7 @@ final class LocalIndexes {
 
     /** Where an item's entry stands in an index; empty where it has none. */
     Optional<PlacementKey> placementOf(String index, Item item) {
-        for (Local local : indexes) {
+        for (NamedIndex local : indexes) {
             if (local.name().equals(index)) {
                 return local.entries().placementOf(item);
             }
@@ -119,13 +119,13 @@ final class LocalIndexes {
             @Nullable StoredItem before, @Nullable StoredItem after, long collectionBytes) {
         long bytes = collectionBytes + sizeOf(after) - sizeOf(before);
         int touched = 0;
-        for (int place = 0; place < indexes.size(); place++) {
-            IndexEntries index = indexes.get(place).entries();
-            Optional<IndexEntry> was = entryOf(index, before);
-            Optional<IndexEntry> is = entryOf(index, after);
-            if (!was.equals(is)) {
-                touched |= 1 << place;
-                bytes += sizeOf(is) - sizeOf(was);
+        for (int ordinal = 0; ordinal < indexes.size(); ordinal++) {
+            IndexEntries index = indexes.get(ordinal).entries();
+            Optional<IndexEntry> oldEntry = entryOf(index, before);
+            Optional<IndexEntry> newEntry = entryOf(index, after);
+            if (!oldEntry.equals(newEntry)) {
+                touched |= 1 << ordinal;
+                bytes += sizeOf(newEntry) - sizeOf(oldEntry);
             }
         }
         return new CollectionEffect(bytes, touched);
@@ -165,31 +165,31 @@ final class LocalIndexes {
         for (int i = 0; i < changes.size(); i++) {
             Optional<Item> before = command.changes().before().get(i);
             CollectionEffect effect = command.effects().get(i);
-            for (int place = 0; place < indexes.size(); place++) {
-                if ((effect.touchedIndexes() & 1 << place) != 0) {
-                    addEntry(place, before, changes.get(i), writes);
+            for (int ordinal = 0; ordinal < indexes.size(); ordinal++) {
+                if ((effect.touchedIndexes() & 1 << ordinal) != 0) {
+                    addEntry(ordinal, before, changes.get(i), writes);
                 }
             }
         }
         return writes;
     }
 
-    private void addEntry(int place, Optional<Item> before, Change change, List<StoreWrite> to) {
-        IndexEntries index = indexes.get(place).entries();
-        long prefix = StoreKey.localIndex(tableId, place);
-        Optional<PlacementKey> was = before.flatMap(index::placementOf);
-        Optional<IndexEntry> is =
+    private void addEntry(int ordinal, Optional<Item> before, Change change, List<StoreWrite> to) {
+        IndexEntries index = indexes.get(ordinal).entries();
+        long prefix = StoreKey.localIndex(tableId, ordinal);
+        Optional<PlacementKey> oldKey = before.flatMap(index::placementOf);
+        Optional<IndexEntry> newEntry =
                 change instanceof Change.Put put ? index.of(put.item().item()) : Optional.empty();
-        if (was.isPresent() && !was.equals(is.map(IndexEntry::key))) {
-            to.add(new StoreWrite.Delete(StoreKey.of(prefix, was.get())));
+        if (oldKey.isPresent() && !oldKey.equals(newEntry.map(IndexEntry::key))) {
+            to.add(new StoreWrite.Delete(StoreKey.of(prefix, oldKey.get())));
         }
-        if (is.isPresent() && change instanceof Change.Put put) {
+        if (newEntry.isPresent() && change instanceof Change.Put put) {
             StoredItem stored =
                     StoredItem.of(
-                            is.get().projected(),
+                            newEntry.get().projected(),
                             put.item().timestampMicros(),
-                            is.get().sizeBytes());
-            to.add(new StoreWrite.Put(StoreKey.of(prefix, is.get().key()), stored.bytes()));
+                            newEntry.get().sizeBytes());
+            to.add(new StoreWrite.Put(StoreKey.of(prefix, newEntry.get().key()), stored.bytes()));
         }
     }
 }

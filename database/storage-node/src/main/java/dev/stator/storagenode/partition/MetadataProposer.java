@@ -15,16 +15,17 @@ import java.util.Optional;
  * this replica cannot propose at once is dropped, and its caller retries.
  */
 public final class MetadataProposer {
-    private final Serving serving;
-    private final OwnCommands ownCommands;
+    private final ServingState serving;
+    private final InternalCommands commands;
     private final TableRules rules;
     private final Writes writes;
 
     private boolean changesRecords;
 
-    MetadataProposer(Serving serving, OwnCommands ownCommands, TableRules rules, Writes writes) {
+    MetadataProposer(
+            ServingState serving, InternalCommands commands, TableRules rules, Writes writes) {
         this.serving = serving;
-        this.ownCommands = ownCommands;
+        this.commands = commands;
         this.rules = rules;
         this.writes = writes;
     }
@@ -33,22 +34,22 @@ public final class MetadataProposer {
      * Takes over what the table is like.
      *
      * @param version of the table's record that says so
-     * @param known called when the partition knows them, or a later version; not where it cannot
+     * @param then called when the partition knows them, or a later version; not where it cannot
      *     take them now
      */
-    public void defineTable(long version, TableDefinition definition, Runnable known) {
-        if (!serving.servesAll() || !rules.settled()) {
+    public void defineTable(long version, TableDefinition definition, Runnable then) {
+        if (!serving.servesAll() || !rules.isApplied()) {
             return;
         }
-        if (rules.knows(version)) {
-            known.run();
+        if (rules.hasVersion(version)) {
+            then.run();
             return;
         }
         long evaluatedLsn =
                 Math.max(
                         serving.ballotStartLsn(),
-                        Math.max(writes.lastProposedLsn(), ownCommands.lastLsn()));
-        propose(rules.next(version, definition, evaluatedLsn), known);
+                        Math.max(writes.lastProposedLsn(), commands.lastLsn()));
+        propose(rules.next(version, definition, evaluatedLsn), then);
     }
 
     /**
@@ -56,39 +57,39 @@ public final class MetadataProposer {
      *
      * @param shard as auto-admin knows it
      * @param nextLsn what is proposed next has this LSN
-     * @param known called when there is a later shard than that; not where none can be made now
+     * @param then called when there is a later shard than that; not where none can be made now
      */
-    public void endStreamShard(StreamBounds shard, long nextLsn, Runnable known) {
-        if (!serving.servesAll() || !rules.settled()) {
+    public void endStreamShard(StreamBounds shard, long nextLsn, Runnable then) {
+        if (!serving.servesAll() || !rules.isApplied()) {
             return;
         }
         Optional<TableMetadata> next = rules.withStreamShardEnded(shard, nextLsn);
         if (next.isEmpty()) {
-            known.run();
-        } else if (propose(next.get(), known)) {
+            then.run();
+        } else if (propose(next.get(), then)) {
             Invariants.check(
-                    ownCommands.lastLsn() == nextLsn,
+                    commands.lastLsn() == nextLsn,
                     "a shard begins elsewhere than its entry says",
-                    ownCommands.lastLsn(),
+                    commands.lastLsn(),
                     nextLsn);
         }
     }
 
-    private boolean propose(TableMetadata next, Runnable known) {
-        boolean taken =
-                ownCommands.propose(
+    private boolean propose(TableMetadata next, Runnable then) {
+        boolean isProposed =
+                commands.propose(
                         CommandCodec.encode(rules.defining(next)),
-                        new OwnCommands.Outcome() {
+                        new InternalCommands.Callback() {
                             @Override
                             public void applied() {
                                 rules.applied();
-                                known.run();
+                                then.run();
                             }
                         });
-        if (taken) {
+        if (isProposed) {
             rules.proposed(next);
         }
-        return taken;
+        return isProposed;
     }
 
     /**
@@ -100,9 +101,9 @@ public final class MetadataProposer {
             return;
         }
         changesRecords =
-                ownCommands.propose(
+                commands.propose(
                         CommandCodec.encode(command),
-                        new OwnCommands.Outcome() {
+                        new InternalCommands.Callback() {
                             @Override
                             public void committed() {
                                 changesRecords = false;
@@ -113,9 +114,9 @@ public final class MetadataProposer {
     /** Proposes the next state of the scrub. Returns false if the log does not take it now. */
     public boolean proposeScrub(ScrubState next, Runnable committed) {
         return serving.servesAll()
-                && ownCommands.propose(
+                && commands.propose(
                         CommandCodec.encode(new Command.Scrubbed(next)),
-                        new OwnCommands.Outcome() {
+                        new InternalCommands.Callback() {
                             @Override
                             public void committed() {
                                 committed.run();

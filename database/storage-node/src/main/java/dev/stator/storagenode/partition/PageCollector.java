@@ -24,15 +24,15 @@ final class PageCollector implements PartitionHost.Collector {
     private int evaluatedCount;
     private long evaluatedBytes;
     private @Nullable Item lastKey;
-    private @Nullable Corrupt corrupt;
+    private @Nullable CorruptRow corrupt;
     private @Nullable Throwable failure;
 
     /** A value that nobody can have written, where it stands and what is wrong with it. */
-    record Corrupt(byte[] key, String detail) {}
+    record CorruptRow(byte[] key, String detail) {}
 
     PageCollector(Range request) {
         this.request = request;
-        this.maxBytes = Math.min(request.bounds().maxBytes(), Bounds.PAGE_BYTES_MAX);
+        this.maxBytes = Math.min(request.bounds().maxBytes(), PartitionLimits.PAGE_BYTES_MAX);
     }
 
     @Override
@@ -40,7 +40,7 @@ final class PageCollector implements PartitionHost.Collector {
         try {
             return take(StoredItem.parse(value));
         } catch (MalformedEncodingException e) {
-            corrupt = new Corrupt(key, String.valueOf(e.getMessage()));
+            corrupt = new CorruptRow(key, String.valueOf(e.getMessage()));
             return false;
         } catch (RuntimeException | StackOverflowError e) {
             failure = e;
@@ -81,7 +81,7 @@ final class PageCollector implements PartitionHost.Collector {
     }
 
     /** Null where everything read was sound. */
-    @Nullable Corrupt corrupt() {
+    @Nullable CorruptRow corrupt() {
         return corrupt;
     }
 

@@ -57,17 +57,17 @@ import org.jspecify.annotations.Nullable;
  * replica must be stopped.
  */
 public final class Partition {
-    private final Serving serving;
+    private final ServingState serving;
     private final CommittedState committed;
     private final CommittedItems items;
     private final Writes writes;
     private final Reads reads;
     private final StreamReads streamReads;
     private final TimestampBound bound;
-    private final OwnCommands ownCommands;
+    private final InternalCommands commands;
     private final TableRules rules;
-    private final IndexTarget target;
-    private final Expiry expiry;
+    private final FeedReceiver feedReceiver;
+    private final ExpiryWorker expiry;
     private final SplitProposer splitProposer;
     private final MetadataProposer metadata;
     private final RequestDispatcher dispatcher;
@@ -87,22 +87,22 @@ public final class Partition {
             ItemCache cache,
             long appliedLsn,
             byte[] state) {
-        this.serving = new Serving(host, appliedLsn);
+        this.serving = new ServingState(host, appliedLsn);
         this.items = new CommittedItems(cache, host, appliedLsn);
-        this.ownCommands = new OwnCommands(host);
+        this.commands = new InternalCommands(host);
         LocalIndexes local = new LocalIndexes(descriptor);
         this.rules = new TableRules(local);
-        this.target =
-                new IndexTarget(
-                        host, ownCommands, descriptor.range(), key -> host.accessed(key, true));
+        this.feedReceiver =
+                new FeedReceiver(
+                        host, commands, descriptor.range(), key -> host.accessed(key, true));
         this.committed =
                 new CommittedState(descriptor, local, appliedLsn, PartitionState.decode(state));
-        this.bound = new TimestampBound(host, ownCommands, committed::itemKeys, committed.state());
+        this.bound = new TimestampBound(host, commands, committed::itemKeys, committed.state());
         this.writes = new Writes(host, new Writes.Parts(serving, items, rules, bound), descriptor);
         this.reads = new Reads(host, serving, items, local, descriptor);
         this.streamReads = new StreamReads(host, serving, rules);
-        this.expiry = new Expiry(descriptor, host, ownCommands, new Expiring());
-        this.metadata = new MetadataProposer(serving, ownCommands, rules, writes);
+        this.expiry = new ExpiryWorker(descriptor, host, commands, new ExpiryDeletions());
+        this.metadata = new MetadataProposer(serving, commands, rules, writes);
         this.dispatcher =
                 new RequestDispatcher(host, serving, committed, rules, writes, reads, streamReads);
         this.loader = new LeadershipLoader(host, serving, committed, this::beginLeadership);
@@ -111,7 +111,8 @@ public final class Partition {
                         host,
                         committed,
                         metadata,
-                        new SplitProposer.Parts(serving, writes, ownCommands, rules, target),
+                        new SplitProposer.SplitInputs(
+                                serving, writes, commands, rules, feedReceiver),
                         this::handle);
         writes.timestamps().deleted(committed.state().maxDeleteMicros());
         narrow();
@@ -125,15 +126,15 @@ public final class Partition {
     // ---- Requests
 
     /** Takes a request; it is answered exactly once, now or later, through the host. */
-    public void handle(Caller caller, PartitionRequest<?> asked) {
-        if (!splitProposer.holdsBack(caller, asked)) {
-            dispatcher.dispatch(caller, asked);
+    public void handle(Caller caller, PartitionRequest<?> request) {
+        if (!splitProposer.holdsBack(caller, request)) {
+            dispatcher.dispatch(caller, request);
         }
     }
 
     /** Returns whether the read would find nothing now, but may find the next record. */
-    public boolean isQuiet(PartitionRequest.ReadChanges read) {
-        return streamReads.isQuiet(read, committed.lsn());
+    public boolean isCaughtUp(PartitionRequest.ReadChanges read) {
+        return streamReads.isCaughtUp(read, committed.lsn());
     }
 
     /** Proposes what has waited for {@link PartitionHost#flushLater}. */
@@ -147,11 +148,11 @@ public final class Partition {
      * @param answer where the index is with the source then; nothing where it cannot be told or
      *     taken here and now
      */
-    public void takeChanges(ApplyChanges piece, Consumer<Optional<FeedPosition>> answer) {
+    public void applyChanges(ApplyChanges request, Consumer<Optional<FeedPosition>> answer) {
         if (!serving.servesAll()) {
             answer.accept(Optional.empty());
         } else {
-            target.take(piece, answer);
+            feedReceiver.apply(request, answer);
         }
     }
 
@@ -160,13 +161,13 @@ public final class Partition {
      * #committedLsn}; see {@link Timestamps}. It is empty where another leader may take writes for
      * these keys: without a lease, and while a split is proposed.
      */
-    public OptionalLong settle(long wantedMicros) {
-        boolean isAlone = serving.servesAll() && !splitProposer.isProposed();
-        return isAlone ? writes.settle(wantedMicros) : OptionalLong.empty();
+    public OptionalLong closeTimestamp(long wantedMicros) {
+        boolean isSoleLeader = serving.servesAll() && !splitProposer.isProposed();
+        return isSoleLeader ? writes.closeTimestamp(wantedMicros) : OptionalLong.empty();
     }
 
-    public TimeRecord datingOfMark() {
-        return writes.timestamps().datingOfMark();
+    public TimeRecord timeRecordOfWatermark() {
+        return writes.timestamps().timeRecordOfWatermark();
     }
 
     // ---- Leadership
@@ -183,9 +184,9 @@ public final class Partition {
     }
 
     private void beginLeadership(LeadershipRows rows) {
-        serving.rowsRead();
-        rules.load(rows.catalog());
-        target.load(rows.positions());
+        serving.rowsLoaded();
+        rules.load(rows.metadata());
+        feedReceiver.load(rows.positions());
         writes.beginLeadership(rows.prepared());
     }
 
@@ -199,7 +200,7 @@ public final class Partition {
             loader.stop();
             metadata.abandon();
             writes.abandon(committed.state().maxDeleteMicros());
-            ownCommands.abandon();
+            commands.abandon();
             expiry.stop();
             splitProposer.abandon();
         }
@@ -225,7 +226,7 @@ public final class Partition {
      * @throws UnappliableEntryException if this replica cannot; nothing was done
      */
     public StoreBatch apply(LogEntry entry) {
-        CommittedState.Transition transition = committed.take(entry);
+        CommittedState.Transition transition = committed.apply(entry);
         EntryEffects effects = transition.effects();
         if (transition.changesState()) {
             writes.timestamps().deleted(committed.state().maxDeleteMicros());
@@ -235,7 +236,7 @@ public final class Partition {
         }
         bound.committed(effects.maxPutMicros(), committed.state());
         if (effects.dropsTombstones()) {
-            items.distrust();
+            items.invalidate();
         }
         items.committed(entry.lsn(), effects.items());
         reads.committed(entry.lsn(), effects.items());
@@ -244,10 +245,10 @@ public final class Partition {
             if (effects.newExpirySeconds() != 0) {
                 expiry.committed(entry.lsn(), effects.newExpirySeconds());
             }
-            if (!ownCommands.committed(entry)) {
+            if (!commands.committed(entry)) {
                 writes.committed(entry);
             }
-            if (!serving.ready() || !rules.settled()) {
+            if (!serving.ready() || !rules.isApplied()) {
                 urgency = Urgency.NOW; // Somebody may wait for this leader, or for a new index.
             }
         }
@@ -260,7 +261,7 @@ public final class Partition {
     private void narrow() {
         ReplicaDescriptor descriptor = committed.descriptor();
         reads.narrow(descriptor.range());
-        target.narrow(descriptor.range());
+        feedReceiver.narrow(descriptor.range());
         expiry.narrow(descriptor);
     }
 
@@ -280,16 +281,16 @@ public final class Partition {
         bound.applied();
         items.applied(lsn);
         reads.applied(lsn);
-        ownCommands.applied(lsn);
+        commands.applied(lsn);
         expiry.applied(lsn);
         loader.prepareToLead();
     }
 
     /** Notes that a replaced range had wrong rows, which the caches may still hold. */
-    public void distrustCache() {
-        items.distrust();
+    public void invalidateCache() {
+        items.invalidate();
         reads.dropVectors();
-        bound.healed();
+        bound.onRepaired();
     }
 
     // ---- Expiry
@@ -304,8 +305,8 @@ public final class Partition {
             return Long.MAX_VALUE;
         }
         return serving.servesAll()
-                ? expiry.advance(rules.catalog(), nowNanos)
-                : Expiry.LOOK_EVERY_NANOS;
+                ? expiry.advance(rules.metadata(), nowNanos)
+                : ExpiryWorker.CHECK_EVERY_NANOS;
     }
 
     /** What has expired and is still there, where this replica leads. */
@@ -313,9 +314,9 @@ public final class Partition {
         return expiry.backlog();
     }
 
-    private final class Expiring implements Expiry.Deletions {
+    private final class ExpiryDeletions implements ExpiryWorker.Deletions {
         @Override
-        public void submit(Expiry.Deletion deletion) {
+        public void submit(ExpiryWorker.Deletion deletion) {
             handle(deletion.caller(), deletion.request());
         }
 
@@ -360,8 +361,8 @@ public final class Partition {
     }
 
     /** Returns whether this replica leads, and has read the rows of its group. */
-    public boolean knowsRows() {
-        return serving.knowsRows();
+    public boolean hasLoadedRows() {
+        return serving.hasLoadedRows();
     }
 
     /** Whether this replica may answer consistent reads at this moment. */
@@ -370,8 +371,8 @@ public final class Partition {
     }
 
     /** What is known of the table, where this replica leads and knows it. */
-    public Optional<TableMetadata> tableCatalog() {
-        return serving.knowsRows() ? rules.catalog() : Optional.empty();
+    public Optional<TableMetadata> tableMetadata() {
+        return serving.hasLoadedRows() ? rules.metadata() : Optional.empty();
     }
 
     /**

@@ -56,7 +56,7 @@ public interface PartitionHost {
      * Whether this replica has held, recently enough to answer eventually consistent reads, all
      * that its leader had committed.
      */
-    boolean servesEventually();
+    boolean servesEventualReads();
 
     /** The node that leads the group, as far as this replica knows. */
     Optional<NodeId> leader();
@@ -88,7 +88,7 @@ public interface PartitionHost {
      * Somebody waits until the store has all that is committed: what is on its way there is not to
      * wait for long until more has come together. A hint only.
      */
-    void hastenStore(Urgency urgency);
+    void expediteStore(Urgency urgency);
 
     /** How soon what is committed is to be in the store. */
     enum Urgency {
@@ -121,10 +121,10 @@ public interface PartitionHost {
     long collectionBytesMax();
 
     /** The entries of the log above this one are in memory. */
-    long forgottenLsn();
+    long baseLsn();
 
     /** A committed entry that is in memory. */
-    LogEntry remembered(long lsn);
+    LogEntry logEntry(long lsn);
 
     /**
      * Reads what the node's change log has of the group, in the order of the log.
@@ -132,7 +132,7 @@ public interface PartitionHost {
      * @param page takes the entries; used by one other thread until the read has ended
      * @param then is told up to which LSN entries are missing; zero for none
      */
-    void readLog(long afterLsn, long toLsn, ChangeReading page, LongConsumer then);
+    void readChangeLog(long afterLsn, long toLsn, StreamPageBuilder page, LongConsumer then);
 
     /** The partition has taken a request for a key, or an entry of its index. */
     void accessed(PlacementKey key, boolean writes);
@@ -144,13 +144,13 @@ public interface PartitionHost {
     long wallClockMillis();
 
     /** Returns the latest time that a leader may have settled by now; zero without an archive. */
-    long maySettleMicros();
+    long maxClosedMicros();
 
     /** Returns null where entries are not dated: without an archive, or below its feature level. */
     @Nullable ClockJumps clockJumps();
 
     /** Whether the deadline of the call has passed, so that nobody waits for its answer. */
-    boolean hasGivenUp(Caller caller);
+    boolean hasTimedOut(Caller caller);
 
     /** Answers the call that {@code caller} stands for. */
     void answer(Caller caller, PartitionResponse response);
@@ -198,7 +198,7 @@ public interface PartitionHost {
     }
 
     /** The partition itself; the host gives it the answer. */
-    interface OwnCaller extends Caller {
+    interface InternalCaller extends Caller {
         void answered(PartitionResponse response);
     }
 }

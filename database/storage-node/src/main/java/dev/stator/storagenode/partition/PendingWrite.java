@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** A write that is proposed, with the answers that must not leave before it is committed. */
 final class PendingWrite {
     private final long lsn;
-    private final KeyQueue key;
+    private final KeyQueue queue;
     private final byte[] command;
     private final Answer answer;
     private @Nullable List<Answer> dependent;
@@ -19,9 +19,9 @@ final class PendingWrite {
     /** An answer that waits, and whom it is for. */
     record Answer(Caller caller, Served response) {}
 
-    PendingWrite(long lsn, KeyQueue key, byte[] command, Caller caller, Served response) {
+    PendingWrite(long lsn, KeyQueue queue, byte[] command, Caller caller, Served response) {
         this.lsn = lsn;
-        this.key = key;
+        this.queue = queue;
         this.command = command;
         this.answer = new Answer(caller, response);
     }
@@ -30,8 +30,8 @@ final class PendingWrite {
         return lsn;
     }
 
-    KeyQueue key() {
-        return key;
+    KeyQueue queue() {
+        return queue;
     }
 
     byte[] command() {

@@ -33,23 +33,24 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class PreparedItems {
-    private final SequencedMap<PlacementKey, Held> held = new LinkedHashMap<>();
+    private final SequencedMap<PlacementKey, PreparedItem> items = new LinkedHashMap<>();
 
     /** What a transaction has prepared. */
-    static final class Held {
-        private final TransactionIntent mark;
+    static final class PreparedItem {
+        private final TransactionIntent intent;
         private final Optional<Command.Change> change;
         private final long sinceMillis;
         private long finishLsn;
 
-        private Held(TransactionIntent mark, Optional<Command.Change> change, long sinceMillis) {
-            this.mark = mark;
+        private PreparedItem(
+                TransactionIntent intent, Optional<Command.Change> change, long sinceMillis) {
+            this.intent = intent;
             this.change = change;
             this.sinceMillis = sinceMillis;
         }
 
-        TransactionIntent mark() {
-            return mark;
+        TransactionIntent intent() {
+            return intent;
         }
 
         Optional<Command.Change> change() {
@@ -65,7 +66,7 @@ final class PreparedItems {
             }
             return before == null
                     ? null
-                    : StoredItem.of(before.item(), mark.timestampMicros(), before.sizeBytes());
+                    : StoredItem.of(before.item(), intent.timestampMicros(), before.sizeBytes());
         }
 
         boolean finishing() {
@@ -74,79 +75,82 @@ final class PreparedItems {
 
         private Conflict conflict(long nowMillis) {
             // The clock may have been set back since.
-            return new Conflict(mark, Math.abs(nowMillis - sinceMillis) >= Bounds.STALLED_MILLIS);
+            return new Conflict(
+                    intent, Math.abs(nowMillis - sinceMillis) >= PartitionLimits.STALLED_MILLIS);
         }
     }
 
     /** A new leader has read its rows. */
     void load(List<Command.Prepared> found, long nowMillis) {
-        held.clear();
+        items.clear();
         found.forEach(prepared ->
-                held.put(
-                        prepared.key(), new Held(prepared.intent(), prepared.change(), nowMillis)));
+                items.put(
+                        prepared.key(),
+                        new PreparedItem(prepared.intent(), prepared.change(), nowMillis)));
     }
 
     /** What is prepared in a range, where nothing is under way. */
     List<Command.Prepared> in(KeyRange range) {
-        return held.entrySet().stream()
+        return items.entrySet().stream()
                 .filter(each -> range.contains(each.getKey()))
                 .map(each ->
                         new Command.Prepared(
-                                each.getKey(), each.getValue().mark, each.getValue().change))
+                                each.getKey(), each.getValue().intent, each.getValue().change))
                 .toList();
     }
 
     /** Another partition has these keys from now on. */
     void splitOff(KeyRange range) {
-        held.keySet().removeIf(range::contains);
+        items.keySet().removeIf(range::contains);
     }
 
     /** Leadership was lost. */
     void abandon() {
-        held.clear();
+        items.clear();
     }
 
     /** Returns the lowest timestamp of a transaction, or {@code Long.MAX_VALUE} without one. */
     long oldestMicros() {
         long oldest = Long.MAX_VALUE;
-        for (Held each : held.values()) {
-            oldest = Math.min(oldest, each.mark.timestampMicros());
+        for (PreparedItem each : items.values()) {
+            oldest = Math.min(oldest, each.intent.timestampMicros());
         }
         return oldest;
     }
 
     /** Returns the highest timestamp of a transaction, or zero without one. */
     long newestMicros() {
-        return held.values().stream()
-                .mapToLong(each -> each.mark.timestampMicros())
+        return items.values().stream()
+                .mapToLong(each -> each.intent.timestampMicros())
                 .max()
                 .orElse(0);
     }
 
     boolean full() {
-        return held.size() >= Bounds.PREPARED_ITEMS_MAX;
+        return items.size() >= PartitionLimits.PREPARED_ITEMS_MAX;
     }
 
     /** What is said to a write of somebody else; null where nothing stands against it. */
     @Nullable Conflict conflictOfWrite(PlacementKey key, long nowMillis) {
-        Held present = held.get(key);
+        PreparedItem present = items.get(key);
         return present == null || present.finishing() ? null : present.conflict(nowMillis);
     }
 
     /** What is said to a read of a transaction; null where nothing stands against it. */
     @Nullable Conflict conflictOfRead(PlacementKey key, long nowMillis) {
-        Held present = held.get(key);
+        PreparedItem present = items.get(key);
         return present == null ? null : present.conflict(nowMillis);
     }
 
     /** What is prepared, where a finish of it is not under way yet. */
-    @Nullable Held unfinished(PlacementKey key) {
-        Held present = held.get(key);
+    @Nullable PreparedItem unfinished(PlacementKey key) {
+        PreparedItem present = items.get(key);
         return present == null || present.finishing() ? null : present;
     }
 
     void proposed(Prepare prepare, Optional<Command.Change> change, long nowMillis) {
-        Held before = held.putLast(prepare.key(), new Held(prepare.intent(), change, nowMillis));
+        PreparedItem before =
+                items.putLast(prepare.key(), new PreparedItem(prepare.intent(), change, nowMillis));
         Invariants.check(
                 before == null || before.finishing(),
                 "two transactions prepare one item",
@@ -154,16 +158,16 @@ final class PreparedItems {
                 prepare.intent());
     }
 
-    void finishProposed(Held finished, long lsn) {
-        Invariants.check(!finished.finishing(), "finished twice", finished.mark(), lsn);
+    void finishProposed(PreparedItem finished, long lsn) {
+        Invariants.check(!finished.finishing(), "finished twice", finished.intent(), lsn);
         finished.finishLsn = lsn;
     }
 
     /** An entry that concerns the key is committed. */
     void committed(PlacementKey key, long lsn) {
-        Held present = held.get(key);
+        PreparedItem present = items.get(key);
         if (present != null && present.finishLsn == lsn) {
-            held.remove(key);
+            items.remove(key);
         }
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The writes that a leader has proposed and that are not committed, in the order of the log. */
 final class ProposedWrites {
     private final PartitionHost host;
-    private final Serving serving;
+    private final ServingState serving;
     private final Timestamps timestamps;
     private final TimestampBound bound;
     private final ArrayDeque<PendingWrite> writes = new ArrayDeque<>();
@@ -27,7 +27,7 @@ final class ProposedWrites {
     private long bytes;
 
     ProposedWrites(
-            PartitionHost host, Serving serving, Timestamps timestamps, TimestampBound bound) {
+            PartitionHost host, ServingState serving, Timestamps timestamps, TimestampBound bound) {
         this.host = host;
         this.serving = serving;
         this.timestamps = timestamps;
@@ -39,7 +39,8 @@ final class ProposedWrites {
     }
 
     boolean isFull() {
-        return writes.size() >= Bounds.PENDING_WRITES_MAX || bytes >= Bounds.PENDING_BYTES_MAX;
+        return writes.size() >= PartitionLimits.PENDING_WRITES_MAX
+                || bytes >= PartitionLimits.PENDING_BYTES_MAX;
     }
 
     /** Returns the last entry of this ballot that has a write, or zero. */
@@ -97,7 +98,7 @@ final class ProposedWrites {
         PendingWrite write = new PendingWrite(lastLsn, queue, command, caller, answer);
         writes.add(write);
         queue.proposed(write, queue.image());
-        CollectionSizes.Collection collection = queue.collection();
+        CollectionSizes.ItemCollection collection = queue.collection();
         if (collection != null) {
             collection.proposed(write, collection.bytes());
         }
@@ -116,12 +117,12 @@ final class ProposedWrites {
         } else {
             bound.proposed(timestampMicros);
         }
-        KeyQueue queue = write.key();
+        KeyQueue queue = write.queue();
         queue.changed(image);
         if (stamp != null || image != null) { // The check of a missing item keeps its tombstone.
             queue.tombstone(stamp == null ? null : stamp.tombstone());
         }
-        CollectionSizes.Collection collection = queue.collection();
+        CollectionSizes.ItemCollection collection = queue.collection();
         if (collection != null && effect.isPresent()) {
             collection.proposed(write, effect.get().collectionBytes());
         }

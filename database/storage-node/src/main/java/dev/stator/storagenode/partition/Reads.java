@@ -39,11 +39,11 @@ final class Reads {
     private static final Page EMPTY_PAGE = new Page(List.of(), 0, 0, 0, Optional.empty());
 
     private final PartitionHost host;
-    private final Serving serving;
+    private final ServingState serving;
     private final CommittedItems items;
     private final LocalIndexes indexes;
     private final long tableId;
-    private KeyRange kept;
+    private KeyRange ownRange;
     private int gets;
     private int scans;
 
@@ -62,7 +62,7 @@ final class Reads {
 
     Reads(
             PartitionHost host,
-            Serving serving,
+            ServingState serving,
             CommittedItems items,
             LocalIndexes indexes,
             ReplicaDescriptor partition) {
@@ -71,12 +71,12 @@ final class Reads {
         this.items = items;
         this.indexes = indexes;
         this.tableId = partition.tableId();
-        this.kept = partition.range();
+        this.ownRange = partition.range();
     }
 
     /** What is read of other keys from now on is not to be answered: the store may lose them. */
-    void narrow(KeyRange left) {
-        kept = left;
+    void narrow(KeyRange narrowed) {
+        ownRange = narrowed;
         dropVectors();
     }
 
@@ -93,7 +93,7 @@ final class Reads {
     }
 
     /** Why what was read is not to be answered; null where it is. */
-    private @Nullable PartitionResponse outdated(boolean isInRange) {
+    private @Nullable PartitionResponse refusalAfterRead(boolean isInRange) {
         if (closed) {
             return Refusals.CLOSED;
         }
@@ -106,7 +106,7 @@ final class Reads {
             host.answer(caller, refusal);
             return;
         }
-        if (gets >= Bounds.GETS_MAX) {
+        if (gets >= PartitionLimits.GETS_MAX) {
             host.answer(caller, Refusals.TOO_MANY_READS);
             return;
         }
@@ -116,7 +116,7 @@ final class Reads {
                 key,
                 value -> {
                     gets--;
-                    PartitionResponse outdated = outdated(kept.contains(get.key()));
+                    PartitionResponse outdated = refusalAfterRead(ownRange.contains(get.key()));
                     host.answer(caller, outdated != null ? outdated : got(get, key, value));
                 },
                 () -> {
@@ -135,7 +135,7 @@ final class Reads {
             host.answer(caller, Refusals.CLOSED);
             return;
         }
-        if (gets >= Bounds.GETS_MAX) {
+        if (gets >= PartitionLimits.GETS_MAX) {
             host.answer(caller, Refusals.TOO_MANY_READS);
             return;
         }
@@ -146,13 +146,13 @@ final class Reads {
                 key,
                 value -> {
                     gets--;
-                    boolean still = deletedMicros == maxDeleteMicros.getAsLong();
-                    PartitionResponse outdated = outdated(kept.contains(read.key()));
+                    boolean nothingDeleted = deletedMicros == maxDeleteMicros.getAsLong();
+                    PartitionResponse outdated = refusalAfterRead(ownRange.contains(read.key()));
                     host.answer(
                             caller,
                             outdated != null
                                     ? outdated
-                                    : version(read, key, value, still, deletedMicros));
+                                    : version(read, key, value, nothingDeleted, deletedMicros));
                 },
                 () -> {
                     gets--;
@@ -206,7 +206,7 @@ final class Reads {
         if (consistent) {
             return serving.refusal();
         }
-        return host.servesEventually() ? null : Unavailable.TOO_FAR_BEHIND;
+        return host.servesEventualReads() ? null : Unavailable.TOO_FAR_BEHIND;
     }
 
     private PartitionResponse got(Get get, byte[] key, @Nullable StoreValue value) {
@@ -262,7 +262,7 @@ final class Reads {
                             host.vectorCache(), items, StoreKey.itemsOf(tableId, KeyRange.ALL));
         }
         CachedVectors cached = vectors;
-        cached.inTurn(
+        cached.schedule(
                 StoreKey.itemsOf(tableId, part),
                 range.bounds().maxItems(),
                 entries ->
@@ -295,19 +295,19 @@ final class Reads {
                 () ->
                         end.accept(
                                 Objects.requireNonNullElseGet(
-                                        outdated(holds(part)), () -> page(page))),
+                                        refusalAfterRead(holds(part)), () -> page(page))),
                 () -> end.accept(Refusals.DAMAGED));
     }
 
     private void whenApplied(Caller caller, Runnable scan) {
-        if (scans >= Bounds.SCANS_MAX) {
+        if (scans >= PartitionLimits.SCANS_MAX) {
             host.answer(caller, Refusals.TOO_MANY_READS);
             return;
         }
         scans++;
         if (!items.allApplied()) {
             waitingScans.add(new WaitingScan(items.committedLsn(), caller, scan));
-            host.hastenStore(PartitionHost.Urgency.NOW);
+            host.expediteStore(PartitionHost.Urgency.NOW);
         } else {
             scan.run();
         }
@@ -318,19 +318,19 @@ final class Reads {
      *
      * @param global as far as this replica knows
      */
-    void versioned(Caller caller, KeyRange asked, GlobalTable.@Nullable Definition global) {
-        PartitionResponse refusal = closed ? Refusals.CLOSED : serving.refusalWithoutRows();
+    void versioned(Caller caller, KeyRange requested, GlobalTable.@Nullable Definition global) {
+        PartitionResponse refusal = closed ? Refusals.CLOSED : serving.refusalUntilLoaded();
         if (refusal != null) {
             host.answer(caller, refusal);
             return;
         }
-        KeyRange part = kept.intersect(asked).orElse(asked);
+        KeyRange part = ownRange.intersect(requested).orElse(requested);
         VersionedPage page = new VersionedPage(global == null ? "" : global.region(), part);
         Runnable answer =
                 () -> {
                     scans--;
-                    PartitionResponse outdated = outdated(holds(part));
-                    host.answer(caller, outdated != null ? outdated : page(page, asked));
+                    PartitionResponse outdated = refusalAfterRead(holds(part));
+                    host.answer(caller, outdated != null ? outdated : page(page, requested));
                 };
         Runnable tombstones = () -> scan(caller, StoreKey.tombstones(tableId), page, answer);
         whenApplied(caller, () -> scan(caller, tableId, page, tombstones));
@@ -380,7 +380,7 @@ final class Reads {
                 endOf(
                         caller,
                         () -> {
-                            PartitionResponse outdated = outdated(holds(part));
+                            PartitionResponse outdated = refusalAfterRead(holds(part));
                             PartitionResponse answer =
                                     outdated != null ? outdated : page(collector);
                             if (fetch && answer instanceof Page entries) {
@@ -393,14 +393,16 @@ final class Reads {
     }
 
     private boolean holds(KeyRange part) {
-        return kept.contains(part);
+        return ownRange.contains(part);
     }
 
     private void fetch(Caller caller, Range range, KeyRange part, Page entries) {
         new ItemFetch(host, items, indexes, range, entries)
                 .start(answer -> {
                     scans--;
-                    host.answer(caller, Objects.requireNonNullElse(outdated(holds(part)), answer));
+                    host.answer(
+                            caller,
+                            Objects.requireNonNullElse(refusalAfterRead(holds(part)), answer));
                 });
     }
 
@@ -410,13 +412,13 @@ final class Reads {
             host.evaluationFailed(failure);
             return Refusals.EVALUATION_FAILED;
         }
-        PageCollector.Corrupt corrupt = collector.corrupt();
+        PageCollector.CorruptRow corrupt = collector.corrupt();
         return corrupt == null ? collector.page() : undecodable(corrupt);
     }
 
-    private PartitionResponse page(VersionedPage page, KeyRange asked) {
-        PageCollector.Corrupt corrupt = page.corrupt();
-        return corrupt == null ? page.of(asked) : undecodable(corrupt);
+    private PartitionResponse page(VersionedPage page, KeyRange requested) {
+        PageCollector.CorruptRow corrupt = page.corrupt();
+        return corrupt == null ? page.of(requested) : undecodable(corrupt);
     }
 
     private PartitionResponse page(SearchPage page) {
@@ -426,13 +428,13 @@ final class Reads {
         }
         if (failure.cause() instanceof MalformedEncodingException e) {
             return undecodable(
-                    new PageCollector.Corrupt(failure.key(), String.valueOf(e.getMessage())));
+                    new PageCollector.CorruptRow(failure.key(), String.valueOf(e.getMessage())));
         }
         host.evaluationFailed(failure.cause());
         return Refusals.EVALUATION_FAILED;
     }
 
-    private PartitionResponse undecodable(PageCollector.Corrupt corrupt) {
+    private PartitionResponse undecodable(PageCollector.CorruptRow corrupt) {
         host.corrupt(corrupt.key(), corrupt.detail());
         return Refusals.UNDECODABLE;
     }

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 record RequestDispatcher(
         PartitionHost host,
-        Serving serving,
+        ServingState serving,
         CommittedState committed,
         TableRules rules,
         Writes writes,
         Reads reads,
         StreamReads streamReads) {
-    void dispatch(Caller caller, PartitionRequest<?> asked) {
-        switch (asked) {
+    void dispatch(Caller caller, PartitionRequest<?> incoming) {
+        switch (incoming) {
             case PartitionRequest.OnItem<?> request -> {
                 if (isHere(caller, request.key())) {
                     PartitionResponse refusal = refusalOf(request);
@@ -92,7 +92,7 @@ record RequestDispatcher(
     }
 
     private void readVersion(Caller caller, PartitionRequest.ReadVersion read) {
-        PartitionResponse refusal = serving.refusalWithoutRows();
+        PartitionResponse refusal = serving.refusalUntilLoaded();
         if (refusal == null) {
             refusal = writes.conflictOfRead(read.key());
         }
@@ -105,11 +105,11 @@ record RequestDispatcher(
 
     /** Null where this replica may evaluate the request. What is prepared can always be ended. */
     private @Nullable PartitionResponse refusalOf(PartitionRequest.OnItem<?> request) {
-        PartitionResponse refusal = serving.refusalWithoutRows();
+        PartitionResponse refusal = serving.refusalUntilLoaded();
         if (refusal != null || request instanceof PartitionRequest.Finish) {
             return refusal;
         }
-        return committed.records().bytes() < Bounds.RECORD_BYTES_MAX
+        return committed.records().bytes() < PartitionLimits.RECORD_BYTES_MAX
                 ? null
                 : Refusals.INDEXES_TOO_FAR_BEHIND;
     }

@@ -18,7 +18,7 @@ final class SharedEntry {
     /** What a change takes beside its key and its item. */
     private static final int CHANGE_BYTES = 64;
 
-    record Member(
+    record BatchedWrite(
             KeyQueue queue,
             Caller caller,
             Command.Change change,
@@ -29,35 +29,35 @@ final class SharedEntry {
         }
     }
 
-    private List<Member> members = List.of();
+    private List<BatchedWrite> writes = List.of();
     private int bytes;
 
-    boolean hasRoomFor(Member member) {
-        return members.isEmpty() || bytes + member.sizeBytes() <= BYTES_MAX;
+    boolean fits(BatchedWrite write) {
+        return writes.isEmpty() || bytes + write.sizeBytes() <= BYTES_MAX;
     }
 
-    void add(Member member) {
-        if (members.isEmpty()) {
-            members = new ArrayList<>();
+    void add(BatchedWrite write) {
+        if (writes.isEmpty()) {
+            writes = new ArrayList<>();
         }
-        members.add(member);
-        bytes += member.sizeBytes();
+        writes.add(write);
+        bytes += write.sizeBytes();
     }
 
     boolean endsWith(KeyQueue queue) {
-        return !members.isEmpty() && members.getLast().queue().equals(queue);
+        return !writes.isEmpty() && writes.getLast().queue().equals(queue);
     }
 
     /** Returns the members, and begins an empty entry. */
-    List<Member> take() {
-        List<Member> taken = members;
-        members = List.of();
+    List<BatchedWrite> take() {
+        List<BatchedWrite> taken = writes;
+        writes = List.of();
         bytes = 0;
         return taken;
     }
 
-    static byte[] commandOf(List<Member> members) {
+    static byte[] commandOf(List<BatchedWrite> writes) {
         return CommandCodec.encode(
-                new Command.Changes(members.stream().map(Member::change).toList()));
+                new Command.Changes(writes.stream().map(BatchedWrite::change).toList()));
     }
 }

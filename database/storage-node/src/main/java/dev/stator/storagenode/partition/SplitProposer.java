@@ -45,12 +45,12 @@ public final class SplitProposer {
     private static final int DRAIN_ROUND_TRIPS = 6;
 
     /** The replica's group and its indexes. */
-    public interface Group {
+    public interface GroupView {
         /** Returns the reason not to try a split at the moment, as text for operators. */
         Optional<String> obstacle();
 
         /** Returns the reason why the entry cannot be proposed yet, as text for operators. */
-        Optional<String> underWay();
+        Optional<String> undrained();
 
         List<Member> members();
 
@@ -61,31 +61,31 @@ public final class SplitProposer {
     }
 
     /** The state of the partition from which the entry is built. */
-    record Parts(
-            Serving serving,
+    record SplitInputs(
+            ServingState serving,
             Writes writes,
-            OwnCommands commands,
+            InternalCommands commands,
             TableRules rules,
-            IndexTarget target) {}
+            FeedReceiver feedReceiver) {}
 
-    private enum Phase {
+    private enum SplitPhase {
         IDLE,
         DRAINING,
         PROPOSED
     }
 
-    private record Waiting(Caller caller, PartitionRequest<?> request) {}
+    private record HeldRequest(Caller caller, PartitionRequest<?> request) {}
 
     private final PartitionHost host;
     private final CommittedState committed;
     private final MetadataProposer metadata;
-    private final Parts parts;
+    private final SplitInputs parts;
 
     /** Takes the requests that were held, once the split is decided. */
     private final BiConsumer<Caller, PartitionRequest<?>> resubmit;
 
-    private List<Waiting> waiting = List.of();
-    private Phase phase = Phase.IDLE;
+    private List<HeldRequest> waiting = List.of();
+    private SplitPhase phase = SplitPhase.IDLE;
     private long deadlineNanos;
 
     /** The LSN of the entry that makes or declines the split, or zero if none is under way. */
@@ -97,7 +97,7 @@ public final class SplitProposer {
             PartitionHost host,
             CommittedState committed,
             MetadataProposer metadata,
-            Parts parts,
+            SplitInputs parts,
             BiConsumer<Caller, PartitionRequest<?>> resubmit) {
         this.host = host;
         this.committed = committed;
@@ -108,20 +108,21 @@ public final class SplitProposer {
 
     /** Returns whether a split is proposed, so that the child may have a leader already. */
     public boolean isProposed() {
-        return phase == Phase.PROPOSED;
+        return phase == SplitPhase.PROPOSED;
     }
 
     /** Returns whether the request is held, to be handled or refused when the split is decided. */
     boolean holdsBack(Caller caller, PartitionRequest<?> request) {
-        if (phase == Phase.IDLE
-                || (phase == Phase.DRAINING && !(request instanceof PartitionRequest.OnItem))) {
+        if (phase == SplitPhase.IDLE
+                || (phase == SplitPhase.DRAINING
+                        && !(request instanceof PartitionRequest.OnItem))) {
             return false;
         }
         if (!host.holdsLease()) {
             return false; // It is refused, unless it is an eventually consistent read.
         }
-        if (waiting.size() < Bounds.WAITING_WRITES_MAX) {
-            waiting.add(new Waiting(caller, request));
+        if (waiting.size() < PartitionLimits.WAITING_WRITES_MAX) {
+            waiting.add(new HeldRequest(caller, request));
         } else {
             host.answer(caller, Refusals.TOO_MANY_WAITING);
         }
@@ -133,14 +134,14 @@ public final class SplitProposer {
      *
      * @return what the log says, once it does
      */
-    public Optional<SplitDecided> advance(SplitPartition order, Group group, long nowNanos) {
+    public Optional<SplitDecided> advance(SplitPartition order, GroupView group, long nowNanos) {
         if (!waiting.isEmpty() && !host.holdsLease()) {
             waiting.forEach(each -> host.answer(each.caller(), Refusals.NO_LEASE));
             waiting.clear();
         }
         if (parts.serving().appliedLsn() < proposedLsn) {
             if (committed.lsn() >= proposedLsn) {
-                host.hastenStore(PartitionHost.Urgency.NOW);
+                host.expediteStore(PartitionHost.Urgency.NOW);
             }
             return Optional.empty();
         }
@@ -157,20 +158,20 @@ public final class SplitProposer {
             resume();
             return Optional.of(decided);
         }
-        if (phase == Phase.IDLE && parts.serving().servesAll() && knows(order)) {
+        if (phase == SplitPhase.IDLE && parts.serving().servesAll() && ensureDefinition(order)) {
             obstacle(order)
                     .or(group::obstacle)
                     .ifPresentOrElse(found -> decline(order, found), () -> drain(group, nowNanos));
         }
-        if (phase == Phase.DRAINING) {
-            Optional<String> underWay =
+        if (phase == SplitPhase.DRAINING) {
+            Optional<String> undrained =
                     parts.writes().isIdle()
-                            ? group.underWay()
+                            ? group.undrained()
                             : Optional.of("writes are under way");
-            if (underWay.isEmpty()) {
+            if (undrained.isEmpty()) {
                 propose(order, group);
             } else if (nowNanos - deadlineNanos >= 0) {
-                decline(order, underWay.get());
+                decline(order, undrained.get());
             }
         }
         return Optional.empty();
@@ -180,17 +181,17 @@ public final class SplitProposer {
      * Returns whether the partition has the same definition of its table as auto-admin. If not, it
      * soon will.
      */
-    private boolean knows(SplitPartition order) {
+    private boolean ensureDefinition(SplitPartition order) {
         TableRules rules = parts.rules();
         Optional<TableView> unknown =
                 order.table()
                         .filter(table ->
                                 table.definition().concernsPartitions()
-                                        || rules.catalog().isPresent())
-                        .filter(table -> !rules.knows(table.version()));
+                                        || rules.metadata().isPresent())
+                        .filter(table -> !rules.hasVersion(table.version()));
         unknown.ifPresent(
                 table -> metadata.defineTable(table.version(), table.definition(), () -> {}));
-        return unknown.isEmpty() && rules.settled();
+        return unknown.isEmpty() && rules.isApplied();
     }
 
     private Optional<String> obstacle(SplitPartition order) {
@@ -209,27 +210,27 @@ public final class SplitProposer {
                 .equals(order.table().flatMap(TableView::streamShard))) {
             return Optional.of("its stream has changed");
         }
-        return parts.rules().catalog().stream()
-                .flatMap(catalog -> catalog.kept().stream())
+        return parts.rules().metadata().stream()
+                .flatMap(table -> table.kept().stream())
                 .filter(index -> index.state().status() == IndexStatus.CREATING)
                 .findFirst()
                 .map(_ -> "an index is being created");
     }
 
-    private void drain(Group group, long nowNanos) {
-        phase = Phase.DRAINING;
+    private void drain(GroupView group, long nowNanos) {
+        phase = SplitPhase.DRAINING;
         waiting = new ArrayList<>();
         deadlineNanos = nowNanos + DRAIN_NANOS_MAX + DRAIN_ROUND_TRIPS * group.roundTripNanos();
         parts.commands().pause(true);
     }
 
-    private void propose(SplitPartition order, Group group) {
+    private void propose(SplitPartition order, GroupView group) {
         TableRules rules = parts.rules();
         KeyRange range = new KeyRange(order.key(), committed.descriptor().range().to());
-        Optional<TableMetadata> catalog =
+        Optional<TableMetadata> tableMetadata =
                 rules.openStreamShard()
                         .flatMap(shard -> rules.withStreamShardEnded(shard, group.nextLsn()))
-                        .or(rules::catalog);
+                        .or(rules::metadata);
         List<Member> members = new ArrayList<>(group.members());
         members.sort(
                 Comparator.comparing(member -> !member.node().equals(order.preferredLeader())));
@@ -239,33 +240,33 @@ public final class SplitProposer {
                                 order.child(),
                                 range,
                                 members,
-                                catalog,
-                                parts.target().positions(),
+                                tableMetadata,
+                                parts.feedReceiver().positions(),
                                 parts.writes().prepared().in(range)));
         if (command.length > CommandCodec.COMMAND_BYTES_MAX) {
             decline(order, "transactions have prepared too much");
             return;
         }
         parts.commands().pause(false);
-        boolean taken =
+        boolean isProposed =
                 parts.commands()
                         .propose(
                                 command,
-                                new OwnCommands.Outcome() {
+                                new InternalCommands.Callback() {
                                     @Override
                                     public void applied() {
                                         rules.applied();
                                         parts.writes().prepared().splitOff(range);
                                     }
                                 });
-        if (!taken) {
+        if (!isProposed) {
             decline(order, "its log takes no entries");
             return;
         }
         parts.commands().pause(true);
-        phase = Phase.PROPOSED;
+        phase = SplitPhase.PROPOSED;
         proposedLsn = parts.commands().lastLsn();
-        catalog.ifPresent(rules::proposed);
+        tableMetadata.ifPresent(rules::proposed);
     }
 
     private void decline(SplitPartition order, String reason) {
@@ -274,7 +275,7 @@ public final class SplitProposer {
         if (parts.commands()
                 .propose(
                         CommandCodec.encode(new Command.SplitDeclined(order.child())),
-                        new OwnCommands.Outcome() {})) {
+                        new InternalCommands.Callback() {})) {
             proposedLsn = parts.commands().lastLsn();
         }
         resume();
@@ -291,10 +292,10 @@ public final class SplitProposer {
         end().forEach(each -> host.answer(each.caller(), Refusals.LEADERSHIP_LOST));
     }
 
-    private List<Waiting> end() {
-        List<Waiting> released = waiting;
+    private List<HeldRequest> end() {
+        List<HeldRequest> released = waiting;
         waiting = List.of();
-        phase = Phase.IDLE;
+        phase = SplitPhase.IDLE;
         parts.commands().pause(false);
         return released;
     }

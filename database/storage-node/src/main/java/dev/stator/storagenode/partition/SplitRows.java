@@ -30,7 +30,7 @@ final class SplitRows {
                 "a child is the upper part of its parent",
                 split.range(),
                 parent.range());
-        List<StoreWrite> rows = catalog(split, parent.group());
+        List<StoreWrite> rows = metadataRows(split, parent.group());
         for (Command.Prepared prepared : split.prepared()) {
             rows.add(new StoreWrite.Delete(StoreKey.prepared(parent.group(), prepared.key())));
         }
@@ -43,7 +43,7 @@ final class SplitRows {
      */
     static StoreBatch firstBatch(Command.SplitOff split, long lsn, PartitionState parent) {
         GroupId child = split.child();
-        List<StoreWrite> rows = catalog(split, child);
+        List<StoreWrite> rows = metadataRows(split, child);
         split.positions()
                 .forEach((source, position) ->
                         rows.add(
@@ -70,11 +70,11 @@ final class SplitRows {
         return new StoreBatch(child.value(), lsn, state.encode(), rows, List.of());
     }
 
-    private static List<StoreWrite> catalog(Command.SplitOff split, GroupId group) {
+    private static List<StoreWrite> metadataRows(Command.SplitOff split, GroupId group) {
         List<StoreWrite> rows = new ArrayList<>();
         split.metadata()
-                .map(catalog ->
-                        SealedRow.of(CommandCodec.encode(new Command.TableDefined(catalog))))
+                .map(metadata ->
+                        SealedRow.of(CommandCodec.encode(new Command.TableDefined(metadata))))
                 .ifPresent(row -> rows.add(new StoreWrite.Put(StoreKey.metadata(group), row)));
         return rows;
     }

@@ -7,10 +7,10 @@ import dev.stator.storagenode.partition.PartitionHost.Caller;
 import java.util.List;
 
 /** Reads a partition's changes for its stream, from the log in memory or from the change log. */
-record StreamReads(PartitionHost host, Serving serving, TableRules rules) {
+record StreamReads(PartitionHost host, ServingState serving, TableRules rules) {
     /** Of a leader, all that is committed; else what the node has. */
     void read(Caller caller, PartitionRequest.ReadChanges read, long committedLsn) {
-        PartitionResponse refusal = read.ofAnyNode() ? null : serving.refusalWithoutRows();
+        PartitionResponse refusal = read.ofAnyNode() ? null : serving.refusalUntilLoaded();
         if (refusal != null) {
             host.answer(caller, refusal);
             return;
@@ -27,22 +27,24 @@ record StreamReads(PartitionHost host, Serving serving, TableRules rules) {
             host.answer(caller, new PartitionResponse.StreamShardEnded());
             return;
         }
-        if (after < host.forgottenLsn()) {
-            ChangeReading page = new ChangeReading(read);
+        if (after < host.baseLsn()) {
+            StreamPageBuilder page = new StreamPageBuilder(read);
             long to = Math.min(read.untilLsn(), serving.appliedLsn());
-            host.readLog(after, to, page, missing -> host.answer(caller, page.page(to, missing)));
+            host.readChangeLog(
+                    after, to, page, missing -> host.answer(caller, page.page(to, missing)));
             return;
         }
-        ChangeReading page = new ChangeReading(read, Bounds.REMEMBERED_CHANGES_BYTES_MAX);
+        StreamPageBuilder page =
+                new StreamPageBuilder(read, PartitionLimits.MEMORY_CHANGES_BYTES_MAX);
         boolean more = true;
         for (long lsn = after + 1; more && lsn <= committedLsn; lsn++) {
-            more = page.offer(host.remembered(lsn));
+            more = page.offer(host.logEntry(lsn));
         }
         host.answer(caller, page.page(committedLsn, 0));
     }
 
     /** Returns whether a read would find nothing, in a shard that is open and led here. */
-    boolean isQuiet(PartitionRequest.ReadChanges read, long committedLsn) {
+    boolean isCaughtUp(PartitionRequest.ReadChanges read, long committedLsn) {
         long after = read.afterLsn();
         boolean isOpen =
                 serving.servesAll()
@@ -50,11 +52,11 @@ record StreamReads(PartitionHost host, Serving serving, TableRules rules) {
                         && rules.openStreamShard()
                                 .filter(open -> open.sinceLsn() <= after)
                                 .isPresent();
-        if (!isOpen || after < host.forgottenLsn() || after > committedLsn) {
+        if (!isOpen || after < host.baseLsn() || after > committedLsn) {
             return false;
         }
         for (long lsn = after + 1; lsn <= committedLsn; lsn++) {
-            if (StreamEntry.isFor(host.remembered(lsn), read.ofWrites())) {
+            if (StreamEntry.isFor(host.logEntry(lsn), read.ofWrites())) {
                 return false;
             }
         }

@@ -40,10 +40,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableRules {
     private final LocalIndexes local;
-    private @Nullable TableMetadata catalog;
+    private @Nullable TableMetadata metadata;
 
     /** Whether the catalog is applied. */
-    private boolean settled = true;
+    private boolean isApplied = true;
 
     /** Of the local indexes, and of the global ones that are kept. */
     private IndexCosts costs;
@@ -51,7 +51,7 @@ final class TableRules {
     /** The keys of the table and of its indexes. */
     private SequencedSet<String> keyNames;
 
-    private Tracking tracking = Tracking.NONE;
+    private ChangeTracking tracking = ChangeTracking.NONE;
     private List<SecondaryIndex.Global> vectorIndexes = List.of();
 
     /** Where the last shard of the stream begins; zero where there is no stream. */
@@ -82,10 +82,10 @@ final class TableRules {
     }
 
     private void use(@Nullable TableMetadata known) {
-        catalog = known;
+        metadata = known;
         keyNames = new LinkedHashSet<>(local.keyNames());
         costs = local.costs();
-        tracking = Tracking.of(known);
+        tracking = ChangeTracking.of(known);
         vectorIndexes =
                 known == null
                         ? List.of()
@@ -106,16 +106,16 @@ final class TableRules {
     }
 
     /** The catalog that is in force, where it is applied. */
-    Optional<TableMetadata> catalog() {
-        return settled ? Optional.ofNullable(catalog) : Optional.empty();
+    Optional<TableMetadata> metadata() {
+        return isApplied ? Optional.ofNullable(metadata) : Optional.empty();
     }
 
-    boolean settled() {
-        return settled;
+    boolean isApplied() {
+        return isApplied;
     }
 
-    boolean knows(long version) {
-        return catalog != null && catalog.version() >= version;
+    boolean hasVersion(long version) {
+        return metadata != null && metadata.version() >= version;
     }
 
     /**
@@ -128,7 +128,7 @@ final class TableRules {
         for (SecondaryIndex.Global index : definition.schema().globalIndexes()) {
             TableId id = index.placement().id();
             if (!id.equals(TableId.NONE) && index.state().status() != IndexStatus.DELETING) {
-                Long before = catalog == null ? null : catalog.since().get(id);
+                Long before = metadata == null ? null : metadata.since().get(id);
                 since.put(id, before == null ? Long.valueOf(evaluatedLsn) : before);
             }
         }
@@ -139,7 +139,7 @@ final class TableRules {
     private Optional<StreamBounds> boundsOf(
             TableSettings.@Nullable Stream stream, long evaluatedLsn) {
         Optional<StreamBounds> known =
-                Optional.ofNullable(catalog)
+                Optional.ofNullable(metadata)
                         .flatMap(TableMetadata::stream)
                         .filter(bounds -> stream != null && bounds.label().equals(stream.label()));
         if (stream == null) {
@@ -157,12 +157,12 @@ final class TableRules {
     }
 
     void proposed(TableMetadata next) {
-        settled = false;
+        isApplied = false;
         use(next);
     }
 
     void applied() {
-        settled = true;
+        isApplied = true;
         appliedStreamShardLsn = streamShardLsn;
     }
 
@@ -175,7 +175,7 @@ final class TableRules {
      * @return empty where that is not the last shard any more, or the stream is disabled
      */
     Optional<TableMetadata> withStreamShardEnded(StreamBounds shard, long lsn) {
-        TableMetadata known = catalog;
+        TableMetadata known = metadata;
         return known == null || !known.stream().equals(Optional.of(shard))
                 ? Optional.empty()
                 : Optional.of(
@@ -189,7 +189,7 @@ final class TableRules {
 
     /** The shard of the stream that takes records, if any does. */
     Optional<StreamBounds> openStreamShard() {
-        return catalog().flatMap(TableMetadata::stream).filter(StreamBounds::isOpen);
+        return metadata().flatMap(TableMetadata::stream).filter(StreamBounds::isOpen);
     }
 
     /** Where the last shard of the stream begins, as far as the log is committed. */
@@ -272,7 +272,7 @@ final class TableRules {
         if (rule == null || !rule.isExpired(item, nowMillis / 1_000)) {
             return false;
         }
-        var setting = catalog == null ? null : catalog.definition().timeToLive();
+        var setting = metadata == null ? null : metadata.definition().timeToLive();
         Invariants.check(
                 setting != null
                         && setting.enabled()

@@ -27,7 +27,7 @@ final class TimestampBound {
     static final int WRITES_PER_PAGE = 32;
 
     private final PartitionHost host;
-    private final OwnCommands commands;
+    private final InternalCommands commands;
     private final Supplier<StoreRange> items;
 
     private boolean isKnown;
@@ -47,14 +47,14 @@ final class TimestampBound {
     private boolean hasSeenAll;
     private boolean isBusy;
     private int writesUntilPage;
-    private int healings;
+    private int repairCount;
 
     /**
      * @param items supplies the partition's keys, which splits narrow
      */
     TimestampBound(
             PartitionHost host,
-            OwnCommands commands,
+            InternalCommands commands,
             Supplier<StoreRange> items,
             PartitionState stored) {
         this.host = host;
@@ -91,14 +91,14 @@ final class TimestampBound {
     }
 
     /** Wrong rows were replaced, so the look through the items begins again. */
-    void healed() {
-        healings++;
+    void onRepaired() {
+        repairCount++;
         lastKey = null;
         hasSeenAll = false;
     }
 
     /** Notes that a blind write has to read. Only a leader that serves may call it. */
-    void missed() {
+    void onForcedRead() {
         if (isKnown || isBusy || host.featureLevel() < FeatureLevel.BLIND_WRITES) {
             return;
         }
@@ -106,7 +106,7 @@ final class TimestampBound {
             propose();
         } else if (--writesUntilPage <= 0) {
             writesUntilPage = WRITES_PER_PAGE;
-            new Page().read();
+            new TimestampPage().read();
         }
     }
 
@@ -115,7 +115,7 @@ final class TimestampBound {
         isBusy =
                 commands.propose(
                         CommandCodec.encode(new Command.TimestampsBounded(micros)),
-                        new OwnCommands.Outcome() {
+                        new InternalCommands.Callback() {
                             @Override
                             public void lost() {
                                 isBusy = false;
@@ -124,12 +124,12 @@ final class TimestampBound {
     }
 
     /** What the store lacks when it is read was committed since the replica opened, and is seen. */
-    private final class Page implements PartitionHost.Collector, PartitionHost.ScanEnd {
+    private final class TimestampPage implements PartitionHost.Collector, PartitionHost.ScanEnd {
         private byte @Nullable [] last;
         private long micros;
         private int count;
         private int bytes;
-        private final int healingsBefore = healings;
+        private final int repairCountBefore = repairCount;
 
         void read() {
             StoreRange range = items.get();
@@ -170,7 +170,7 @@ final class TimestampBound {
         public void done() {
             isBusy = false;
             committedMicros = Math.max(committedMicros, micros);
-            if (healings == healingsBefore) {
+            if (repairCount == repairCountBefore) {
                 lastKey = last;
                 hasSeenAll = !isFull();
             }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Timestamps {
     private static final long SKEW_MICROS =
-            TimeUnit.MILLISECONDS.toMicros(Bounds.PREPARE_SKEW_MILLIS);
+            TimeUnit.MILLISECONDS.toMicros(PartitionLimits.PREPARE_SKEW_MILLIS);
 
     private final PartitionHost host;
     private final GroupId group;
@@ -38,15 +38,15 @@ final class Timestamps {
     /** The highest timestamp that this replica has given or checked. */
     private long maxSeenMicros;
 
-    private long settledMicros;
+    private long closedMicros;
 
     /** The highest timestamp of the recent transactions at this leader. */
     private long transactionMicros;
 
     /** The wall clock for the last timestamp that was given. */
-    private long givenAtMicros;
+    private long assignedAtMicros;
 
-    private long givenMicros;
+    private long assignedMicros;
 
     Timestamps(PartitionHost host, GroupId group) {
         this.host = host;
@@ -63,7 +63,7 @@ final class Timestamps {
     }
 
     /** Returns the timestamp, or the clock if the timestamp lies beyond the present millisecond. */
-    long notAhead(long timestampMicros) {
+    long clampToClock(long timestampMicros) {
         long nowMicros = nowMicros();
         return timestampMicros < nowMicros + TimeUnit.MILLISECONDS.toMicros(1)
                 ? timestampMicros
@@ -73,10 +73,10 @@ final class Timestamps {
     /** Returns one that is later than the item's, and than that of every item that is no more. */
     long next(long itemMicros) {
         long nowMicros = nowMicros();
-        long next = Math.max(nowMicros, Math.max(maxDeleteMicros, settledAt(nowMicros)) + 1);
+        long next = Math.max(nowMicros, Math.max(maxDeleteMicros, closedAt(nowMicros)) + 1);
         next = Math.max(next, itemMicros + 1);
-        givenAtMicros = nowMicros;
-        givenMicros = next;
+        assignedAtMicros = nowMicros;
+        assignedMicros = next;
         maxSeenMicros = Math.max(maxSeenMicros, next);
         return next;
     }
@@ -86,46 +86,48 @@ final class Timestamps {
      * below.
      */
     long archivedMicros(long timestampMicros) {
-        long limitMicros = givenAtMicros + TimeRecord.TOLERANCE_MICROS;
+        long limitMicros = assignedAtMicros + TimeRecord.TOLERANCE_MICROS;
         if (timestampMicros <= limitMicros) {
             return timestampMicros;
         }
         // No moment may have this write and lack the transaction whose result it has read.
         long afterMicros =
-                Math.max(settledMicros, transactionMicros <= limitMicros ? transactionMicros : 0);
-        return Math.max(givenAtMicros, afterMicros + 1);
+                Math.max(closedMicros, transactionMicros <= limitMicros ? transactionMicros : 0);
+        return Math.max(assignedAtMicros, afterMicros + 1);
     }
 
     /** Dates the write with the last timestamp of {@link #next}. */
-    TimeRecord datingOfWrite(long timestampMicros) {
+    TimeRecord timeRecordOfWrite(long timestampMicros) {
         long micros = archivedMicros(timestampMicros);
-        return dating(micros, micros != timestampMicros, givenAtMicros);
+        return timeRecord(micros, micros != timestampMicros, assignedAtMicros);
     }
 
     /** Dates a prepare or a commit. All partitions must keep to the transaction's timestamp. */
-    byte[] datedTransaction(byte[] command, long timestampMicros) {
+    byte[] withTimeRecord(byte[] command, long timestampMicros) {
         long nowMicros = nowMicros();
         long limitMicros = nowMicros + TimeRecord.TOLERANCE_MICROS;
         if (timestampMicros <= limitMicros
                 && (timestampMicros > transactionMicros || transactionMicros > limitMicros)) {
             transactionMicros = timestampMicros;
         }
-        return CommandCodec.withTimeRecord(command, dating(timestampMicros, false, nowMicros));
+        return CommandCodec.withTimeRecord(command, timeRecord(timestampMicros, false, nowMicros));
     }
 
-    private TimeRecord dating(long micros, boolean differs, long nowMicros) {
+    private TimeRecord timeRecord(long micros, boolean differs, long nowMicros) {
         ClockJumps jumps = host.clockJumps();
         if (jumps == null) {
             return TimeRecord.NONE;
         }
-        UncertainInterval doubt = jumps.uncertaintyAt(nowMicros);
+        UncertainInterval uncertain = jumps.uncertaintyAt(nowMicros);
         if (micros - nowMicros > TimeRecord.TOLERANCE_MICROS) {
-            doubt = doubt.and(new UncertainInterval(nowMicros, micros, false));
+            uncertain = uncertain.and(new UncertainInterval(nowMicros, micros, false));
         }
-        return differs || !doubt.isEmpty() ? new TimeRecord(micros, doubt) : TimeRecord.NONE;
+        return differs || !uncertain.isEmpty()
+                ? new TimeRecord(micros, uncertain)
+                : TimeRecord.NONE;
     }
 
-    TimeRecord datingOfMark() {
+    TimeRecord timeRecordOfWatermark() {
         ClockJumps jumps = host.clockJumps();
         long nowMicros = nowMicros();
         return jumps == null
@@ -134,12 +136,12 @@ final class Timestamps {
     }
 
     void beginLeadership() {
-        settle(host.maySettleMicros());
+        closeTimestamp(host.maxClosedMicros());
     }
 
     /** Returns whether it is the last timestamp of {@link #next}, and far above its clock. */
-    boolean wasGivenAhead(long micros) {
-        return micros == givenMicros && micros - givenAtMicros > SKEW_MICROS;
+    boolean wasAssignedAhead(long micros) {
+        return micros == assignedMicros && micros - assignedAtMicros > SKEW_MICROS;
     }
 
     /** Returns whether only a clock that was ahead can have given this time. */
@@ -165,21 +167,19 @@ final class Timestamps {
         if (Math.abs(timestampMicros - nowMicros) > SKEW_MICROS) {
             return new TimestampRejected(0);
         }
-        return timestampMicros <= settledAt(nowMicros)
-                ? new TimestampRejected(settledMicros)
-                : null;
+        return timestampMicros <= closedAt(nowMicros) ? new TimestampRejected(closedMicros) : null;
     }
 
     /** Gives and accepts no timestamp up to this one from now on. */
-    void settle(long micros) {
-        settledMicros = Math.max(settledAt(nowMicros()), micros);
+    void closeTimestamp(long micros) {
+        closedMicros = Math.max(closedAt(nowMicros()), micros);
     }
 
-    private long settledAt(long nowMicros) {
-        if (settledMicros - nowMicros >= SKEW_MICROS) {
-            settledMicros = 0;
+    private long closedAt(long nowMicros) {
+        if (closedMicros - nowMicros >= SKEW_MICROS) {
+            closedMicros = 0;
         }
-        return settledMicros;
+        return closedMicros;
     }
 
     private Refused ahead(long micros) {

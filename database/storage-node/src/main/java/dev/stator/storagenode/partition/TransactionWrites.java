@@ -36,7 +36,7 @@ final class TransactionWrites {
     private final PartitionHost host;
     private final TableRules rules;
     private final Timestamps timestamps;
-    private final Versions versions;
+    private final ItemVersions versions;
     private final CollectionSizes collections;
     private final PreparedItems prepared;
     private final KeyQueues queues;
@@ -66,12 +66,12 @@ final class TransactionWrites {
             queues.answerUnchanged(queue, caller, refusal);
             return;
         }
-        switch (Evaluated.guarded(host, caller, () -> versions.evaluate(queue, prepare))) {
-            case Evaluated.Unchanged(Written answer) ->
+        switch (WriteOutcome.guarded(host, caller, () -> versions.evaluate(queue, prepare))) {
+            case WriteOutcome.Unchanged(Written answer) ->
                     proposePrepared(queue, caller, prepare, null, answer);
-            case Evaluated.Unchanged(Served answer) ->
+            case WriteOutcome.Unchanged(Served answer) ->
                     queues.answerUnchanged(queue, caller, answer);
-            case Evaluated.Changed changed ->
+            case WriteOutcome.Changed changed ->
                     proposePrepared(queue, caller, prepare, changed, changed.answer());
             case null -> {}
         }
@@ -84,46 +84,46 @@ final class TransactionWrites {
             KeyQueue queue,
             Caller caller,
             Prepare prepare,
-            Evaluated.@Nullable Changed changed,
+            WriteOutcome.@Nullable Changed changed,
             Written answer) {
         if (prepared.full()) {
             host.answer(caller, Refusals.TOO_MANY_PREPARED);
             return;
         }
         Optional<Change> change = Optional.empty();
-        Written told = answer;
+        Written response = answer;
         if (changed != null) {
             StoredItem image = changed.image(prepare.intent().timestampMicros());
             Optional<CollectionEffect> effect = collections.effect(queue, image);
             if (effect.isPresent()) {
                 if (collections.isTooLarge(queue, effect.get())) {
                     queues.answerUnchanged(
-                            queue, caller, Evaluated.collectionTooLarge(queue.image()));
+                            queue, caller, WriteOutcome.collectionTooLarge(queue.image()));
                     return;
                 }
-                told = answer.inCollectionOf(effect.get().collectionBytes());
+                response = answer.inCollectionOf(effect.get().collectionBytes());
             }
-            told = told.withIndexes(rules.indexUnits(queue.image(), image));
+            response = response.withIndexes(rules.indexUnits(queue.image(), image));
             change = Optional.of(queue.changeTo(image, prepare.intent().timestampMicros()));
         }
         byte[] command =
                 CommandCodec.encode(new Command.Prepared(queue.key(), prepare.intent(), change));
-        if (command.length > Bounds.PREPARE_BYTES_MAX) {
-            queues.answerUnchanged(queue, caller, Evaluated.tooLargeToStore(queue.image()));
+        if (command.length > PartitionLimits.PREPARE_BYTES_MAX) {
+            queues.answerUnchanged(queue, caller, WriteOutcome.tooLargeToStore(queue.image()));
             return;
         }
-        command = timestamps.datedTransaction(command, prepare.intent().timestampMicros());
-        if (proposed.propose(queue, caller, command, told) != null) {
+        command = timestamps.withTimeRecord(command, prepare.intent().timestampMicros());
+        if (proposed.propose(queue, caller, command, response) != null) {
             prepared.proposed(prepare, change, host.wallClockMillis());
         }
     }
 
     void finish(KeyQueue queue, Caller caller, Finish finish) {
-        PreparedItems.Held held = prepared.unfinished(queue.key());
-        if (held == null || !held.mark().id().equals(finish.transaction())) {
+        PreparedItems.PreparedItem item = prepared.unfinished(queue.key());
+        if (item == null || !item.intent().id().equals(finish.transaction())) {
             queues.answerUnchanged(queue, caller, FINISHED);
         } else if (finish.commit()) {
-            commit(queue, caller, held);
+            commit(queue, caller, item);
         } else {
             byte[] command =
                     CommandCodec.encode(
@@ -131,44 +131,42 @@ final class TransactionWrites {
                                     queue.key(), finish.transaction(), Optional.empty(), 0));
             PendingWrite write = proposed.propose(queue, caller, command, FINISHED);
             if (write != null) {
-                prepared.finishProposed(held, write.lsn());
+                prepared.finishProposed(item, write.lsn());
             }
         }
     }
 
     /** Makes the change that is prepared. What was only checked gets the timestamp as well. */
-    private void commit(KeyQueue queue, Caller caller, PreparedItems.Held held) {
+    private void commit(KeyQueue queue, Caller caller, PreparedItems.PreparedItem item) {
         StoredItem before = queue.image();
-        long timestamp = held.mark().timestampMicros();
+        long timestamp = item.intent().timestampMicros();
         Invariants.check(
                 before == null || before.timestampMicros() < timestamp,
                 "an item changed while a transaction had prepared it",
                 queue.key(),
-                held.mark());
-        VersionStamp stamp = versions.stampOfCommit(queue, held);
-        StoredItem image = versions.stamped(held.imageAfter(before), stamp);
-        boolean nothingThere = before == null && image == null && stamp == null;
+                item.intent());
+        VersionStamp stamp = versions.stampOfCommit(queue, item);
+        StoredItem image = versions.stamped(item.imageAfter(before), stamp);
+        boolean isAbsent = before == null && image == null && stamp == null;
         Optional<CollectionEffect> effect =
-                nothingThere ? Optional.empty() : collections.effect(queue, image);
+                isAbsent ? Optional.empty() : collections.effect(queue, image);
         Optional<EncodedCommand> change = Optional.empty();
-        if (!nothingThere) {
-            Change made = queue.changeTo(image, timestamp);
+        if (!isAbsent) {
+            Change itemChange = queue.changeTo(image, timestamp);
             IndexEffects effects = new IndexEffects(rules.indexUnits(before, image), effect);
             change =
                     Optional.of(
-                            EncodedCommand.of(rules.command(made, before, effects, false, stamp)));
+                            EncodedCommand.of(
+                                    rules.command(itemChange, before, effects, false, stamp)));
         }
         byte[] command =
                 CommandCodec.encode(
                         new Command.TransactionFinished(
-                                queue.key(),
-                                held.mark().id(),
-                                change,
-                                nothingThere ? timestamp : 0));
-        command = timestamps.datedTransaction(command, timestamp);
+                                queue.key(), item.intent().id(), change, isAbsent ? timestamp : 0));
+        command = timestamps.withTimeRecord(command, timestamp);
         PendingWrite write = proposed.propose(queue, caller, command, FINISHED);
         if (write != null) {
-            prepared.finishProposed(held, write.lsn());
+            prepared.finishProposed(item, write.lsn());
             write.changesAt(timestamp);
             proposed.changed(write, image, timestamp, effect, stamp);
         }

@@ -32,7 +32,7 @@ final class VersionedPage implements PartitionHost.Collector {
     private KeyRange range;
     private int scannedRows;
     private int scannedBytes;
-    private PageCollector.@Nullable Corrupt corrupt;
+    private PageCollector.@Nullable CorruptRow corrupt;
 
     VersionedPage(String region, KeyRange range) {
         this.region = region;
@@ -63,7 +63,7 @@ final class VersionedPage implements PartitionHost.Collector {
             scannedBytes += row.sizeBytes();
             return true;
         } catch (MalformedEncodingException e) {
-            corrupt = new PageCollector.Corrupt(storeKey, String.valueOf(e.getMessage()));
+            corrupt = new PageCollector.CorruptRow(storeKey, String.valueOf(e.getMessage()));
             return false;
         }
     }
@@ -85,12 +85,12 @@ final class VersionedPage implements PartitionHost.Collector {
     }
 
     /** Returns null where all rows could be decoded. */
-    PageCollector.@Nullable Corrupt corrupt() {
+    PageCollector.@Nullable CorruptRow corrupt() {
         return corrupt;
     }
 
     /** Returns the page, which begins the range that was asked for. */
-    ItemsRead of(KeyRange asked) {
+    ItemsRead of(KeyRange requested) {
         List<VersionedItem> page = new ArrayList<>();
         int bytes = 0;
         PlacementKey next = range.to();
@@ -102,6 +102,6 @@ final class VersionedPage implements PartitionHost.Collector {
             page.add(row.item());
             bytes += row.sizeBytes();
         }
-        return new ItemsRead(page, bytes, Optional.ofNullable(next).filter(asked::contains));
+        return new ItemsRead(page, bytes, Optional.ofNullable(next).filter(requested::contains));
     }
 }

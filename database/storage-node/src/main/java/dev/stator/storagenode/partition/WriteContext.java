@@ -5,7 +5,7 @@ record WriteContext(
         PartitionHost host,
         TableRules rules,
         Timestamps timestamps,
-        Versions versions,
+        ItemVersions versions,
         CollectionSizes collections,
         PreparedItems prepared,
         KeyQueues queues,

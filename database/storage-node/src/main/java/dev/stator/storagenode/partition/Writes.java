@@ -40,14 +40,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class Writes {
     private final PartitionHost host;
-    private final Serving serving;
+    private final ServingState serving;
     private final CommittedItems items;
     private final TableRules rules;
     private final LocalIndexes local;
     private final CollectionSizes collections;
     private final PreparedItems prepared = new PreparedItems();
     private final Timestamps timestamps;
-    private final Versions versions;
+    private final ItemVersions versions;
     private final long tableId;
     private final TimestampBound bound;
 
@@ -58,10 +58,11 @@ final class Writes {
     private final ExpiryWrites expiryWrites;
 
     /** The next steps of batches' writes, for the next flush. */
-    private List<Runnable> gathered = List.of();
+    private List<Runnable> batchedSteps = List.of();
 
     /** The state of the partition that writes are evaluated on. */
-    record Parts(Serving serving, CommittedItems items, TableRules rules, TimestampBound bound) {}
+    record Parts(
+            ServingState serving, CommittedItems items, TableRules rules, TimestampBound bound) {}
 
     Writes(PartitionHost host, Parts parts, ReplicaDescriptor partition) {
         this.host = host;
@@ -73,7 +74,7 @@ final class Writes {
         this.collections = new CollectionSizes(local, items, host);
         this.timestamps = new Timestamps(host, partition.group());
         this.tableId = partition.tableId();
-        this.versions = new Versions(host, items, rules, timestamps, tableId);
+        this.versions = new ItemVersions(host, items, rules, timestamps, tableId);
         this.queues = new KeyQueues(host, collections);
         this.proposed = new ProposedWrites(host, serving, timestamps, bound);
         WriteContext context =
@@ -95,14 +96,14 @@ final class Writes {
      * transaction from a clock that was ahead must end first, since other partitions may count its
      * writes already.
      */
-    OptionalLong settle(long wantedMicros) {
+    OptionalLong closeTimestamp(long wantedMicros) {
         if (timestamps.isAhead(prepared.newestMicros())) {
             return OptionalLong.empty();
         }
         long oldestMicros = Math.min(prepared.oldestMicros(), proposed.oldestMicros());
-        long settledMicros = Math.min(wantedMicros, oldestMicros - 1);
-        timestamps.settle(settledMicros);
-        return OptionalLong.of(settledMicros);
+        long closedMicros = Math.min(wantedMicros, oldestMicros - 1);
+        timestamps.closeTimestamp(closedMicros);
+        return OptionalLong.of(closedMicros);
     }
 
     /** What is said to a read of a transaction; null where nothing stands against it. */
@@ -130,12 +131,12 @@ final class Writes {
         if (local.exist()) {
             collections.join(opened, this::readItem, queues::refuse);
         } else {
-            inTurn(opened, () -> readItem(opened));
+            runOrBatch(opened, () -> readItem(opened));
         }
     }
 
     /** Runs the next step of a key at once, or with the other writes of its batch. */
-    private void inTurn(KeyQueue queue, Runnable step) {
+    private void runOrBatch(KeyQueue queue, Runnable step) {
         if (queue.abandoned()) {
             return;
         }
@@ -143,35 +144,35 @@ final class Writes {
             step.run();
             return;
         }
-        if (gathered.isEmpty()) {
-            gathered = new ArrayList<>();
+        if (batchedSteps.isEmpty()) {
+            batchedSteps = new ArrayList<>();
             host.flushLater();
         }
-        gathered.add(step);
+        batchedSteps.add(step);
     }
 
     /** Evaluates the writes of batches that have come or were read, and proposes them together. */
     void flush() {
-        List<Runnable> steps = gathered;
-        gathered = List.of();
+        List<Runnable> steps = batchedSteps;
+        batchedSteps = List.of();
         itemWrites.proposeTogether(steps);
     }
 
     private void readItem(KeyQueue queue) {
         byte[] key = StoreKey.of(tableId, queue.key());
-        ItemCache.Image known = items.remembered(key);
+        ItemCache.Image known = items.cached(key);
         if (known != null) {
             itemRead(queue, known.value());
-        } else if (!wroteBlindly(queue)) {
+        } else if (!tryBlindWrite(queue)) {
             items.readStore(
                     key,
-                    value -> inTurn(queue, () -> itemRead(queue, value)),
+                    value -> runOrBatch(queue, () -> itemRead(queue, value)),
                     () -> queues.refuse(queue, Refusals.DAMAGED));
         }
     }
 
     /** Later writes of the key need the item if this one is refused, so it must be the only one. */
-    private boolean wroteBlindly(KeyQueue queue) {
+    private boolean tryBlindWrite(KeyQueue queue) {
         if (queue.waitingCount() != 1
                 || !(queue.firstWaiting().request() instanceof Write write && write.blind())
                 || !rules.isPlain()) {
@@ -179,7 +180,7 @@ final class Writes {
         }
         if (!timestamps.hasPassed(bound.ofStoredItems())) {
             if (serving.servesAll()) {
-                bound.missed();
+                bound.onForcedRead();
             }
             return false;
         }
@@ -189,7 +190,7 @@ final class Writes {
     }
 
     private void itemRead(KeyQueue queue, @Nullable StoreValue value) {
-        if (value == null && versions.areKept() && !queue.abandoned()) {
+        if (value == null && versions.isGlobal() && !queue.abandoned()) {
             versions.readTombstone(
                     queue, () -> evaluateOn(queue, null), refusal -> queues.refuse(queue, refusal));
         } else {
@@ -208,7 +209,7 @@ final class Writes {
     }
 
     private void evaluateWaiting(KeyQueue queue) {
-        KeyQueue.Waiting next = queues.nextWaiting(queue);
+        KeyQueue.WaitingWrite next = queues.nextWaiting(queue);
         while (next != null) {
             evaluate(queue, next.caller(), next.request());
             next = queues.nextWaiting(queue);
@@ -219,7 +220,8 @@ final class Writes {
     }
 
     private void evaluate(KeyQueue queue, Caller caller, OnItem<?> request) {
-        PartitionResponse refusal = host.hasGivenUp(caller) ? Refusals.TOO_LATE : serving.refusal();
+        PartitionResponse refusal =
+                host.hasTimedOut(caller) ? Refusals.TOO_LATE : serving.refusal();
         if (refusal != null) {
             host.answer(caller, refusal);
             return;
@@ -265,7 +267,7 @@ final class Writes {
     }
 
     private void committed(PendingWrite write) {
-        prepared.committed(write.key().key(), write.lsn());
+        prepared.committed(write.queue().key(), write.lsn());
         queues.committed(write);
     }
 
@@ -274,7 +276,7 @@ final class Writes {
      * nothing was done. The memory of deletes goes back to what is committed.
      */
     void abandon(long committedMaxDeleteMicros) {
-        gathered = List.of();
+        batchedSteps = List.of();
         prepared.abandon();
         queues.abandon(proposed.abandon());
         timestamps.abandon(committedMaxDeleteMicros);

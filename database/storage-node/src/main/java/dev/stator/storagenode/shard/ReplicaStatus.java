@@ -9,7 +9,7 @@ import dev.stator.replication.Configuration;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.ReplicationGroup;
-import dev.stator.storagenode.indexes.Propagator;
+import dev.stator.storagenode.indexes.FeedSender;
 import dev.stator.storagenode.partition.ExpiredItems;
 import dev.stator.storagenode.shard.replica.HostedReplica;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.SequencedMap;
  * @param serves whether it leads, has applied its log and holds a lease
  * @param leaderBallot NONE if it knows no leader
  * @param configuration the members, as far as it knows
- * @param whole whether it has its items
+ * @param hasItems whether it has its items
  * @param damaged whether it knows of damage in its items that is not repaired yet, or its store is
  *     being salvaged
  * @param lacksRecords whether it may lack stream records that it can fetch from other nodes
@@ -45,10 +45,10 @@ public record ReplicaStatus(
         long lastLsn,
         Configuration configuration,
         boolean stopped,
-        boolean whole,
+        boolean hasItems,
         boolean damaged,
         boolean lacksRecords,
-        SequencedMap<TableId, Propagator.Lag> indexLags,
+        SequencedMap<TableId, FeedSender.Lag> indexLags,
         ExpiredItems expired,
         long timestampsAheadMillis,
         SequencedMap<NodeId, Long> missingEntries,
@@ -65,7 +65,7 @@ public record ReplicaStatus(
         if (lacksRecords) {
             return ReplicaReport.Content.LACKS_RECORDS;
         }
-        return whole ? ReplicaReport.Content.INTACT : ReplicaReport.Content.INCOMPLETE;
+        return hasItems ? ReplicaReport.Content.INTACT : ReplicaReport.Content.INCOMPLETE;
     }
 
     /** Returns what the node tells a router that asks for this replica. */

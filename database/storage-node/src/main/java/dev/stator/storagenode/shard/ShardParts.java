@@ -11,21 +11,21 @@ import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.storagenode.shard.context.ShardContext;
 import dev.stator.storagenode.shard.hosting.HostedReplicas;
-import dev.stator.storagenode.shard.leadership.HandOver;
+import dev.stator.storagenode.shard.leadership.ShardLeadership;
 import dev.stator.storagenode.shard.port.SpoolPort;
 import dev.stator.storagenode.shard.replica.Backlogs;
 import dev.stator.storagenode.shard.replica.HostedReplica;
 import dev.stator.storagenode.shard.replica.ReplicaHost;
 import dev.stator.storagenode.shard.replica.ReplicaStorage;
-import dev.stator.storagenode.shard.report.Reports;
+import dev.stator.storagenode.shard.report.ShardReporter;
 import dev.stator.storagenode.shard.scrub.Scrubber;
 import dev.stator.storagenode.shard.snapshot.Snapshots;
 import dev.stator.storagenode.shard.split.KeyOwnership;
 import dev.stator.storagenode.shard.split.SplitApplier;
 import dev.stator.storagenode.shard.split.SplitHost;
 import dev.stator.storagenode.shard.split.SplitRequests;
-import dev.stator.storagenode.shard.spool.Bases;
-import dev.stator.storagenode.shard.streamrepair.RecordHealer;
+import dev.stator.storagenode.shard.spool.FullCopies;
+import dev.stator.storagenode.shard.streamrepair.StreamRepairer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -41,16 +41,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardParts implements ReplicaHost, SplitHost {
     final ShardContext shard;
-    final Reports reports;
+    final ShardReporter reports;
     final KeyOwnership ownership;
     final SplitApplier splits;
     final SplitRequests splitRequests;
     final Snapshots snapshots;
     final HostedReplicas replicas;
-    final HandOver handOver;
-    final RecordHealer healer;
+    final ShardLeadership leadership;
+    final StreamRepairer streamRepairer;
     final @Nullable Scrubber scrubber;
-    final @Nullable Bases bases;
+    final @Nullable FullCopies fullCopies;
     private final Backlogs backlogs;
 
     private final SequencedSet<ReplicaStorage> defective = new LinkedHashSet<>();
@@ -59,7 +59,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
 
     ShardParts(ShardContext shard) {
         this.shard = shard;
-        this.reports = new Reports(shard);
+        this.reports = new ShardReporter(shard);
         this.backlogs = new Backlogs(shard, reports::sizeBytes);
         this.ownership = new KeyOwnership(shard.port(), this);
         this.splits = new SplitApplier(shard, ownership, this);
@@ -68,10 +68,10 @@ final class ShardParts implements ReplicaHost, SplitHost {
         this.replicas =
                 new HostedReplicas(
                         shard, this, ownership, snapshots.receiver(), reports.sender().routes());
-        this.handOver = new HandOver(shard, replicas.all());
-        this.healer = new RecordHealer(shard, replicas);
+        this.leadership = new ShardLeadership(shard, replicas.all());
+        this.streamRepairer = new StreamRepairer(shard, replicas);
         SpoolPort spool = shard.spool();
-        this.bases = spool == null ? null : new Bases(shard, spool, replicas.byGroup());
+        this.fullCopies = spool == null ? null : new FullCopies(shard, spool, replicas.byGroup());
         this.scrubber =
                 shard.port()
                         .scrub()
@@ -82,21 +82,21 @@ final class ShardParts implements ReplicaHost, SplitHost {
 
     /** Does the work that has waited for the end of the current events. */
     void flush() {
-        defective.forEach(ReplicaStorage::settleDefect);
+        defective.forEach(ReplicaStorage::stopIfDefective);
         defective.clear();
-        removed.forEach((replica, left) -> {
+        removed.forEach((replica, removal) -> {
             replica.stop(); // The tombstone has its last promise, so it must make no other.
-            replicas.drop(replica.id(), Optional.of(left), () -> {});
+            replicas.drop(replica.id(), Optional.of(removal), () -> {});
         });
         removed.clear();
         splits.advance();
         splitRequests.advance();
-        healer.advance();
+        streamRepairer.advance();
         if (scrubber != null) {
             scrubber.advance();
         }
-        if (bases != null && replicas.isStarted()) {
-            bases.advance();
+        if (fullCopies != null && replicas.isStarted()) {
+            fullCopies.advance();
         }
         for (HostedReplica replica : unflushed) {
             shard.wake(replica);
@@ -104,7 +104,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
         }
         unflushed.clear();
         shard.parkedReads().flush();
-        reports.tellNews(replicas.byGroup());
+        reports.sendUpdates(replicas.byGroup());
     }
 
     // ---- ReplicaHost
@@ -125,14 +125,14 @@ final class ShardParts implements ReplicaHost, SplitHost {
     }
 
     @Override
-    public void removed(HostedReplica replica, ReplicaRecord.Removal left) {
-        removed.put(replica, left);
+    public void removed(HostedReplica replica, ReplicaRecord.Removal removal) {
+        removed.put(replica, removal);
     }
 
     @Override
     public void joined(HostedReplica replica) {
         replicas.joined(replica);
-        healer.examine(replica);
+        streamRepairer.examine(replica);
     }
 
     @Override
@@ -142,7 +142,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
 
     @Override
     public void leadershipChanged(HostedReplica replica, Ballot ballot, boolean leads) {
-        handOver.leadershipChanged(replica, leads);
+        leadership.leadershipChanged(replica, leads);
         if (replica.id().equals(GroupId.SYSTEM)) {
             shard.port().systemLeadership(leads, ballot.round());
         }
@@ -150,28 +150,28 @@ final class ShardParts implements ReplicaHost, SplitHost {
     }
 
     @Override
-    public void found(SplitFinding finding) {
-        reports.found(finding);
+    public void onSplitFinding(SplitFinding finding) {
+        reports.onSplitFinding(finding);
     }
 
     @Override
     public void onCall() {
 
-        snapshots.pace().onTraffic(shard.nowNanos());
+        snapshots.pacer().onTraffic(shard.nowNanos());
     }
 
     @Override
     public void onProposed(GroupId group, long lsn) {
-        snapshots.pace().onProposed(group, lsn, shard.nowNanos());
+        snapshots.pacer().onProposed(group, lsn, shard.nowNanos());
     }
 
     @Override
-    public void onTaken(HostedReplica replica, long lsn, StoreBatch batch) {
-        snapshots.repairs().onTaken(replica, batch);
+    public void onBatch(HostedReplica replica, long lsn, StoreBatch batch) {
+        snapshots.repairs().onBatch(replica, batch);
         if (scrubber != null) {
-            scrubber.onTaken(replica, lsn, batch);
+            scrubber.onBatch(replica, lsn, batch);
         }
-        snapshots.pace().onCommitted(replica.id(), lsn, shard.nowNanos());
+        snapshots.pacer().onCommitted(replica.id(), lsn, shard.nowNanos());
     }
 
     @Override
@@ -195,13 +195,13 @@ final class ShardParts implements ReplicaHost, SplitHost {
     }
 
     @Override
-    public void markVoid(GroupId group) {
-        ownership.markVoid(group);
+    public void markNoStore(GroupId group) {
+        ownership.markNoStore(group);
     }
 
     @Override
     public void damaged(HostedReplica replica, String detail) {
-        snapshots.repairs().met(replica, detail);
+        snapshots.repairs().onReadFailed(replica, detail);
     }
 
     @Override
@@ -232,12 +232,12 @@ final class ShardParts implements ReplicaHost, SplitHost {
     }
 
     @Override
-    public void giveUpOrphans(ReplicaDescriptor deleted) {
-        snapshots.receiver().giveUpOrphans(deleted);
+    public void abandonOrphans(ReplicaDescriptor deleted) {
+        snapshots.receiver().abandonOrphans(deleted);
     }
 
     @Override
-    public void giveUpPart(HostedReplica replica, PlacementKey key) {
-        snapshots.receiver().giveUpPart(replica, key);
+    public void abandonPartialSnapshot(HostedReplica replica, PlacementKey key) {
+        snapshots.receiver().abandonPartialSnapshot(replica, key);
     }
 }

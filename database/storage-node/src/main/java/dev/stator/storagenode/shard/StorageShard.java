@@ -33,8 +33,8 @@ import dev.stator.storagenode.shard.port.ShardSetup;
 import dev.stator.storagenode.shard.recovery.LoggedReplicas;
 import dev.stator.storagenode.shard.replica.HostedReplica;
 import dev.stator.storagenode.shard.scrub.Scrubber;
-import dev.stator.storagenode.shard.spool.Bases;
-import dev.stator.storagenode.shard.spool.Marks;
+import dev.stator.storagenode.shard.spool.FullCopies;
+import dev.stator.storagenode.shard.spool.Watermarks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -102,10 +102,10 @@ public final class StorageShard {
                     onGroupMessage(from, group, message);
             case Message.BetweenNodes(NodeMessage message) -> onNodeMessage(from.node(), message);
             case Message.DiskFull(boolean isFull) ->
-                    shard.fullDisks().onTold(from.node(), isFull, now);
+                    shard.fullDisks().onReport(from.node(), isFull, now);
             case Message.PartitionCall call -> onCall(from, call);
             case MetadataMessage.PushRoutes(var ofSystem) ->
-                    ofSystem.forEach(parts.reports.sender()::follow);
+                    ofSystem.forEach(parts.reports.sender()::setSystemRoute);
             case MetadataMessage.GroupsEnded(var groups) -> replicas.tombstones().onEnded(groups);
             case Message.HostReplica(long callId, ReplicaDescriptor descriptor) -> {
                 replicas.host(descriptor);
@@ -131,9 +131,9 @@ public final class StorageShard {
                     replicas.hostChild(descriptor, lsn);
             case SplitMessage.SplitPartition split ->
                     replicas.member(split.group())
-                            .ifPresent(replica -> parts.splitRequests.take(replica, from, split));
+                            .ifPresent(replica -> parts.splitRequests.add(replica, from, split));
             case IndexMessage index -> onIndexMessage(from, index);
-            case StreamRepairMessage healing -> parts.healer.onMessage(from, healing);
+            case StreamRepairMessage repair -> parts.streamRepairer.onMessage(from, repair);
             case Message.Scrub(var scrub) ->
                     scrubber().ifPresent(each -> each.onMessage(from, scrub));
             case SnapshotMessage snapshot ->
@@ -151,7 +151,8 @@ public final class StorageShard {
             replicas.absent()
                     .handle(
                             call,
-                            said -> shard.send(from, new PartitionAnswer(call.callId(), said)));
+                            response ->
+                                    shard.send(from, new PartitionAnswer(call.callId(), response)));
         } else if (from.role() == Address.Role.ADMIN
                 && from.node().equals(shard.address().node())
                 && replica.leads()
@@ -160,17 +161,17 @@ public final class StorageShard {
             shard.send(from, new PartitionAnswer(call.callId(), new NotLeader(Optional.empty())));
         } else {
             replica.storage().onCall(from, call);
-            hurry(replica);
+            expediteElection(replica);
         }
     }
 
     /** Lets a group that is waited for, and has no leader, campaign before the idle ones. */
-    private void hurry(@Nullable HostedReplica replica) {
+    private void expediteElection(@Nullable HostedReplica replica) {
         if (replica != null
-                && shard.awake().hasBacklog()
+                && shard.scheduler().hasBacklog()
                 && !replica.group().reachesLeader(shard.nowNanos())
-                && parts.handOver.mayCampaign()) {
-            shard.awake().tickNow(replica, shard.nowNanos());
+                && parts.leadership.mayStartElection()) {
+            shard.scheduler().tickNow(replica, shard.nowNanos());
         }
     }
 
@@ -182,9 +183,9 @@ public final class StorageShard {
         } else if (!replica.stopped()) {
             shard.wake(replica);
             replica.onMessage(from.node(), message);
-            if (message instanceof GroupMessage.LeadershipTransfer handedOver
-                    && parts.handOver.succeeds(replica, handedOver)) {
-                shard.awake().tickNow(replica, shard.nowNanos());
+            if (message instanceof GroupMessage.LeadershipTransfer transfer
+                    && parts.leadership.onTransfer(replica, transfer)) {
+                shard.scheduler().tickNow(replica, shard.nowNanos());
             }
         }
     }
@@ -206,11 +207,12 @@ public final class StorageShard {
                         this::sendToNode,
                         new Leases.GroupListener() {
                             @Override
-                            public void steppedDown(NodeMessage.GroupBallot ceded) {
-                                HostedReplica replica = replicas.find(ceded.group());
+                            public void steppedDown(NodeMessage.GroupBallot resigned) {
+                                HostedReplica replica = replicas.find(resigned.group());
                                 if (replica != null) {
                                     shard.wake(replica);
-                                    replica.group().onSteppedDown(ceded.ballot(), shard.nowNanos());
+                                    replica.group()
+                                            .onSteppedDown(resigned.ballot(), shard.nowNanos());
                                 }
                             }
 
@@ -228,7 +230,7 @@ public final class StorageShard {
 
     /** Answers once all records that were appended so far are durable. */
     private void answerWhenDurable(Address to, Message message) {
-        shard.tickets().answerWhenDurable(new Envelope(shard.address(), to, message));
+        shard.walWrites().answerWhenDurable(new Envelope(shard.address(), to, message));
     }
 
     private void sendToNode(NodeId to, NodeMessage message) {
@@ -238,7 +240,7 @@ public final class StorageShard {
     /** Reports that the shard's first {@code records} records are durable. */
     public void onLogSynced(long records, long now) {
         shard.beginEvent(now);
-        shard.tickets().onSynced(records);
+        shard.walWrites().onSynced(records);
     }
 
     /** Runs a completion of the port as an event. */
@@ -254,12 +256,12 @@ public final class StorageShard {
         if (replica != null && !replica.stopped()) {
             replica.wakeUnlessFollower();
             if (parts.splits.onApplied(replica, lsn)) {
-                if (parts.handOver.mayCampaign()) {
-                    shard.awake().tickNow(replica, now);
+                if (parts.leadership.mayStartElection()) {
+                    shard.scheduler().tickNow(replica, now);
                 }
             } else {
                 replica.storage().onApplied(lsn);
-                parts.handOver.onApplied(replica);
+                parts.leadership.onApplied(replica);
             }
         }
     }
@@ -291,26 +293,27 @@ public final class StorageShard {
         HostedReplica replica = replicas.find(group);
         // A replica that joins has only a tombstone until it has its first log.
         if (!replicas.tombstones().checkpoint(group) && replica != null) {
-            shard.checkpoints().want(replica, now);
+            shard.checkpoints().request(replica, now);
         }
     }
 
     /** Takes the cluster's new list of nodes. */
     public void onNodes(List<ClusterNode> nodes) {
-        shard.peers().become(nodes);
-        parts.reports.sender().become(nodes);
+        shard.peers().setNodes(nodes);
+        parts.reports.sender().setNodes(nodes);
     }
 
     /** Gives the spool the marks of the shard's leaders. */
-    public void mark(Marks.Order order, long now) {
+    public void emitWatermarks(Watermarks.Order order, long now) {
         shard.beginEvent(now);
-        replicas.mark(order);
+        replicas.emitWatermarks(order);
     }
 
     /** Takes the present orders for bases of the shard's groups. */
-    public void orderBases(List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener) {
-        if (parts.bases != null) {
-            parts.bases.obey(orders, listener);
+    public void orderFullCopies(
+            List<ArchiveOrders.FullCopyOrder> orders, FullCopies.Listener listener) {
+        if (parts.fullCopies != null) {
+            parts.fullCopies.setOrders(orders, listener);
         }
     }
 
@@ -321,29 +324,29 @@ public final class StorageShard {
             return;
         }
         shard.leases().onTick(now, this::sendToNode);
-        watchPeers();
+        checkPeers();
         ClockJumps jumps = shard.clockJumps();
         if (jumps != null) {
             jumps.onTick();
         }
-        parts.handOver.onTick();
-        hurry(replicas.find(GroupId.SYSTEM));
-        shard.awake().onTick(now, parts.handOver.mayCampaign());
+        parts.leadership.onTick();
+        expediteElection(replicas.find(GroupId.SYSTEM));
+        shard.scheduler().onTick(now, parts.leadership.mayStartElection());
         shard.logs().onTick(replicas.all(), now);
         shard.pages().onTick(now);
         shard.parkedReads().onTick(now);
-        if (shard.intake().walHasRoomToSpare()) {
+        if (shard.backPressure().walHasSpareCapacity()) {
             shard.checkpoints().onTick(now);
         }
         parts.snapshots.onTick(replicas.all());
-        parts.healer.onTick();
+        parts.streamRepairer.onTick();
         if (parts.scrubber != null) {
             parts.scrubber.onTick();
         }
-        if (parts.bases != null) {
-            parts.bases.onTick();
+        if (parts.fullCopies != null) {
+            parts.fullCopies.onTick();
         }
-        shard.sweepItemCaches();
+        shard.cleanUpItemCaches();
         parts.reports.onTick(replicas.byGroup(), now);
     }
 
@@ -352,23 +355,23 @@ public final class StorageShard {
      * another node counts as silent.
      */
     public long idleNanos(long now) {
-        long idle = Math.min(shard.awake().idleNanos(now), shard.leases().idleNanos(now));
+        long idle = Math.min(shard.scheduler().idleNanos(now), shard.leases().idleNanos(now));
         idle = Math.min(idle, shard.parkedReads().idleNanos(now));
         boolean busy =
                 !shard.checkpoints().isEmpty()
                         || !parts.snapshots.isIdle()
-                        || !parts.healer.isIdle()
+                        || !parts.streamRepairer.isIdle()
                         || (parts.scrubber != null && !parts.scrubber.isIdle())
-                        || (parts.bases != null && !parts.bases.isIdle())
-                        || parts.reports.sender().hasNews();
+                        || (parts.fullCopies != null && !parts.fullCopies.isIdle())
+                        || parts.reports.sender().hasUpdates();
         return busy ? ShardContext.TICK_NANOS : Math.max(idle, ShardContext.TICK_NANOS);
     }
 
-    private void watchPeers() {
-        if (shard.peers().look(shard.nowNanos(), parts.reports.sender()::catchUp)) {
-            shard.awake().addAll(replicas.byGroup());
+    private void checkPeers() {
+        if (shard.peers().check(shard.nowNanos(), parts.reports.sender()::catchUp)) {
+            shard.scheduler().wakeAll(replicas.byGroup());
         }
-        shard.awake().sweep(shard.leases().isCongested(shard.nowNanos()));
+        shard.scheduler().wakeNext(shard.leases().isCongested(shard.nowNanos()));
     }
 
     /** Writes and sends the effects of the events since the last call. */
@@ -382,13 +385,13 @@ public final class StorageShard {
     /** Gives up every leadership, so that other nodes need not wait for leases to end. */
     public void resignAll(long now) {
         shard.beginEvent(now);
-        parts.handOver.resignAll();
+        parts.leadership.resignAll();
     }
 
     /** Hands every leadership over before a stop. Call it until it returns true. */
-    public boolean handOver(long now) {
+    public boolean transferLeaderships(long now) {
         shard.beginEvent(now);
-        return parts.handOver.advance();
+        return parts.leadership.advance();
     }
 
     /** Releases the views of the store. No event may follow, and no read may be under way. */
@@ -415,7 +418,7 @@ public final class StorageShard {
 
     /** Returns the bytes of keys and values that snapshots have delivered in this run. */
     public long snapshotBytes() {
-        return parts.snapshots.receiver().takenBytes();
+        return parts.snapshots.receiver().receivedBytes();
     }
 
     /** Returns the next groups of which the shard has a replica, in their order. */
@@ -436,7 +439,7 @@ public final class StorageShard {
     }
 
     private ReplicaStatus statusOf(HostedReplica replica) {
-        return ReplicaStatus.of(replica, parts.healer.lacksRecords(replica));
+        return ReplicaStatus.of(replica, parts.streamRepairer.lacksRecords(replica));
     }
 
     /**
@@ -444,22 +447,22 @@ public final class StorageShard {
      * none, and a leader behind a broken link counts while the others form a quorum.
      */
     public boolean isLeaderless(
-            GroupId id, Predicate<NodeId> isSilent, Predicate<NodeId> isRelayed, long now) {
+            GroupId id, Predicate<NodeId> isUnresponsive, Predicate<NodeId> isRelayed, long now) {
         HostedReplica replica = replicas.find(id);
         if (replica == null) {
             return false;
         }
         ReplicationGroup group = replica.group();
         NodeId leader = group.leaderBallot().owner();
-        boolean isLed = group.reachesLeader(now) && (group.leads() || !isSilent.test(leader));
-        boolean isLedUnheard = isRelayed.test(leader) && hearsQuorum(group, isSilent);
-        return !isLed && !isLedUnheard && group.lastLsn() > 0;
+        boolean isLed = group.reachesLeader(now) && (group.leads() || !isUnresponsive.test(leader));
+        boolean isLedViaRelay = isRelayed.test(leader) && reachesQuorum(group, isUnresponsive);
+        return !isLed && !isLedViaRelay && group.lastLsn() > 0;
     }
 
-    private static boolean hearsQuorum(ReplicationGroup group, Predicate<NodeId> isSilent) {
+    private static boolean reachesQuorum(ReplicationGroup group, Predicate<NodeId> isUnresponsive) {
         Configuration members = group.configuration();
         return members.isQuorum(
-                members.all().stream().map(Member::node).filter(isSilent.negate()).toList());
+                members.all().stream().map(Member::node).filter(isUnresponsive.negate()).toList());
     }
 
     /** Returns the status of the group's replica, if the shard has one. */
@@ -473,7 +476,7 @@ public final class StorageShard {
      */
     public List<ScrubReport> scrubs(Collection<GroupId> groups, ScrubOrder order, long now) {
         shard.beginEvent(now);
-        scrubber().ifPresent(scrubber -> scrubber.take(order));
+        scrubber().ifPresent(scrubber -> scrubber.onOrder(order));
         return scrubber().map(scrubber -> scrubber.reports(groups)).orElse(List.of());
     }
 

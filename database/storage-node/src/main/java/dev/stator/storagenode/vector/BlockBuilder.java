@@ -11,15 +11,15 @@ final class BlockBuilder {
 
     private static final int ENTRY_BYTES_MAX = 512 << 10;
 
-    private final long roomBytes;
+    private final long availableBytes;
     private final List<VectorBlock> blocks = new ArrayList<>();
     private final List<VectorRow> rows = new ArrayList<>();
     private byte[] from = {};
     private long entryBytes;
     private long memoryBytes;
 
-    BlockBuilder(long roomBytes) {
-        this.roomBytes = roomBytes;
+    BlockBuilder(long availableBytes) {
+        this.availableBytes = availableBytes;
     }
 
     void beginScan(byte[] key) {
@@ -27,7 +27,7 @@ final class BlockBuilder {
     }
 
     void add(VectorRow row) {
-        if (memoryBytes < roomBytes) {
+        if (memoryBytes < availableBytes) {
             rows.add(row);
             entryBytes += row.sizeBytes();
             if (rows.size() >= ROWS_MAX || (entryBytes >= ENTRY_BYTES_MAX && rows.size() > 1)) {
@@ -38,7 +38,7 @@ final class BlockBuilder {
 
     /** The scan has given all rows below this key. */
     void endScan(byte[] to) {
-        if (memoryBytes < roomBytes && !rows.isEmpty()) {
+        if (memoryBytes < availableBytes && !rows.isEmpty()) {
             build(rows.size(), to);
         }
         rows.clear();

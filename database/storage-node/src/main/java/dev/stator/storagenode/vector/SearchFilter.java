@@ -39,9 +39,9 @@ interface SearchFilter {
             default -> {
                 List<String> names =
                         index.searchAttributes().stream().map(KeyAttribute::name).toList();
-                int place = names.indexOf(condition.paths().getFirst().attribute());
+                int position = names.indexOf(condition.paths().getFirst().attribute());
                 Predicate<@Nullable Object> test = testOf(condition);
-                yield (values, at) -> test.test(values[at + place]);
+                yield (values, at) -> test.test(values[at + position]);
             }
         };
     }

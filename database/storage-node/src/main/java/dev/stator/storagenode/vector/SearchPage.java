@@ -103,13 +103,13 @@ public final class SearchPage implements ChainedReads {
 
     /**
      * @param cached lie within the range, in order
-     * @param roomBytes for new blocks
+     * @param availableBytes for new blocks
      */
     public SearchPage(
             PartitionRequest.Range request,
             StoreRange range,
             List<VectorBlock> cached,
-            long roomBytes) {
+            long availableBytes) {
         this.request = request;
         this.range = range;
         this.cached = new ArrayDeque<>(cached);
@@ -120,7 +120,7 @@ public final class SearchPage implements ChainedReads {
                 request.filter()
                         .map(condition -> SearchFilter.of(condition, index))
                         .orElse(SearchFilter.ALL);
-        builder = new BlockBuilder(roomBytes);
+        builder = new BlockBuilder(availableBytes);
         nearest = new NearestNeighbors<>(search.topK(), search.distanceLimit());
         position = range.from();
     }

@@ -12,7 +12,7 @@ public interface VectorCache {
     List<VectorBlock> find(Object owner, StoreRange range, PartitionRequest.PageBounds page);
 
     /** Returns the memory of the blocks that one page may build; zero if none would be kept. */
-    long roomBytes();
+    long availableBytes();
 
     /** Keeps a block if there is room, in place of the owner's blocks that it overlaps. */
     void keep(Object owner, VectorBlock block);

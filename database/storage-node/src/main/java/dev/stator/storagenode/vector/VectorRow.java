@@ -23,8 +23,8 @@ record VectorRow(byte[] key, float[] vector, @Nullable Object[] filters, int siz
     static VectorRow of(byte[] key, StoredItem entry, VectorSchema index) {
         @Nullable Object[] filters = new Object[index.searchSchema().size()];
         Item first = entry.firstAttributes(1 + filters.length);
-        if (!(first.get(index.attribute()) instanceof AttributeValue.B(Bytes packed))
-                || packed.size() != Float.BYTES * index.dimensions()) {
+        if (!(first.get(index.attribute()) instanceof AttributeValue.B(Bytes encoded))
+                || encoded.size() != Float.BYTES * index.dimensions()) {
             throw new MalformedEncodingException("an entry of a vector index without its vector");
         }
         for (int i = 0; i < filters.length; i++) {
@@ -32,6 +32,6 @@ record VectorRow(byte[] key, float[] vector, @Nullable Object[] filters, int siz
             AttributeValue value = element.isHash() ? null : first.get(element.attribute().name());
             filters[i] = value == null ? null : SearchFilter.valueOf(value);
         }
-        return new VectorRow(key, Vectors.decode(packed), filters, entry.sizeBytes());
+        return new VectorRow(key, Vectors.decode(encoded), filters, entry.sizeBytes());
     }
 }

@@ -190,7 +190,7 @@ class BackfillTest extends PropagatorFixture {
             table.put(IndexedTable.item("k", color, note));
         }
         table.table.commitAll();
-        Propagator propagator = table.table.leader().propagator;
+        FeedSender propagator = table.table.leader().propagator;
         for (int i = 0; i < 100; i++) {
             table.table.leader().completeScans();
             List.copyOf(table.wire).forEach(table::deliver);

@@ -45,19 +45,19 @@ class FeedTargetTest {
     }
 
     private void refuse(long callId, Optional<NodeId> leader) {
-        target.notTaken(new ChangesRefused(callId, GROUP, table.table.id, leader));
+        target.onRefused(new ChangesRefused(callId, GROUP, table.table.id, leader));
     }
 
     @Test
     void aLeaderThatIsNamedIsAskedAtOnceEvenIfItIsNoKnownMember() {
-        target.ask();
+        target.requestPosition();
         refuse(table.lastCall, Optional.of(NODE_D));
         assertThat(table.asked).containsExactly(NODE_A, NODE_D);
     }
 
     @Test
     void aLeaderThatIsBusyIsNotAskedAgainAtOnce() {
-        target.ask();
+        target.requestPosition();
         refuse(table.lastCall, Optional.of(NODE_A));
         assertThat(table.asked).containsExactly(NODE_A);
 
@@ -67,11 +67,11 @@ class FeedTargetTest {
 
     @Test
     void whatIsUnderWayGoesToTheNewMembersOfAPartitionThatHasMoved() {
-        target.ask();
+        target.requestPosition();
         pass(FeedTarget.RESEND_NANOS);
         table.asked.clear();
 
-        target.movedTo(on(NODE_D));
+        target.updateMembers(on(NODE_D));
         refuse(table.lastCall, Optional.empty());
         pass(FeedTarget.RETRY_NANOS);
         pass(FeedTarget.RESEND_NANOS);
@@ -81,12 +81,12 @@ class FeedTargetTest {
 
     @Test
     void theNextMessageAfterAMoveGoesToAMemberThatThereIs() {
-        target.ask();
+        target.requestPosition();
         pass(FeedTarget.RESEND_NANOS);
-        target.forget();
+        target.cancel();
 
-        target.movedTo(on(NODE_D));
-        target.ask();
+        target.updateMembers(on(NODE_D));
+        target.requestPosition();
 
         assertThat(table.asked).endsWith(NODE_D);
     }
@@ -101,7 +101,7 @@ class FeedTargetTest {
         refuse(early, Optional.of(NODE_B));
         var listed = new EntriesListed(early, GROUP, table.table.id, List.of(), false);
 
-        assertThat(target.listed(listed)).isFalse();
+        assertThat(target.onListed(listed)).isFalse();
         assertThat(target.busy()).isTrue();
         assertThat(table.asked).containsOnly(NODE_A);
     }
@@ -115,8 +115,8 @@ class FeedTargetTest {
                         table.table.leader(),
                         new PartitionDescriptor(1, lower, GROUP.value(), on(NODE_A).members()));
         FeedPosition whole = FeedPosition.ofRepair(5, KeyRange.ALL);
-        narrow.ask();
-        narrow.taken(new ChangesApplied(table.lastCall, GROUP, table.table.id, whole));
+        narrow.requestPosition();
+        narrow.onApplied(new ChangesApplied(table.lastCall, GROUP, table.table.id, whole));
 
         narrow.send(whole, List.of());
 

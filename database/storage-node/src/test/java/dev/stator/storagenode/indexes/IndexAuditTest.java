@@ -163,7 +163,7 @@ class IndexAuditTest {
             int lease = 100;
             while (!audit.advance()) {
                 act();
-                follow(leader).forEach(audit::onTaken);
+                follow(leader).forEach(audit::onBatch);
                 if (leader != table.table.leader()) {
                     // The deposed leader reads on, and does not see what its successor writes.
                     leader.completeScans();

@@ -415,11 +415,11 @@ final class IndexedTable {
                 wire.add(new Envelope(told, envelope.from(), envelope.from()));
             }
             case ChangesApplied _, LogEntries _, EntriesListed _ -> {
-                asker(envelope).propagator.answered(OTHER_MEMBER, envelope.message());
+                asker(envelope).propagator.onAnswer(OTHER_MEMBER, envelope.message());
                 asker(envelope).propagator.advance();
             }
             case ChangesRefused notTaken ->
-                    asker(envelope).propagator.answered(OTHER_MEMBER, notTaken);
+                    asker(envelope).propagator.onAnswer(OTHER_MEMBER, notTaken);
             default -> throw new AssertionError("not expected: " + envelope);
         }
     }
@@ -448,7 +448,7 @@ final class IndexedTable {
     }
 
     private void take(Replica replica, ApplyChanges piece, Replica asker) {
-        replica.partition.takeChanges(
+        replica.partition.applyChanges(
                 piece,
                 position -> {
                     IndexMessage answer =
@@ -482,7 +482,7 @@ final class IndexedTable {
         target(target)
                 .leader()
                 .partition
-                .takeChanges(
+                .applyChanges(
                         new ApplyChanges(
                                 ++lastCall,
                                 target(target).id,

@@ -130,7 +130,7 @@ class PropagationPropertyTest {
             assertThat(table.indexed()).isEqualTo(table.expected());
             assertThat(table.recordsLeft()).isZero();
             assertThat(table.table.leader().records().bytes()).isZero();
-            assertThat(table.table.leader().propagator.repairs()).isFalse();
+            assertThat(table.table.leader().propagator.isRepairing()).isFalse();
             assertThat(table.inLocalIndex())
                     .containsExactlyInAnyOrderElementsOf(
                             hasLocal ? table.itemsWithNotes() : List.of());
@@ -174,8 +174,8 @@ class PropagationPropertyTest {
             Replica leader = table.table.leader();
             return leader.propagator.lags().containsKey(table.index().placement().id())
                     && leader.propagator.knowsPositions()
-                    && !leader.propagator.repairs()
-                    && leader.propagator.untakenBytes() == 0
+                    && !leader.propagator.isRepairing()
+                    && leader.propagator.unappliedBytes() == 0
                     && (state == IndexStatus.ACTIVE || isBackfilled());
         }
 

@@ -66,7 +66,7 @@ class RepairTest {
         table.settle();
         assertThat(table.indexed()).isEqualTo(table.expected()).hasSize(ITEMS - 1);
         assertThat(table.repairsBegun).isEqualTo(repairs);
-        assertThat(leader().propagator.lags().values()).containsOnly(Propagator.Lag.NONE);
+        assertThat(leader().propagator.lags().values()).containsOnly(FeedSender.Lag.NONE);
     }
 
     @Test
@@ -113,7 +113,7 @@ class RepairTest {
         for (int i = 0; i < 200; i++) {
             step();
             assertThat(table.indexed()).containsAllEntriesOf(unchanged);
-            wasShown |= leader().propagator.lags().firstEntry().getValue().repairs();
+            wasShown |= leader().propagator.lags().firstEntry().getValue().isRepairing();
         }
 
         assertThat(wasShown).isTrue();
@@ -157,7 +157,7 @@ class RepairTest {
         table.loseRecords();
         for (int i = 0; i < 200; i++) {
             step();
-            if (leader().propagator.repairs()) {
+            if (leader().propagator.isRepairing()) {
                 assertThat(leader().propagator.backfilled()).isEmpty();
             }
         }
@@ -175,7 +175,7 @@ class RepairTest {
         Collection<Item> listed = table.indexed().values();
         List<Command.Change> deletes = new ArrayList<>();
 
-        new Sweep(empty.leader(), key, new IndexEntries(key, table.index()))
+        new IndexCleanup(empty.leader(), key, new IndexEntries(key, table.index()))
                 .check(listed.iterator(), deletes::addAll);
         empty.leader().completeScans();
 
@@ -225,7 +225,7 @@ class RepairTest {
 
     /** Lets enough time pass for a trim, in which these messages are lost. */
     private void stepWithout(Predicate<IndexMessage> isLost) {
-        long untilNanos = table.nowNanos + 2 * Propagator.TRIM_NANOS;
+        long untilNanos = table.nowNanos + 2 * FeedSender.TRUNCATE_NANOS;
         while (table.nowNanos < untilNanos) {
             table.wire.removeIf(sent -> isLost.test(sent.message()));
             step();

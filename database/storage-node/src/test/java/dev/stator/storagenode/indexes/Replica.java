@@ -38,7 +38,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
     private final IndexedTable all;
     private final Group group;
     final Partition partition;
-    final Propagator propagator;
+    final FeedSender propagator;
     final NavigableMap<byte[], byte[]> store = new TreeMap<>(Arrays::compareUnsigned);
     private final ArrayDeque<Runnable> reads = new ArrayDeque<>();
     final ArrayDeque<Runnable> scans = new ArrayDeque<>();
@@ -59,7 +59,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
         this.all = all;
         this.group = group;
         this.partition = new Partition(group.descriptor, this, new ItemCache(0));
-        this.propagator = new Propagator(this);
+        this.propagator = new FeedSender(this);
     }
 
     void takeNext() {
@@ -120,7 +120,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
 
     /** A new leader reads its rows at once. */
     private void completeLeadershipScan() {
-        if (!group.equals(all.table) || partition.tableCatalog().isEmpty()) {
+        if (!group.equals(all.table) || partition.tableMetadata().isEmpty()) {
             completeScans();
         }
     }
@@ -142,7 +142,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
     }
 
     @Override
-    public boolean servesEventually() {
+    public boolean servesEventualReads() {
         return true;
     }
 
@@ -189,7 +189,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
 
     @Override
     public void answer(Caller caller, PartitionResponse response) {
-        if (caller instanceof OwnCaller own) {
+        if (caller instanceof InternalCaller own) {
             own.answered(response);
         }
     }
@@ -210,8 +210,8 @@ final class Replica implements PlainPartitionHost, FeedHost {
     }
 
     @Override
-    public Optional<TableMetadata> catalog() {
-        return partition.tableCatalog();
+    public Optional<TableMetadata> metadata() {
+        return partition.tableMetadata();
     }
 
     @Override
@@ -225,12 +225,12 @@ final class Replica implements PlainPartitionHost, FeedHost {
     }
 
     @Override
-    public boolean remembersAfter(long lsn) {
+    public boolean isInMemoryAfter(long lsn) {
         return lsn >= rememberedAfterLsn;
     }
 
     @Override
-    public LogEntry committed(long lsn) {
+    public LogEntry logEntry(long lsn) {
         assertThat(lsn).as("of a committed entry").isLessThanOrEqualTo(takenLsn);
         return group.log.get((int) lsn - 1);
     }
@@ -253,19 +253,19 @@ final class Replica implements PlainPartitionHost, FeedHost {
     }
 
     @Override
-    public void endRows() {
+    public void keepRecordsInLog() {
         if (all.recordsInLog) {
             partition.metadata().changeRecords(new Command.RecordsInLog());
         }
     }
 
     @Override
-    public void repairs(TableId index, boolean repairs) {
+    public void repairChanged(TableId index, boolean repairs) {
         all.repairsBegun += repairs ? 1 : 0;
     }
 
     @Override
-    public void hastenStore() {}
+    public void expediteStore() {}
 
     @Override
     public void progressed(TableId of, long recordedBytes, long takenBytes) {
@@ -278,7 +278,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
     }
 
     @Override
-    public void trim(long upToLsn, long upToBytes) {
+    public void truncateRecords(long upToLsn, long upToBytes) {
         partition.metadata().changeRecords(new Command.RecordsTruncated(upToLsn, upToBytes));
     }
 

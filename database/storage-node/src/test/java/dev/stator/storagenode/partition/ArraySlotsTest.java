@@ -12,7 +12,7 @@ class ArraySlotsTest {
 
     @Test
     void eachSlotKeepsItsOwn() {
-        int[] taken = IntStream.range(0, 1_000).map(number -> slots.take()).toArray();
+        int[] taken = IntStream.range(0, 1_000).map(number -> slots.allocate()).toArray();
         for (int i = 0; i < taken.length; i++) {
             slots.set(taken[i], new byte[i]);
         }
@@ -25,14 +25,14 @@ class ArraySlotsTest {
     void whatIsGivenBackIsEmptyAndTakenAgain() {
         Set<Integer> first = new HashSet<>();
         for (int i = 0; i < 100; i++) {
-            int slot = slots.take();
+            int slot = slots.allocate();
             slots.set(slot, new byte[1]);
             first.add(slot);
         }
         first.forEach(slots::free);
         Set<Integer> second = new HashSet<>();
         for (int i = 0; i < 100; i++) {
-            int slot = slots.take();
+            int slot = slots.allocate();
             assertThat(slots.get(slot)).isNull();
             second.add(slot);
         }

@@ -110,7 +110,7 @@ class BlindWritesTest {
         host.store.put(
                 StoreKey.of(LeaderFixture.TABLE_ID, key("lost")),
                 StoredItem.of(item("lost", 1), 70_000_000, 10).bytes());
-        leader.partition.distrustCache();
+        leader.partition.invalidateCache();
         writeUntilBounded();
 
         assertThat(bound()).isEqualTo(70_000_000);

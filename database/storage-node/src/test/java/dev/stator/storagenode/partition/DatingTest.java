@@ -44,7 +44,7 @@ class DatingTest {
     }
 
     private UncertainInterval doubtOfMark() {
-        return leader.partition.datingOfMark().uncertainty();
+        return leader.partition.timeRecordOfWatermark().uncertainty();
     }
 
     private void pass(long micros, long aheadMicros) {
@@ -93,7 +93,7 @@ class DatingTest {
         leader.send(put("a", 2));
         host.completeReads();
         pass(SECOND, 0);
-        assertThat(leader.partition.settle(rightMicros)).hasValue(START + SECOND - 1);
+        assertThat(leader.partition.closeTimestamp(rightMicros)).hasValue(START + SECOND - 1);
     }
 
     @Test
@@ -226,8 +226,8 @@ class DatingTest {
         pass(0, HOUR);
         leader.call(prepare(START + HOUR));
         pass(SECOND, 0);
-        assertThat(leader.partition.settle(rightMicros)).isEmpty();
+        assertThat(leader.partition.closeTimestamp(rightMicros)).isEmpty();
         leader.call(new Finish(key("t"), ID, true));
-        assertThat(leader.partition.settle(rightMicros)).hasValue(rightMicros);
+        assertThat(leader.partition.closeTimestamp(rightMicros)).hasValue(rightMicros);
     }
 }

@@ -44,7 +44,7 @@ class ItemCacheTest {
             put(cache, replica, i, i);
         }
         replica.appliedLsn = 4;
-        cache.trim();
+        cache.evict();
         for (int i = 1; i <= 10; i++) {
             assertThat(knows(cache, i)).isEqualTo(i > 4);
         }
@@ -58,7 +58,7 @@ class ItemCacheTest {
         put(cache, replica, 2, 2);
         assertThat(knows(cache, 1)).isTrue();
         put(cache, replica, 3, 3);
-        cache.trim();
+        cache.evict();
         assertThat(knows(cache, 1)).isTrue();
         assertThat(knows(cache, 2)).isFalse();
         assertThat(knows(cache, 3)).isTrue();
@@ -88,10 +88,10 @@ class ItemCacheTest {
         }
         assertThat(knows(cache, 120)).isTrue();
         replica.appliedLsn = 118;
-        cache.trim();
+        cache.evict();
         assertThat(knows(cache, 119)).as("not in the store yet").isTrue();
         replica.appliedLsn = 120;
-        cache.trim();
+        cache.evict();
         assertThat(IntStream.rangeClosed(1, 50)).allMatch(number -> knows(cache, number));
         assertThat(IntStream.rangeClosed(101, 118).filter(number -> knows(cache, number)))
                 .hasSizeBetween(1, 2);
@@ -104,9 +104,9 @@ class ItemCacheTest {
         for (int i = 1; i <= 5; i++) {
             put(cache, replica, i, i);
         }
-        cache.forget(replica);
-        cache.sweep();
-        assertThat(cache.arrays.taken()).isZero();
+        cache.evictLater(replica);
+        cache.cleanUp();
+        assertThat(cache.arrays.allocatedCount()).isZero();
     }
 
     private void load(ItemCache cache, int number) {
@@ -121,7 +121,7 @@ class ItemCacheTest {
         for (int i = 2; i <= 6; i++) {
             cache.committed(replica, i, new StoreWrite.Delete(key(i)));
         }
-        cache.trim();
+        cache.evict();
         ItemCache.Image deleted = cache.find(replica, Bytes.wrap(key(6)));
         assertThat(deleted).isNotNull();
         assertThat(deleted.value()).isNull();
@@ -135,7 +135,7 @@ class ItemCacheTest {
             put(cache, replica, i, 1);
             put(cache, replica, i, i + 1);
             replica.appliedLsn = i - 1L;
-            cache.trim();
+            cache.evict();
         }
         assertThat(knows(cache, 1)).isTrue();
         assertThat(IntStream.rangeClosed(2, 101).filter(number -> knows(cache, number)))
@@ -150,7 +150,7 @@ class ItemCacheTest {
             put(cache, replica, 1, i);
             assertThat(knows(cache, i)).isTrue();
         }
-        cache.trim();
+        cache.evict();
         assertThat(knows(cache, 32)).isTrue();
         assertThat(knows(cache, 33)).as("the first after all chances were given").isFalse();
     }
@@ -163,7 +163,7 @@ class ItemCacheTest {
         for (int i = 2; i <= 1_000; i++) {
             put(cache, replica, i, 2);
         }
-        cache.trim();
+        cache.evict();
         assertThat(knows(cache, 1)).isTrue();
         assertThat(knows(cache, 2)).isTrue();
     }
@@ -173,14 +173,14 @@ class ItemCacheTest {
         ItemCache cache = new ItemCache(2 * VALUE_BYTES);
         put(cache, replica, 1, 1);
         put(cache, other, 1, 2);
-        assertThat(cache.arrays.taken()).isEqualTo(2);
-        cache.forget(replica);
-        cache.sweep();
-        assertThat(cache.arrays.taken()).isEqualTo(1);
+        assertThat(cache.arrays.allocatedCount()).isEqualTo(2);
+        cache.evictLater(replica);
+        cache.cleanUp();
+        assertThat(cache.arrays.allocatedCount()).isEqualTo(1);
         assertThat(knows(cache, 1)).isFalse();
         assertThat(knows(cache, 2)).isTrue();
         other.appliedLsn = 1;
-        cache.trim();
+        cache.evict();
         assertThat(knows(cache, 2)).isTrue();
     }
 
@@ -191,10 +191,10 @@ class ItemCacheTest {
         put(cache, replica, 1, 1);
         put(cache, other, 2, 1);
         replica.appliedLsn = 2;
-        cache.trim();
+        cache.evict();
         assertThat(knows(cache, 1)).as("not in its store yet").isTrue();
-        cache.forget(replica);
-        cache.sweep();
+        cache.evictLater(replica);
+        cache.cleanUp();
         assertThat(knows(cache, 1)).isTrue();
     }
 

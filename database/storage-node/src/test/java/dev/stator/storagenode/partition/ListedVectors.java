@@ -26,7 +26,7 @@ final class ListedVectors implements VectorCache {
     }
 
     @Override
-    public long roomBytes() {
+    public long availableBytes() {
         return roomBytes;
     }
 

@@ -53,12 +53,12 @@ class LoadTest extends PartitionFixture {
     void aLateLoadDoesNotReviveADeletedItemAlsoAfterARestart() {
         leader.call(load("a", 1));
         leader.call(delete("a"));
-        assertThat(leader.call(load("a", 1))).isEqualTo(Evaluated.LATE_LOAD);
+        assertThat(leader.call(load("a", 1))).isEqualTo(WriteOutcome.LATE_LOAD);
 
         leader.partition = leader.over(new ItemCache(0));
         leader.lead();
 
-        assertThat(leader.call(load("a", 1))).isEqualTo(Evaluated.LATE_LOAD);
+        assertThat(leader.call(load("a", 1))).isEqualTo(WriteOutcome.LATE_LOAD);
         assertThat(stored("a")).isEmpty();
     }
 
@@ -68,7 +68,7 @@ class LoadTest extends PartitionFixture {
         leader.send(delete("a"));
         host.completeReads();
 
-        assertThat(leader.call(load("a", 1))).isEqualTo(Evaluated.LATE_LOAD);
+        assertThat(leader.call(load("a", 1))).isEqualTo(WriteOutcome.LATE_LOAD);
         assertThat(stored("a")).isEmpty();
     }
 }

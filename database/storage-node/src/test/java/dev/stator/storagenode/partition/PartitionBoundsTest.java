@@ -28,7 +28,7 @@ class PartitionBoundsTest {
 
     @Test
     void writesThatWaitForOneKey() {
-        for (int i = 0; i < Bounds.WAITING_WRITES_PER_KEY_MAX; i++) {
+        for (int i = 0; i < PartitionLimits.WAITING_WRITES_PER_KEY_MAX; i++) {
             assertWaits(leader.send(put("a", i)));
         }
         assertRefused(leader.send(put("a", 0)), Refusals.TOO_MANY_WAITING);
@@ -39,7 +39,7 @@ class PartitionBoundsTest {
 
     @Test
     void writesThatWaitInAll() {
-        for (int i = 0; i < Bounds.WAITING_WRITES_MAX; i++) {
+        for (int i = 0; i < PartitionLimits.WAITING_WRITES_MAX; i++) {
             assertWaits(leader.send(put("k" + i, i)));
         }
         assertRefused(leader.send(put("a", 0)), Refusals.TOO_MANY_WAITING);
@@ -51,7 +51,7 @@ class PartitionBoundsTest {
     void failedConditionsThatWaitForAPendingWrite() {
         assertWaits(leader.send(put("a", 0)));
         host.completeReads();
-        for (int i = 0; i < Bounds.WAITING_WRITES_MAX; i++) {
+        for (int i = 0; i < PartitionLimits.WAITING_WRITES_MAX; i++) {
             assertWaits(leader.send(putIf("a", i, NOT_EXISTS)));
         }
         assertRefused(leader.send(putIf("a", 0, NOT_EXISTS)), Refusals.TOO_MANY_WAITING);
@@ -70,7 +70,7 @@ class PartitionBoundsTest {
 
     @Test
     void pendingWrites() {
-        for (int i = 0; i < Bounds.PENDING_WRITES_MAX; i++) {
+        for (int i = 0; i < PartitionLimits.PENDING_WRITES_MAX; i++) {
             assertWaits(leader.send(put("a", i)));
             host.completeReads();
         }
@@ -101,14 +101,14 @@ class PartitionBoundsTest {
             caller = sendAndRead(large);
         }
         assertRefused(caller, Refusals.TOO_MANY_PENDING);
-        assertThat(taken).isEqualTo(Bounds.PENDING_BYTES_MAX / itemBytes + 1);
+        assertThat(taken).isEqualTo(PartitionLimits.PENDING_BYTES_MAX / itemBytes + 1);
         finish();
         assertThat(leader.call(large)).isInstanceOf(Written.class);
     }
 
     @Test
     void reads() {
-        for (int i = 0; i < Bounds.GETS_MAX; i++) {
+        for (int i = 0; i < PartitionLimits.GETS_MAX; i++) {
             assertWaits(leader.send(get("a", i % 2 == 0)));
         }
         assertRefused(leader.send(get("a", true)), Refusals.TOO_MANY_READS);
@@ -120,7 +120,7 @@ class PartitionBoundsTest {
     @Test
     void readsOfTransactions() {
         ReadVersion read = new ReadVersion(Requests.key("a"), Optional.empty());
-        for (int i = 0; i < Bounds.GETS_MAX; i++) {
+        for (int i = 0; i < PartitionLimits.GETS_MAX; i++) {
             assertWaits(leader.send(read));
         }
         assertRefused(leader.send(read), Refusals.TOO_MANY_READS);
@@ -130,7 +130,7 @@ class PartitionBoundsTest {
 
     @Test
     void rangeReads() {
-        for (int i = 0; i < Bounds.SCANS_MAX; i++) {
+        for (int i = 0; i < PartitionLimits.SCANS_MAX; i++) {
             assertWaits(leader.send(Requests.all()));
         }
         assertRefused(leader.send(Requests.all()), Refusals.TOO_MANY_READS);
@@ -144,7 +144,7 @@ class PartitionBoundsTest {
     void readsOfItemsForAnIndex() {
         LeaderFixture indexed = new LeaderFixture(LocalIndexTable.descriptor());
         indexed.call(LocalIndexTable.put("pk", "a", "sk", "1", "color", "red"));
-        for (int i = 0; i <= Bounds.SCANS_MAX; i++) {
+        for (int i = 0; i <= PartitionLimits.SCANS_MAX; i++) {
             assertThat(indexed.call(LocalIndexTable.read(LocalIndexTable.KEYS, true, true)))
                     .isInstanceOf(Page.class);
         }

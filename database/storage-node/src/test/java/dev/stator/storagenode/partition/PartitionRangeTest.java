@@ -144,7 +144,7 @@ class PartitionRangeTest {
                             pk, Requests.set("s", new AttributeValue.S("x".repeat(itemBytes)))));
         }
         Page page = page(Requests.all());
-        assertThat(page.evaluatedCount()).isEqualTo(Bounds.PAGE_BYTES_MAX / itemBytes + 1);
+        assertThat(page.evaluatedCount()).isEqualTo(PartitionLimits.PAGE_BYTES_MAX / itemBytes + 1);
         assertThat(page.lastKey()).isPresent();
     }
 

@@ -26,23 +26,24 @@ public interface PlainPartitionHost extends PartitionHost {
     }
 
     @Override
-    default void hastenStore(Urgency urgency) {}
+    default void expediteStore(Urgency urgency) {}
 
     @Override
     default void retryLater(Runnable again) {}
 
     @Override
-    default long forgottenLsn() {
+    default long baseLsn() {
         return 0;
     }
 
     @Override
-    default LogEntry remembered(long lsn) {
+    default LogEntry logEntry(long lsn) {
         throw new IllegalStateException("no log in memory");
     }
 
     @Override
-    default void readLog(long afterLsn, long toLsn, ChangeReading page, LongConsumer then) {
+    default void readChangeLog(
+            long afterLsn, long toLsn, StreamPageBuilder page, LongConsumer then) {
         then.accept(toLsn);
     }
 
@@ -55,7 +56,7 @@ public interface PlainPartitionHost extends PartitionHost {
     }
 
     @Override
-    default long maySettleMicros() {
+    default long maxClosedMicros() {
         return 0;
     }
 
@@ -65,7 +66,7 @@ public interface PlainPartitionHost extends PartitionHost {
     }
 
     @Override
-    default boolean hasGivenUp(Caller caller) {
+    default boolean hasTimedOut(Caller caller) {
         return false;
     }
 

@@ -136,7 +136,7 @@ class PreparedItemsTest {
         assertThat(leader.call(check(OTHER, MICROS + 1, "a", EXISTS))).isEqualTo(conflict);
         assertThat(version("a")).isEqualTo(conflict);
         assertThat(leader.call(put("b", 1))).isInstanceOf(Written.class);
-        host.wallClockMillis += Bounds.STALLED_MILLIS;
+        host.wallClockMillis += PartitionLimits.STALLED_MILLIS;
         assertThat(leader.call(put("a", 2))).isEqualTo(new Conflict(mark(ONE, MICROS), true));
     }
 
@@ -197,7 +197,9 @@ class PreparedItemsTest {
 
     @Test
     void whatIsTooLongToBePreparedIsRefused() {
-        var longKey = PlacementKey.of(new AttributeValue.S("k".repeat(Bounds.PREPARE_BYTES_MAX)));
+        var longKey =
+                PlacementKey.of(
+                        new AttributeValue.S("k".repeat(PartitionLimits.PREPARE_BYTES_MAX)));
         Optional<Change> put = Optional.of(new Change.Put(item("a", 1)));
         var prepare = new Prepare(longKey, mark(ONE, MICROS), put, Optional.empty(), true, true);
         int entries = leader.log.size();
@@ -280,7 +282,7 @@ class PreparedItemsTest {
 
     @Test
     void aPartitionHoldsSoManyPreparedItemsAtMost() {
-        for (int i = 0; i < Bounds.PREPARED_ITEMS_MAX; i++) {
+        for (int i = 0; i < PartitionLimits.PREPARED_ITEMS_MAX; i++) {
             leader.call(check(ONE, MICROS, "a" + i, NOT_EXISTS));
         }
         assertThat(leader.call(check(ONE, MICROS, "b", NOT_EXISTS)))
@@ -295,7 +297,7 @@ class PreparedItemsTest {
         leader.call(put("a", 1));
         leader.call(preparePut("a", 2));
         PartitionState before = PartitionState.decode(host.state);
-        ChangeRecords records = before.records().plus(1, (int) Bounds.RECORD_BYTES_MAX);
+        ChangeRecords records = before.records().plus(1, (int) PartitionLimits.RECORD_BYTES_MAX);
         host.state =
                 new PartitionState(
                                 before.appliedBallot(),
@@ -364,7 +366,7 @@ class PreparedItemsTest {
     @Test
     void aTimestampFarFromTheClockIsRefused() {
         long nowMicros = host.wallClockMillis * 1_000;
-        long skewMicros = Bounds.PREPARE_SKEW_MILLIS * 1_000;
+        long skewMicros = PartitionLimits.PREPARE_SKEW_MILLIS * 1_000;
         Change change = new Change.Put(item("a", 1));
         assertThat(leader.call(prepare(ONE, nowMicros + skewMicros + 1, "a", change)))
                 .isEqualTo(new TimestampRejected(0));
@@ -400,8 +402,8 @@ class PreparedItemsTest {
     /** What the ledger has forgotten must not come any more. */
     @Test
     void aPrepareOfLongAgoIsRefused() {
-        host.wallClockMillis += 2 * Bounds.PREPARE_SKEW_MILLIS;
-        long eldestMicros = (host.wallClockMillis - Bounds.PREPARE_SKEW_MILLIS) * 1_000;
+        host.wallClockMillis += 2 * PartitionLimits.PREPARE_SKEW_MILLIS;
+        long eldestMicros = (host.wallClockMillis - PartitionLimits.PREPARE_SKEW_MILLIS) * 1_000;
         Change change = new Change.Put(item("a", 1));
         assertThat(leader.call(prepare(ONE, eldestMicros - 1, "a", change)))
                 .isEqualTo(new TimestampRejected(0));
@@ -412,10 +414,10 @@ class PreparedItemsTest {
     /** Clocks are not compared: its router's may be far behind. */
     @Test
     void aTransactionIsStalledAfterSecondsOfTheLeadersClock() {
-        host.wallClockMillis += Bounds.STALLED_MILLIS + 1_000;
+        host.wallClockMillis += PartitionLimits.STALLED_MILLIS + 1_000;
         leader.call(preparePut("a", 2));
         assertThat(leader.call(put("a", 1))).isEqualTo(new Conflict(mark(ONE, MICROS), false));
-        host.wallClockMillis += Bounds.STALLED_MILLIS - 1;
+        host.wallClockMillis += PartitionLimits.STALLED_MILLIS - 1;
         assertThat(leader.call(put("a", 1))).isEqualTo(new Conflict(mark(ONE, MICROS), false));
         host.wallClockMillis += 1;
         assertThat(leader.call(put("a", 1))).isEqualTo(new Conflict(mark(ONE, MICROS), true));

@@ -395,7 +395,7 @@ final class ScriptedCluster {
         }
         var table =
                 leader.partition
-                        .tableCatalog()
+                        .tableMetadata()
                         .map(it ->
                                 new SplitMessage.TableView(
                                         it.version(),
@@ -478,7 +478,7 @@ final class ScriptedCluster {
                 }
             }
             case LEADER_WORKS -> work();
-            case ROWS_ARE_REPAIRED -> node.partition.distrustCache();
+            case ROWS_ARE_REPAIRED -> node.partition.invalidateCache();
             case LEASE_CHANGES -> leader.host.serves = random.nextInt(6) != 0;
             case REPLACED_LEADER_LEARNS -> {
                 if (node.replaced()) {
@@ -524,7 +524,7 @@ final class ScriptedCluster {
         leader.partition.expireItems(expiryNanos);
         if (hasArchive) {
             leader.partition
-                    .settle(clockMicros() - random.nextInt(100) * 1_000L)
+                    .closeTimestamp(clockMicros() - random.nextInt(100) * 1_000L)
                     .ifPresent(micros -> watch.settled(micros, leader.host, committedLsn));
         }
     }

@@ -154,7 +154,7 @@ final class ScriptedHost implements PlainPartitionHost {
     }
 
     @Override
-    public boolean servesEventually() {
+    public boolean servesEventualReads() {
         return servesEventually;
     }
 
@@ -214,7 +214,7 @@ final class ScriptedHost implements PlainPartitionHost {
     }
 
     @Override
-    public void hastenStore(Urgency urgency) {
+    public void expediteStore(Urgency urgency) {
         storeHastened++;
     }
 
@@ -224,18 +224,18 @@ final class ScriptedHost implements PlainPartitionHost {
     }
 
     @Override
-    public long forgottenLsn() {
+    public long baseLsn() {
         return forgottenLsn;
     }
 
     @Override
-    public LogEntry remembered(long lsn) {
+    public LogEntry logEntry(long lsn) {
         assertThat(lsn).as("of an entry in memory").isGreaterThan(forgottenLsn);
         return entries.apply(lsn);
     }
 
     @Override
-    public boolean hasGivenUp(Caller caller) {
+    public boolean hasTimedOut(Caller caller) {
         return callersHaveGivenUp || (caller instanceof TestCaller test && hasGivenUp.test(test));
     }
 
@@ -255,7 +255,7 @@ final class ScriptedHost implements PlainPartitionHost {
     }
 
     @Override
-    public long maySettleMicros() {
+    public long maxClosedMicros() {
         return maySettleMicros;
     }
 
@@ -266,7 +266,7 @@ final class ScriptedHost implements PlainPartitionHost {
 
     @Override
     public void answer(Caller caller, PartitionResponse response) {
-        if (caller instanceof OwnCaller own) {
+        if (caller instanceof InternalCaller own) {
             own.answered(response);
             return;
         }

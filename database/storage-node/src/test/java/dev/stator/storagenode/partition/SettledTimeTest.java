@@ -43,7 +43,7 @@ class SettledTimeTest {
     }
 
     private long settle(long wantedMicros) {
-        return leader.partition.settle(wantedMicros).orElseThrow();
+        return leader.partition.closeTimestamp(wantedMicros).orElseThrow();
     }
 
     private long timestampOfPut() {
@@ -81,7 +81,9 @@ class SettledTimeTest {
 
         leader.partition.stopLeading();
         leader.lead();
-        assertThat(leader.partition.settle(NOW_MICROS)).as("before its rows are read").isEmpty();
+        assertThat(leader.partition.closeTimestamp(NOW_MICROS))
+                .as("before its rows are read")
+                .isEmpty();
         host.completeScans();
         assertThat(settle(NOW_MICROS)).isEqualTo(NOW_MICROS - 71);
 
@@ -112,7 +114,7 @@ class SettledTimeTest {
     @Test
     void nothingIsSettledWithoutALease() {
         host.serves = false;
-        assertThat(leader.partition.settle(NOW_MICROS)).isEmpty();
+        assertThat(leader.partition.closeTimestamp(NOW_MICROS)).isEmpty();
     }
 
     @Test

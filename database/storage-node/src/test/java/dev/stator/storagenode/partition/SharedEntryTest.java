@@ -55,7 +55,7 @@ class SharedEntryTest {
 
         assertThat(changesOfUnappliedEntries()).containsExactly(3);
         assertThat(answers(callers)).isEmpty();
-        assertThat(leader.partition.settle(Long.MAX_VALUE))
+        assertThat(leader.partition.closeTimestamp(Long.MAX_VALUE))
                 .hasValue(host.wallClockMillis * 1_000 - 1);
         leader.applyAll();
         assertThat(answers(callers)).hasSize(3).hasOnlyElementsOfType(Written.class);

@@ -76,7 +76,7 @@ class SplitConditionsTest {
     }
 
     private static StreamBounds shardOf(LeaderFixture leader) {
-        return leader.partition.tableCatalog().flatMap(TableMetadata::stream).orElseThrow();
+        return leader.partition.tableMetadata().flatMap(TableMetadata::stream).orElseThrow();
     }
 
     private StreamBounds beginStream() {

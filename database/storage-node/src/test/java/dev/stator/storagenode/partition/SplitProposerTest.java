@@ -109,7 +109,7 @@ class SplitProposerTest {
             LeaderFixture index, FeedPosition from, Command.IndexChanges piece) {
         GroupId group = index.partition.descriptor().group();
         List<Optional<FeedPosition>> answers = new ArrayList<>();
-        index.partition.takeChanges(
+        index.partition.applyChanges(
                 new ApplyChanges(1, group, SOURCE, from, Bytes.wrap(CommandCodec.encode(piece))),
                 answers::add);
         index.applyAll();
@@ -120,9 +120,9 @@ class SplitProposerTest {
     @Test
     void nothingIsSettledWhileASplitIsProposed() {
         advance(0);
-        assertThat(parent.partition.settle(7)).isEmpty();
+        assertThat(parent.partition.closeTimestamp(7)).isEmpty();
         applySplit();
-        assertThat(parent.partition.settle(7)).hasValue(7);
+        assertThat(parent.partition.closeTimestamp(7)).hasValue(7);
     }
 
     /** The child may have a leader, and newer items, before the parent learns of the commit. */

@@ -8,10 +8,10 @@ import java.util.Optional;
 /**
  * The replication group of a leader that is told to split.
  *
- * @param underWay what the split has to wait for
+ * @param undrained what the split has to wait for
  */
-record SplittingGroup(List<LogEntry> log, List<Member> members, Optional<String> underWay)
-        implements SplitProposer.Group {
+record SplittingGroup(List<LogEntry> log, List<Member> members, Optional<String> undrained)
+        implements SplitProposer.GroupView {
     @Override
     public Optional<String> obstacle() {
         return Optional.empty();

@@ -63,7 +63,7 @@ class StalledStepsTest extends PartitionFixture {
     void aWrongRowLeavesTheCacheWhenTheStoreHasItsRepair() {
         store(1);
         assertReads(1);
-        leader.partition.distrustCache();
+        leader.partition.invalidateCache();
         leader.partition.applied(host.storedLsn);
         assertReads(1);
 
@@ -77,7 +77,7 @@ class StalledStepsTest extends PartitionFixture {
     void aReadThatBeganBeforeTheStoreHadARepairIsNotCached() {
         store(1);
         host.viewsAtCall = true;
-        leader.partition.distrustCache();
+        leader.partition.invalidateCache();
         StoreBatch next = commitAnotherKey();
         leader.send(get("a", true));
 
@@ -90,7 +90,7 @@ class StalledStepsTest extends PartitionFixture {
 
     @Test
     void aRepairLeavesWhatTheStoreLacksInTheCache() {
-        leader.partition.distrustCache();
+        leader.partition.invalidateCache();
         StoreBatch next = commitAnotherKey();
         leader.send(put("a", 1));
         host.completeReads();
@@ -176,7 +176,7 @@ class StalledStepsTest extends PartitionFixture {
 
     @Test
     void aSharedEntryIsRefusedWhileTooManyWritesAreUncommitted() {
-        for (int i = 0; i < Bounds.PENDING_WRITES_MAX; i++) {
+        for (int i = 0; i < PartitionLimits.PENDING_WRITES_MAX; i++) {
             leader.send(put("full", i));
             host.completeReads();
         }

@@ -136,7 +136,7 @@ class StreamTest {
         leader.call(put("a", 2));
         table.define(DISABLED, null);
         leader.call(put("a", 3));
-        StreamBounds bounds = leader.partition.tableCatalog().orElseThrow().stream().orElseThrow();
+        StreamBounds bounds = leader.partition.tableMetadata().orElseThrow().stream().orElseThrow();
         assertThat(bounds.isOpen()).isFalse();
         assertThat(table.changes())
                 .singleElement()
@@ -298,7 +298,7 @@ class StreamTest {
     @Test
     void aDefinitionThatWasLostWithItsLeaderMayComeAgain() {
         table.stream(StreamViewType.NEW_IMAGE);
-        TableDefinition known = leader.partition.tableCatalog().orElseThrow().definition();
+        TableDefinition known = leader.partition.tableMetadata().orElseThrow().definition();
         leader.partition.metadata().defineTable(9, known, () -> {});
         leader.partition.stopLeading();
         leader.log.removeLast();
@@ -473,7 +473,7 @@ class StreamTest {
     @Test
     void aLateDefinitionDoesNotBringAStreamBack() {
         table.stream(StreamViewType.NEW_IMAGE);
-        TableMetadata early = leader.partition.tableCatalog().orElseThrow();
+        TableMetadata early = leader.partition.tableMetadata().orElseThrow();
         table.define(DISABLED, null);
         int entries = leader.log.size();
 
@@ -487,7 +487,7 @@ class StreamTest {
     void nothingIsToldOfACatalogThatIsOnlyProposed() {
         table.stream(StreamViewType.NEW_IMAGE);
         StreamBounds first = table.shard().orElseThrow();
-        TableMetadata known = leader.partition.tableCatalog().orElseThrow();
+        TableMetadata known = leader.partition.tableMetadata().orElseThrow();
         List<String> told = new ArrayList<>();
 
         leader.partition
@@ -532,7 +532,7 @@ class StreamTest {
     @Test
     void anOldImageThatNoEntryHoldsGivesWayToItsKeys() {
         KeySchema key = KeySchema.of(new KeyAttribute("pk", ScalarType.S));
-        var tracking = new Tracking(key, StreamViewType.OLD_IMAGE, new ExpiryRule("v"), null);
+        var tracking = new ChangeTracking(key, StreamViewType.OLD_IMAGE, new ExpiryRule("v"), null);
         var delete = new Command.Changes(List.of(new Command.Change.Delete(key("a"), 1)));
         AttributeValue text = new AttributeValue.S("x".repeat(CommandCodec.COMMAND_BYTES_MAX));
         Item large =

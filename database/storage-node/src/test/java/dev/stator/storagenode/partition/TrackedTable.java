@@ -60,7 +60,7 @@ final class TrackedTable {
 
     /** The last shard of the stream, if there is one. */
     Optional<StreamBounds> shard() {
-        return leader.partition.tableCatalog().flatMap(TableMetadata::stream);
+        return leader.partition.tableMetadata().flatMap(TableMetadata::stream);
     }
 
     /**

@@ -231,7 +231,7 @@ class VectorSearchTest {
     @Test
     void aRepairedRowIsSearched() {
         pageOf(send());
-        leader.partition.distrustCache();
+        leader.partition.invalidateCache();
         pageOf(send());
         host.store.put(
                 StoreKey.of(LeaderFixture.TABLE_ID, Requests.key("k50")), entry(1, 1).bytes());

@@ -276,7 +276,7 @@ class WriteTimesTest {
     @EnumSource
     void aTimestampIsAboveTheSettledTime(Way way) {
         boundTimestamps();
-        at(107_000, () -> leader.partition.settle(106_500_000));
+        at(107_000, () -> leader.partition.closeTimestamp(106_500_000));
 
         assertThat(timestampBy(way)).isEqualTo(106_500_001);
     }
@@ -374,7 +374,7 @@ class WriteTimesTest {
     void theBoundIsNotTakenFromAPageThatBeganBeforeARepair() {
         restart();
         leader.send(blindDelete("missing"));
-        leader.partition.distrustCache();
+        leader.partition.invalidateCache();
         host.completeScans();
 
         leader.call(blindDelete("absent"));
@@ -407,7 +407,7 @@ class WriteTimesTest {
     // ---- The settled time
 
     private long settle() {
-        return leader.partition.settle(100_000_000).orElseThrow();
+        return leader.partition.closeTimestamp(100_000_000).orElseThrow();
     }
 
     @Test
@@ -442,14 +442,14 @@ class WriteTimesTest {
     @CsvSource({"109999999, 110000000", "110000000, 100000000"})
     void theSettledTimeHoldsUntilTheClockIsTenSecondsBelow(
             long settledMicros, long expectedMicros) {
-        at(120_000, () -> leader.partition.settle(settledMicros));
+        at(120_000, () -> leader.partition.closeTimestamp(settledMicros));
 
         assertThat(timestampBy(Way.PUT)).isEqualTo(expectedMicros);
     }
 
     @Test
     void theSettledTimeNeverFalls() {
-        at(107_000, () -> leader.partition.settle(106_000_000));
+        at(107_000, () -> leader.partition.closeTimestamp(106_000_000));
         settle();
 
         assertThat(timestampBy(Way.PUT)).isEqualTo(106_000_001);
@@ -528,7 +528,7 @@ class WriteTimesTest {
     void aDatingIsAboveTheSettledTime() {
         dateEntries();
         at(103_000, () -> leader.call(put("a", 1)));
-        at(103_000, () -> leader.partition.settle(101_000_000));
+        at(103_000, () -> leader.partition.closeTimestamp(101_000_000));
 
         assertThat(datedMicros()).isEqualTo(101_000_001);
     }

@@ -138,7 +138,7 @@ class ArchiveScrubTest extends ScrubFixture {
         scrub(20_000, 1 << 30);
         ModelNode wrong = followers().getFirst();
         spoil(wrong, new StoreWrite.Delete(key(3)), new StoreWrite.Delete(key(300)));
-        archive.failure = Outcome.AWAY;
+        archive.failure = Outcome.UNAVAILABLE;
         ScrubState state = afterNextPass();
         assertThat(archiveIn(state)).isEqualTo(ArchiveCoverage.AWAY);
         assertThat(state.findings())

@@ -73,7 +73,8 @@ class LastCopyTest {
             assertThat(group.serves(group.put(item))).as("put %d", item).isEqualTo(isSound);
         }
         for (ModelNode node : damaged) {
-            assertThat(node.status().orElseThrow()).matches(each -> each.whole() && each.damaged());
+            assertThat(node.status().orElseThrow())
+                    .matches(each -> each.hasItems() && each.damaged());
             group.check(node);
         }
     }
@@ -148,10 +149,10 @@ class LastCopyTest {
     void nothingVoidsOrDeletesWhatAReplicaHolds() {
         List<Consumer<StorageShard>> mistakes =
                 List.of(
-                        shard -> shard.parts().ownership.markVoid(ModelGroup.ID),
+                        shard -> shard.parts().ownership.markNoStore(ModelGroup.ID),
                         shard -> shard.parts().ownership.vacate(ModelGroup.REPLICA),
-                        shard -> storage(shard).giveUpForLog(),
-                        shard -> storage(shard).giveUpForSnapshot(ModelGroup.ITEMS));
+                        shard -> storage(shard).becomeLogReplica(),
+                        shard -> storage(shard).discardForSnapshot(ModelGroup.ITEMS));
         ModelGroup group = new ModelGroup(1, FeatureLevel.HIGHEST);
         for (var mistake : mistakes) {
             group.nodes.get(2).after(0, mistake);

@@ -66,6 +66,6 @@ class LogReplicaStartTest extends ShardFixture {
         startLog();
         assertThat(effects.batches.getLast().appliedLsn()).isZero();
         assertThat(effects.batches.getLast().state()).isEqualTo(StorePosition.NO_STORE.state());
-        assertThat(shard.status(0)).singleElement().matches(status -> !status.whole());
+        assertThat(shard.status(0)).singleElement().matches(status -> !status.hasItems());
     }
 }

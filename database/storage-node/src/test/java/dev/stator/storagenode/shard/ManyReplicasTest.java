@@ -23,9 +23,9 @@ class ManyReplicasTest extends ShardFixture {
         shard.host(replica(B, A, C));
         shard.onTick(0);
         shard.onStoreFlushed(Map.of(GROUP.value(), 0L), 0);
-        assertThat(context().awake().idleNanos(0)).isPositive();
+        assertThat(context().scheduler().idleNanos(0)).isPositive();
         shard.onStoreFlushed(Map.of(GROUP.value(), 1L), 0);
-        assertThat(context().awake().idleNanos(0)).isZero();
+        assertThat(context().scheduler().idleNanos(0)).isZero();
     }
 
     @Test
@@ -39,7 +39,7 @@ class ManyReplicasTest extends ShardFixture {
         }
         long now = Timing.DEFAULT.leaseNanos() / 2;
         shard.onTick(now);
-        assertThat(replicas().member(last).orElseThrow().campaigns()).isFalse();
+        assertThat(replicas().member(last).orElseThrow().isCandidate()).isFalse();
         var get = new PartitionRequest.Get(PlacementKey.FIRST, true, Optional.empty());
         shard.onMessage(
                 new Envelope(
@@ -47,7 +47,7 @@ class ManyReplicasTest extends ShardFixture {
                         Address.storage(A),
                         new Message.PartitionCall(1, last, get)),
                 now);
-        assertThat(replicas().member(last).orElseThrow().campaigns()).isTrue();
+        assertThat(replicas().member(last).orElseThrow().isCandidate()).isTrue();
     }
 
     @Test
@@ -60,6 +60,6 @@ class ManyReplicasTest extends ShardFixture {
         }
         shard.onTick(Timing.DEFAULT.leaseNanos() / 2);
         shard.onTick(Timing.DEFAULT.leaseNanos() / 2);
-        assertThat(replicas().member(GroupId.SYSTEM).orElseThrow().campaigns()).isTrue();
+        assertThat(replicas().member(GroupId.SYSTEM).orElseThrow().isCandidate()).isTrue();
     }
 }

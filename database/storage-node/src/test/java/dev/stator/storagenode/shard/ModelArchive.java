@@ -67,7 +67,7 @@ final class ModelArchive {
             }
 
             @Override
-            public void contradict(GroupId ignored, long lsn) {
+            public void reportMismatch(GroupId ignored, long lsn) {
                 whenContradicted.run();
                 takeBase();
             }

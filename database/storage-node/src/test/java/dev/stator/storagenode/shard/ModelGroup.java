@@ -358,7 +358,7 @@ final class ModelGroup {
     }
 
     private boolean isWhole(ModelNode node) {
-        return node.status().filter(status -> status.whole() && !status.damaged()).isPresent()
+        return node.status().filter(status -> status.hasItems() && !status.damaged()).isPresent()
                 && node.store.present.position.appliedLsn() == committed.lastKey();
     }
 }

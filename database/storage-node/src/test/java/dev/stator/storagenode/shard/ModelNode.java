@@ -20,8 +20,8 @@ import dev.stator.storagenode.shard.port.ScrubLimits;
 import dev.stator.storagenode.shard.port.ScrubPort;
 import dev.stator.storagenode.shard.port.ShardSetup;
 import dev.stator.storagenode.shard.port.SnapshotView;
-import dev.stator.storagenode.shard.port.SpoolIntake;
 import dev.stator.storagenode.shard.port.SpoolPort;
+import dev.stator.storagenode.shard.port.SpoolSink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -148,7 +148,7 @@ final class ModelNode implements PlainShardPort {
     }
 
     @Override
-    public void appendLog(GroupId ignored, ReplicaRecord record) {
+    public void appendToWal(GroupId ignored, ReplicaRecord record) {
         byte[] encoded = ReplicaRecordCodec.encode(record);
         long number = ++records;
         logAtNanos = Math.max(logAtNanos, group.nowNanos + group.random.nextLong(2 * MILLIS));
@@ -343,7 +343,7 @@ final class ModelNode implements PlainShardPort {
         }
 
         @Override
-        public SpoolIntake intake() {
+        public SpoolSink sink() {
             return intake;
         }
 
@@ -353,7 +353,7 @@ final class ModelNode implements PlainShardPort {
         }
 
         @Override
-        public long settleLagMicros() {
+        public long closeLagMicros() {
             return ModelSpool.SETTLE_LAG_MICROS;
         }
 
@@ -377,26 +377,26 @@ final class ModelNode implements PlainShardPort {
     }
 
     @Override
-    public void flushLog(Runnable then) {
+    public void flushChangeLog(Runnable then) {
         soon(then);
     }
 
     @Override
-    public void keepInLog(GroupId ignored, LogEntry entry) {}
+    public void appendToChangeLog(GroupId ignored, LogEntry entry) {}
 
     @Override
-    public void logBegins(GroupId ignored, long lsn) {
+    public void recordChangeLogGap(GroupId ignored, long lsn) {
         group.count("snapshots");
     }
 
     @Override
-    public void readLog(
+    public void readChangeLog(
             GroupId ignored, long afterLsn, long toLsn, LogCollector collector, LongConsumer then) {
         throw new AssertionError("the table has no stream");
     }
 
     @Override
-    public boolean keepInBacklog(GroupId ignored, List<LogEntry> entries) {
+    public boolean appendToBacklog(GroupId ignored, List<LogEntry> entries) {
         return false;
     }
 

@@ -4,14 +4,14 @@ import dev.stator.model.table.TableId;
 import dev.stator.protocol.format.ArchiveRecord;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
-import dev.stator.storagenode.shard.port.SpoolIntake;
+import dev.stator.storagenode.shard.port.SpoolSink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** The spool of a {@link ModelNode}. A crash takes all that was not flushed. */
-final class ModelSpool implements SpoolIntake {
+final class ModelSpool implements SpoolSink {
     static final long SETTLE_LAG_MICROS = 2_000_000;
 
     /** The durable entries, by their LSNs. */
@@ -43,22 +43,22 @@ final class ModelSpool implements SpoolIntake {
     }
 
     @Override
-    public boolean spools(long tableId) {
+    public boolean isArchived(long tableId) {
         return spools;
     }
 
     @Override
-    public void give(GroupId group, long tableId, LogEntry entry, boolean leads) {
+    public void submit(GroupId group, long tableId, LogEntry entry, boolean leads) {
         unflushed.add(() -> entries.put(entry.lsn(), entry));
     }
 
     @Override
-    public void giveAgain(GroupId group, TableId table, List<LogEntry> again) {
-        again.forEach(entry -> give(group, table.value(), entry, false));
+    public void resubmit(GroupId group, TableId table, List<LogEntry> again) {
+        again.forEach(entry -> submit(group, table.value(), entry, false));
     }
 
     @Override
-    public void give(ArchiveRecord record) {
+    public void submit(ArchiveRecord record) {
         if (losesNextRecord) {
             losesNextRecord = false;
             lostBytes++;
@@ -68,7 +68,7 @@ final class ModelSpool implements SpoolIntake {
     }
 
     @Override
-    public boolean hasRoomForBase() {
+    public boolean hasSpaceForFullCopy() {
         return hasRoom;
     }
 

@@ -2,11 +2,11 @@ package dev.stator.storagenode.shard;
 
 import dev.stator.protocol.messages.StreamRepairMessage.TimedEntry;
 import dev.stator.replication.GroupId;
-import dev.stator.storagenode.shard.port.HealingPort;
+import dev.stator.storagenode.shard.port.StreamRepairPort;
 import java.util.List;
 
 /** A change log that lacks nothing. */
-public enum PlainHealingPort implements HealingPort {
+public enum PlainHealingPort implements StreamRepairPort {
     WITHOUT_GAPS;
 
     @Override

@@ -8,11 +8,11 @@ import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StoreRanges;
 import dev.stator.replication.GroupId;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
-import dev.stator.storagenode.shard.port.HealingPort;
 import dev.stator.storagenode.shard.port.ScrubPort;
 import dev.stator.storagenode.shard.port.ShardPort;
 import dev.stator.storagenode.shard.port.SplitLimits;
 import dev.stator.storagenode.shard.port.SpoolPort;
+import dev.stator.storagenode.shard.port.StreamRepairPort;
 import dev.stator.storagenode.vector.VectorCache;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -33,24 +33,24 @@ public interface PlainShardPort extends ShardPort {
     default void disownDamage(StoreRanges damage) {}
 
     @Override
-    default HealingPort healing() {
+    default StreamRepairPort streamRepair() {
         return PlainHealingPort.WITHOUT_GAPS;
     }
 
     @Override
-    default long logKeptUntilMillis() {
+    default long changeLogExpiryMillis() {
         return 0;
     }
 
     @Override
-    default void hastenStore(Urgency urgency) {}
+    default void expediteStore(Urgency urgency) {}
 
     @Override
     default void indexProgressed(
             TableId index, GroupId source, long recordedBytes, long takenBytes) {}
 
     @Override
-    default void repairsIndex(GroupId source, TableId index, boolean repairs) {}
+    default void indexRepairChanged(GroupId source, TableId index, boolean repairs) {}
 
     @Override
     default boolean awaitIndex(TableId table, Runnable then) {
@@ -103,7 +103,7 @@ public interface PlainShardPort extends ShardPort {
     }
 
     @Override
-    default void serves(GroupId group, boolean serves) {}
+    default void servingChanged(GroupId group, boolean serves) {}
 
     @Override
     default void damageFound(GroupId group, String detail) {}

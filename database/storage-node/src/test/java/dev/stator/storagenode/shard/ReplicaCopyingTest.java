@@ -37,7 +37,7 @@ class ReplicaCopyingTest {
         ModelNode receiver = group.nodes.get(group.random.nextInt(3));
         group.hasFaults = true;
         for (int fault = 0; fault < FAULTS; fault++) {
-            if (receiver.status().filter(ReplicaStatus::whole).isPresent()) {
+            if (receiver.status().filter(ReplicaStatus::hasItems).isPresent()) {
                 makeNeedSnapshot(group, receiver);
             }
             group.writeFor(group.random.nextInt(2_500));

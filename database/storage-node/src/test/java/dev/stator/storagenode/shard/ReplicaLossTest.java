@@ -121,7 +121,7 @@ class ReplicaLossTest extends ShardFixture {
         } else {
             shard.host(replica(A, B, C));
         }
-        assertThat(shard.status(0)).singleElement().matches(status -> !status.whole());
+        assertThat(shard.status(0)).singleElement().matches(status -> !status.hasItems());
         effects.sent.clear();
         deliver(B, said(accept(0, 1, 0)));
         shard.onLogSynced(effects.records, 0);
@@ -141,7 +141,7 @@ class ReplicaLossTest extends ShardFixture {
         deliver(C, said(new GroupMessage.Prepare(new Ballot(1, C), 0)));
         shard.onLogSynced(effects.records, 0);
         assertThat(takeSentTo(C)).isEmpty();
-        assertThat(shard.status(0)).singleElement().matches(status -> !status.whole());
+        assertThat(shard.status(0)).singleElement().matches(status -> !status.hasItems());
     }
 
     /** The log lets old segments go: what it has last is what counts after a restart. */
@@ -212,7 +212,7 @@ class ReplicaLossTest extends ShardFixture {
                 .recover(GROUP, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(entries)));
         shard.start(Map.of(GROUP.value(), lost ? StorePosition.NO_STORE : applied(1)), 0);
         ReplicaStatus status = shard.status(0).getFirst();
-        assertThat(status.whole()).isEqualTo(!lost);
+        assertThat(status.hasItems()).isEqualTo(!lost);
         assertThat(status.committedLsn()).isEqualTo(lost ? 0 : 1);
     }
 
@@ -285,9 +285,9 @@ class ReplicaLossTest extends ShardFixture {
         deliver(B, said(accept(0, 8, 9)));
         assertThat(shard.status(0).getFirst().baseLsn()).isEqualTo(9);
         effects.flushes.getLast().run();
-        assertThat(shard.status(0).getFirst().whole()).isFalse();
+        assertThat(shard.status(0).getFirst().hasItems()).isFalse();
         takeSnapshot(2, 20);
-        assertThat(shard.status(0).getFirst().whole()).isTrue();
+        assertThat(shard.status(0).getFirst().hasItems()).isTrue();
     }
 
     // ---- Snapshots that are sent

@@ -247,8 +247,11 @@ class ScrubHistoryTest {
             List<Outcome> failures =
                     checker.mayOutvote
                             ? List.of(
-                                    Outcome.AWAY, Outcome.GAP, Outcome.DAMAGED, Outcome.SUPERSEDED)
-                            : List.of(Outcome.AWAY, Outcome.BEHIND, Outcome.SUPERSEDED);
+                                    Outcome.UNAVAILABLE,
+                                    Outcome.GAP,
+                                    Outcome.DAMAGED,
+                                    Outcome.SUPERSEDED)
+                            : List.of(Outcome.UNAVAILABLE, Outcome.BEHIND, Outcome.SUPERSEDED);
             return failures.get(random.nextInt(failures.size()));
         }
 

@@ -14,10 +14,10 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
-import dev.stator.storagenode.shard.port.HealingPort;
 import dev.stator.storagenode.shard.port.IncomingFile;
 import dev.stator.storagenode.shard.port.ShardPort;
 import dev.stator.storagenode.shard.port.SnapshotView;
+import dev.stator.storagenode.shard.port.StreamRepairPort;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -122,7 +122,7 @@ public final class ShardEffects implements PlainShardPort {
     public final List<Runnable> backlogReads = new ArrayList<>();
     public final List<LogEntry> backlog = new ArrayList<>();
     public boolean backlogHasRoom;
-    public HealingPort healing = PlainHealingPort.WITHOUT_GAPS;
+    public StreamRepairPort healing = PlainHealingPort.WITHOUT_GAPS;
     StoreRanges damage = StoreRanges.NONE;
     final List<StoreRanges> disowned = new ArrayList<>();
     public final List<ReplicaRecord> logged = new ArrayList<>();
@@ -142,7 +142,7 @@ public final class ShardEffects implements PlainShardPort {
     }
 
     @Override
-    public void appendLog(GroupId group, ReplicaRecord record) {
+    public void appendToWal(GroupId group, ReplicaRecord record) {
         records++;
         logged.add(record);
     }
@@ -163,7 +163,7 @@ public final class ShardEffects implements PlainShardPort {
     }
 
     @Override
-    public void hastenStore(Urgency urgency) {
+    public void expediteStore(Urgency urgency) {
         urgencies.add(urgency);
     }
 
@@ -220,7 +220,7 @@ public final class ShardEffects implements PlainShardPort {
     }
 
     @Override
-    public HealingPort healing() {
+    public StreamRepairPort streamRepair() {
         return healing;
     }
 
@@ -230,17 +230,17 @@ public final class ShardEffects implements PlainShardPort {
     }
 
     @Override
-    public void keepInLog(GroupId group, LogEntry entry) {
+    public void appendToChangeLog(GroupId group, LogEntry entry) {
         keptInLog.add(entry);
     }
 
     @Override
-    public void logBegins(GroupId group, long lsn) {
+    public void recordChangeLogGap(GroupId group, long lsn) {
         logBegins.add(lsn);
     }
 
     @Override
-    public void readLog(
+    public void readChangeLog(
             GroupId group, long afterLsn, long toLsn, LogCollector collector, LongConsumer then) {
         for (LogEntry entry : changeLog) {
             if (entry.lsn() > afterLsn && entry.lsn() <= toLsn && !collector.collect(entry, 0)) {
@@ -251,7 +251,7 @@ public final class ShardEffects implements PlainShardPort {
     }
 
     @Override
-    public boolean keepInBacklog(GroupId group, List<LogEntry> entries) {
+    public boolean appendToBacklog(GroupId group, List<LogEntry> entries) {
         return backlogHasRoom && backlog.addAll(entries);
     }
 
@@ -277,7 +277,7 @@ public final class ShardEffects implements PlainShardPort {
     }
 
     @Override
-    public void flushLog(Runnable then) {
+    public void flushChangeLog(Runnable then) {
         logFlushes.add(then);
     }
 
@@ -287,7 +287,7 @@ public final class ShardEffects implements PlainShardPort {
     }
 
     @Override
-    public void serves(GroupId group, boolean serves) {
+    public void servingChanged(GroupId group, boolean serves) {
         served.add(serves);
     }
 

@@ -51,7 +51,7 @@ class ShardEventsTest extends ShardFixture {
                         shard::onTick,
                         shard::flush,
                         shard::resignAll,
-                        shard::handOver);
+                        shard::transferLeaderships);
         for (int event = 0; event < events.size(); event++) {
             long now = 10L + event;
             events.get(event).accept(now);

@@ -20,7 +20,7 @@ import dev.stator.storagenode.shard.context.ShardContext;
 import dev.stator.storagenode.shard.hosting.HostedReplicas;
 import dev.stator.storagenode.shard.port.ShardSetup;
 import dev.stator.storagenode.shard.replica.Backlogs;
-import dev.stator.storagenode.shard.report.Reports;
+import dev.stator.storagenode.shard.report.ShardReporter;
 import dev.stator.storagenode.shard.snapshot.Snapshots;
 import dev.stator.storagenode.shard.split.KeyOwnership;
 import java.util.ArrayList;
@@ -70,7 +70,7 @@ public abstract class ShardFixture {
         return shard.parts().snapshots;
     }
 
-    public Reports reports() {
+    public ShardReporter reports() {
         return shard.parts().reports;
     }
 
@@ -84,7 +84,7 @@ public abstract class ShardFixture {
 
     /** The replica of a group gives its items up, as for the first chunk of a snapshot. */
     public void loseItems(GroupId group) {
-        replicas().member(group).orElseThrow().storage().giveUpForSnapshot(Long.MAX_VALUE);
+        replicas().member(group).orElseThrow().storage().discardForSnapshot(Long.MAX_VALUE);
     }
 
     /** What the shard has sent to the node, and forgets all. */

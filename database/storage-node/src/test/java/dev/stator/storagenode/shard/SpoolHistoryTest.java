@@ -14,7 +14,7 @@ import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StoreWrite;
-import dev.stator.storagenode.shard.spool.Marks;
+import dev.stator.storagenode.shard.spool.Watermarks;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -122,7 +122,7 @@ class SpoolHistoryTest {
                 case 5, 6, 7, 8 -> delete();
                 case 9, 10, 11 -> {
                     var order = new ArchiveOrders.FullCopyOrder(ModelGroup.ID, ++orders);
-                    node.after(0, shard -> shard.orderBases(List.of(order), (_, _) -> {}));
+                    node.after(0, shard -> shard.orderFullCopies(List.of(order), (_, _) -> {}));
                 }
                 case 12 -> spool.hasRoom = random.nextInt(4) != 0;
                 case 13 -> spool.losesNextRecord = true;
@@ -148,7 +148,9 @@ class SpoolHistoryTest {
             node.after(
                     0,
                     shard ->
-                            shard.mark(new Marks.Order(nowMicros(), 0, List.of()), group.nowNanos));
+                            shard.emitWatermarks(
+                                    new Watermarks.Order(nowMicros(), 0, List.of()),
+                                    group.nowNanos));
         }
 
         void checkEntries() {

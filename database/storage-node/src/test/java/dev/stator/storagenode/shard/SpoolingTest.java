@@ -18,7 +18,7 @@ import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.store.StoreWrite;
-import dev.stator.storagenode.shard.spool.Marks;
+import dev.stator.storagenode.shard.spool.Watermarks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,7 @@ class SpoolingTest {
         receiver.store = new ModelStore();
         group.writeFor(200);
         receiver.start();
-        group.await("the receiver is whole", () -> receiver.status().orElseThrow().whole());
+        group.await("the receiver is whole", () -> receiver.status().orElseThrow().hasItems());
 
         assertThat(group.counts).containsKey("snapshots");
         assertHasAllUpTo(leader, receiver.store.present.position.appliedLsn());
@@ -147,9 +147,10 @@ class SpoolingTest {
     }
 
     private List<Watermark> markAll(TableId... tables) {
-        Marks.Order order = new Marks.Order(77, 5, List.of(tables));
+        Watermarks.Order order = new Watermarks.Order(77, 5, List.of(tables));
         List<Watermark> marks = new ArrayList<>();
-        group.nodes.forEach(node -> node.after(0, shard -> shard.mark(order, group.nowNanos)));
+        group.nodes.forEach(
+                node -> node.after(0, shard -> shard.emitWatermarks(order, group.nowNanos)));
         group.runFor(1);
         for (ModelNode node : group.nodes) {
             spool(node).flush();
@@ -198,7 +199,7 @@ class SpoolingTest {
     }
 
     private void order(ModelNode node, List<ArchiveOrders.FullCopyOrder> orders) {
-        node.after(0, shard -> shard.orderBases(orders, (_, isWhole) -> ended.add(isWhole)));
+        node.after(0, shard -> shard.orderFullCopies(orders, (_, isWhole) -> ended.add(isWhole)));
     }
 
     @Test

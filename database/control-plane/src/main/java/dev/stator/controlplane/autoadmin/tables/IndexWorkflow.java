@@ -229,7 +229,7 @@ final class IndexWorkflow implements Workflow {
         if (!isFor(record)) {
             return Optional.empty();
         }
-        TableDescriptor completed = TableChanges.settled(record.table());
+        TableDescriptor completed = TableChanges.withIndexChangeDone(record.table());
         TableDescriptor after =
                 keepsTableUpdating(record) ? completed.withStatus(TableStatus.ACTIVE) : completed;
         List<GroupReplica> unhosted = new ArrayList<>(record.unhosted());

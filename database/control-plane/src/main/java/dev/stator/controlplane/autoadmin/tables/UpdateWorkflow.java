@@ -82,7 +82,7 @@ final class UpdateWorkflow implements Workflow {
         if (!isFor(record) || !record.isStreamConfirmed()) {
             return Optional.empty();
         }
-        TableDescriptor updated = TableChanges.updated(record.table());
+        TableDescriptor updated = TableChanges.withUpdateDone(record.table());
         return Optional.of(
                 record.changed(
                         isOfTable(record) ? updated.withStatus(TableStatus.ACTIVE) : updated));

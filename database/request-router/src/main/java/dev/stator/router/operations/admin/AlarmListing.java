@@ -55,7 +55,7 @@ public final class AlarmListing {
                         } else {
                             listing.add(
                                     answer.node().name(),
-                                    WatchOperations.missing(answer),
+                                    MonitorOperations.missing(answer),
                                     List.of());
                         }
                     }

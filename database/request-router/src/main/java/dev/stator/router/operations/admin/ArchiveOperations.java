@@ -45,11 +45,11 @@ public final class ArchiveOperations {
                                 : call,
                         context),
                 AdminResponse.Archive.class,
-                told ->
+                reported ->
                         ForwardedCalls.ask(
                                 new ListLosses(ListLosses.LIMIT_MAX),
                                 context,
-                                lost -> then.accept(told.archive(), lost.losses())));
+                                lost -> then.accept(reported.archive(), lost.losses())));
     }
 
     private static ArchiveCall.Archive of(ArchiveListing archive, ArchiveCall.Losses losses) {
@@ -63,7 +63,7 @@ public final class ArchiveOperations {
                                         HexFormat.of().toHexDigits(epoch.id()),
                                         Instant.ofEpochMilli(epoch.sinceMillis()),
                                         unlessEmpty(epoch.cause()))),
-                archive.status().map(ArchiveOperations::archivist),
+                archive.status().map(ArchiveOperations::archiver),
                 archive.isChecking(),
                 archive.tables().stream().map(table -> table(table, archive)).toList(),
                 archive.nodes().stream().map(ArchiveOperations::node).toList(),
@@ -81,12 +81,14 @@ public final class ArchiveOperations {
         } else if (archive.epoch().isEmpty() && archive.tables().isEmpty()) {
             return ArchiveCall.ArchiveState.UNUSED;
         }
-        return archive.status().filter(told -> told.state() == ArchiveStatus.State.OPEN).isPresent()
+        return archive.status()
+                        .filter(reported -> reported.state() == ArchiveStatus.State.OPEN)
+                        .isPresent()
                 ? ArchiveCall.ArchiveState.OPEN
                 : ArchiveCall.ArchiveState.OPENING;
     }
 
-    private static ArchiveCall.ArchivistStatus archivist(ArchiveStatus status) {
+    private static ArchiveCall.ArchivistStatus archiver(ArchiveStatus status) {
         var manifest = status.manifest();
         return new ArchiveCall.ArchivistStatus(
                 unlessEmpty(status.lastError()),

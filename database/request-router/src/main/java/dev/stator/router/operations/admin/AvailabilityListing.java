@@ -26,7 +26,7 @@ final class AvailabilityListing {
 
     static MonitorCall.Availability of(AvailabilityReport report, int subjectsMax) {
         HistoryQuery query = report.query();
-        TimeRanges silent = report.totalOutages();
+        TimeRanges totalOutages = report.totalOutages();
         OutageShares outage = report.outage();
         long outageMillis = outage.millisWithin(0, Long.MAX_VALUE);
         List<MeasuredSubject> subjects =
@@ -43,16 +43,16 @@ final class AvailabilityListing {
                 query.stepSeconds(),
                 AvailabilityReport.OBJECTIVE,
                 Optional.of(report.incompleteBeforeSecond())
-                        .filter(cut -> cut > query.fromSecond()),
+                        .filter(second -> second > query.fromSecond()),
                 tallies(report.total()),
                 seconds(report.measuredMillis()),
                 seconds(outageMillis),
-                Optional.of(seconds(outageMillis - silent.millis())),
+                Optional.of(seconds(outageMillis - totalOutages.millis())),
                 points(report, outage),
                 subjects,
-                silent.ranges().stream()
+                totalOutages.ranges().stream()
                         .map(range ->
-                                silence(range.fromMillis(), range.toMillis(), Optional.empty()))
+                                outageOf(range.fromMillis(), range.toMillis(), Optional.empty()))
                         .toList(),
                 report.nodes().stream()
                         .sorted(Comparator.comparing(AvailabilityReport.Node::name))
@@ -60,9 +60,9 @@ final class AvailabilityListing {
                         .toList());
     }
 
-    private static List<MonitorCall.Point> points(AvailabilityReport report, OutageShares silent) {
+    private static List<MonitorCall.Point> points(AvailabilityReport report, OutageShares outage) {
         HistoryQuery query = report.query();
-        TimeRanges partly = report.partialOutages();
+        TimeRanges partialOutages = report.partialOutages();
         List<MonitorCall.Point> points = new ArrayList<>();
         for (int step = 0; step < query.points(); step++) {
             long second = query.fromSecond() + (long) step * query.stepSeconds();
@@ -72,18 +72,18 @@ final class AvailabilityListing {
                     new MonitorCall.Point(
                             second,
                             tallies(report.point(step)),
-                            seconds(silent.millisWithin(fromMillis, toMillis)),
-                            seconds(partly.millisWithin(fromMillis, toMillis))));
+                            seconds(outage.millisWithin(fromMillis, toMillis)),
+                            seconds(partialOutages.millisWithin(fromMillis, toMillis))));
         }
         return points;
     }
 
     private static MonitorCall.MeasuredNode node(AvailabilityReport.Node node) {
-        List<MonitorCall.Silence> silences =
+        List<MonitorCall.Silence> outages =
                 node.outages().stream()
                         .filter(each -> each.cause().isOutage())
                         .map(each ->
-                                silence(
+                                outageOf(
                                         each.fromMillis(),
                                         each.toMillis(),
                                         Optional.of(each.cause().name())))
@@ -94,10 +94,10 @@ final class AvailabilityListing {
                 node.isDamaged(),
                 tallies(node.total()),
                 seconds(node.downtime().millis()),
-                silences);
+                outages);
     }
 
-    private static MonitorCall.Silence silence(
+    private static MonitorCall.Silence outageOf(
             long fromMillis, long toMillis, Optional<String> cause) {
         return new MonitorCall.Silence(seconds(fromMillis), seconds(toMillis), cause);
     }

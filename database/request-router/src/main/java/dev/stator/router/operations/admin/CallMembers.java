@@ -15,10 +15,8 @@ final class CallMembers {
         }
     }
 
-    static int within(String member, int number, int least, int most) {
-        require(
-                number >= least && number <= most,
-                member + " must be from " + least + " to " + most);
+    static int within(String member, int number, int min, int max) {
+        require(number >= min && number <= max, member + " must be from " + min + " to " + max);
         return number;
     }
 

@@ -12,9 +12,9 @@ import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.throttling.Consumption;
 import dev.stator.protocol.throttling.Consumption.Measure;
-import dev.stator.router.metering.MeterBook;
-import dev.stator.router.metering.Reading;
-import dev.stator.router.metering.Readings;
+import dev.stator.router.metering.MeterReading;
+import dev.stator.router.metering.MeterReadings;
+import dev.stator.router.metering.MeterRegistry;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.OperationContext.NodeAnswer;
 import java.util.ArrayList;
@@ -41,10 +41,11 @@ final class CapacityListing {
         int seconds =
                 within(
                         "Seconds",
-                        call.seconds().orElse(MeterBook.RECENT_SECONDS_MAX),
-                        MeterBook.WINDOW_SECONDS,
-                        MeterBook.RECENT_SECONDS_MAX);
-        int limit = within("Limit", call.limit().orElse(DEFAULT_LIMIT), 1, Readings.RESOURCES_MAX);
+                        call.seconds().orElse(MeterRegistry.RECENT_SECONDS_MAX),
+                        MeterRegistry.WINDOW_SECONDS,
+                        MeterRegistry.RECENT_SECONDS_MAX);
+        int limit =
+                within("Limit", call.limit().orElse(DEFAULT_LIMIT), 1, MeterReadings.RESOURCES_MAX);
         int keys = within("Keys", call.keys().orElse(DEFAULT_KEYS), 0, KEYS_MAX);
         context.askEachNode(
                 new AdminRequest.DescribeConsumption(call.account(), call.table(), seconds),
@@ -58,7 +59,7 @@ final class CapacityListing {
     }
 
     private static CapacityCall.Capacity of(List<NodeAnswer> answers, int limit, int keys) {
-        Readings sum = new Readings();
+        MeterReadings sum = new MeterReadings();
         Set<Long> processes = new TreeSet<>();
         List<CountedNode> nodes = new ArrayList<>();
         ApiError refusal =
@@ -72,10 +73,10 @@ final class CapacityListing {
                             answer.node().name(), response instanceof AdminResponse.Consumed));
             if (response instanceof AdminResponse.Failed failed) {
                 refusal = failed.error();
-            } else if (response instanceof AdminResponse.Consumed told
-                    && processes.add(told.process())) {
-                millis = Math.max(millis, told.millis());
-                told.resources().forEach(resource -> sum.add(Reading.of(resource)));
+            } else if (response instanceof AdminResponse.Consumed reported
+                    && processes.add(reported.process())) {
+                millis = Math.max(millis, reported.millis());
+                reported.resources().forEach(resource -> sum.add(MeterReading.of(resource)));
             }
         }
         if (processes.isEmpty() || refusal.equals(FeatureLevel.NO_INSIGHTS_YET)) {

@@ -50,7 +50,7 @@ final class ClusterRestoreOperation {
                 context,
                 new AdminRequest.RestoreCluster(query, call.first(), names("Begin", call.begin())),
                 AdminResponse.ClusterPlan.class,
-                told -> context.answer(new OperatorResponse<>(call, of(told.answer()))));
+                reported -> context.answer(new OperatorResponse<>(call, of(reported.answer()))));
     }
 
     private static long epoch(String text) {

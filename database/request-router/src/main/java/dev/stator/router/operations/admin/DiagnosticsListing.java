@@ -26,16 +26,16 @@ final class DiagnosticsListing {
     private static MonitorCall.Diagnostics of(String name, List<NodeAnswer> answers) {
         QueryOutcome missing = QueryOutcome.NO_ANSWER;
         for (NodeAnswer answer : answers) {
-            if (answer.response().orElse(null) instanceof AdminResponse.Diagnostics told
-                    && told.node().equals(name)) {
+            if (answer.response().orElse(null) instanceof AdminResponse.Diagnostics reported
+                    && reported.node().equals(name)) {
                 return new MonitorCall.Diagnostics(
                         new AskedNode(name, QueryOutcome.ANSWERED.name()),
-                        Optional.of(told.versions()),
-                        Optional.of(told.settings()),
-                        told.metrics());
+                        Optional.of(reported.versions()),
+                        Optional.of(reported.settings()),
+                        reported.metrics());
             }
             if (answer.node().name().equals(name)) {
-                missing = WatchOperations.missing(answer);
+                missing = MonitorOperations.missing(answer);
             }
         }
         return new MonitorCall.Diagnostics(

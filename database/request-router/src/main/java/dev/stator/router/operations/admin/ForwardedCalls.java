@@ -31,7 +31,7 @@ final class ForwardedCalls {
                 context,
                 request(call, context),
                 AdminResponse.Answered.class,
-                told -> then.accept((A) told.answer()));
+                reported -> then.accept((A) reported.answer()));
     }
 
     static AdminRequest request(ForwardedCall call, OperationContext context) {

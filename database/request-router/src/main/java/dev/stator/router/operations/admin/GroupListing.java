@@ -34,7 +34,7 @@ final class GroupListing {
     private final GroupCall.ListGroups call;
     private final OperationContext context;
     private final AdminResponse.Groups page;
-    private final SequencedMap<Long, Group> judged = new LinkedHashMap<>();
+    private final SequencedMap<Long, Group> results = new LinkedHashMap<>();
 
     private GroupListing(
             GroupCall.ListGroups call, OperationContext context, AdminResponse.Groups page) {
@@ -71,8 +71,8 @@ final class GroupListing {
                 first -> {
                     List<GroupReport> unsettled = new ArrayList<>();
                     for (GroupReport reported : page.groups()) {
-                        Group group = first.judge(reported, first);
-                        judged.put(reported.group(), group);
+                        Group group = first.evaluate(reported, first);
+                        results.put(reported.group(), group);
                         if (isUnsettled(group)) {
                             unsettled.add(reported);
                         }
@@ -101,7 +101,7 @@ final class GroupListing {
                 groups,
                 second -> {
                     groups.forEach(reported ->
-                            judged.put(reported.group(), second.judge(reported, first)));
+                            results.put(reported.group(), second.evaluate(reported, first)));
                     answer();
                 });
     }
@@ -124,7 +124,7 @@ final class GroupListing {
     }
 
     private void answer() {
-        List<Group> groups = judged.values().stream().filter(GroupListing::isListed).toList();
+        List<Group> groups = results.values().stream().filter(GroupListing::isListed).toList();
         context.answer(new OperatorResponse<>(call, new GroupCall.Groups(groups, lastGroup(page))));
     }
 }

@@ -28,10 +28,10 @@ final class GroupSurvey {
     private final Map<String, NodeAnswer> nodes = new HashMap<>();
 
     private final Map<NodeId, String> names = new HashMap<>();
-    private final Map<Place, ReplicaReport> replicas = new HashMap<>();
+    private final Map<ReplicaKey, ReplicaReport> replicas = new HashMap<>();
     private final Map<Long, Leader> leaders = new HashMap<>();
 
-    private record Place(long group, String node) {}
+    private record ReplicaKey(long group, String node) {}
 
     private record Leader(String node, Ballot ballot, ReplicaReport.Leading leading) {}
 
@@ -48,7 +48,7 @@ final class GroupSurvey {
 
     private void add(String node, ReplicaReport report) {
         long group = report.group().value();
-        replicas.put(new Place(group, node), report);
+        replicas.put(new ReplicaKey(group, node), report);
         // Two nodes claim a group where its leader changed between their answers.
         report.leading()
                 .ifPresent(leading ->
@@ -76,7 +76,7 @@ final class GroupSurvey {
         NodeAnswer answer = nodes.get(node);
         return answer == null
                 || answer.response()
-                        .filter(told -> !(told instanceof AdminResponse.Replicas))
+                        .filter(response -> !(response instanceof AdminResponse.Replicas))
                         .isPresent();
     }
 
@@ -86,11 +86,11 @@ final class GroupSurvey {
      * @param earlier a member keeps up if it has what was committed by this survey, which may be
      *     the present one
      */
-    Group judge(GroupReport reported, GroupSurvey earlier) {
+    Group evaluate(GroupReport reported, GroupSurvey earlier) {
         long group = reported.group();
         Leader leader = leaders.get(group);
         if (leader == null) {
-            return withoutLeadersWord(reported);
+            return withoutLeaderReport(reported);
         }
         long goalLsn = earlier.leaders.getOrDefault(group, leader).leading().committedLsn();
         List<Replica> members = new ArrayList<>();
@@ -98,7 +98,7 @@ final class GroupSurvey {
             NodeId id = lag.member().node();
             String node = Objects.requireNonNullElseGet(names.get(id), id::toString);
             ReplicaState state = ownState(group, node, lag.member().role());
-            ReplicaReport own = replicas.get(new Place(group, node));
+            ReplicaReport own = replicas.get(new ReplicaKey(group, node));
             boolean keepsUp =
                     leader.leading().lastLsn() - lag.missingEntries() >= goalLsn
                             && (own == null || own.leaderBallot().equals(leader.ballot()));
@@ -121,15 +121,15 @@ final class GroupSurvey {
      * The group has no leader, or one that cannot be asked how its members keep up. The reported
      * lag decides no state: it includes the writes that were on their way.
      */
-    private Group withoutLeadersWord(GroupReport reported) {
+    private Group withoutLeaderReport(GroupReport reported) {
         String leader = leader(reported.group(), reported.leader());
         List<Replica> members = new ArrayList<>();
         for (MemberReport member : reported.members()) {
             ReplicaState state = ownState(reported.group(), member.node(), member.role());
             if (!leader.isEmpty() && (state == ReplicaState.OK || state == ReplicaState.UNKNOWN)) {
-                ReplicaReport own = replicas.get(new Place(reported.group(), member.node()));
-                boolean followsNobody = own != null && own.leaderBallot().equals(Ballot.NONE);
-                state = followsNobody ? ReplicaState.BEHIND : ReplicaState.UNKNOWN;
+                ReplicaReport own = replicas.get(new ReplicaKey(reported.group(), member.node()));
+                boolean hasNoLeader = own != null && own.leaderBallot().equals(Ballot.NONE);
+                state = hasNoLeader ? ReplicaState.BEHIND : ReplicaState.UNKNOWN;
             }
             members.add(replica(member.node(), member.role(), member.missingEntries(), state));
         }
@@ -143,7 +143,7 @@ final class GroupSurvey {
         if (answer == null || cannotBeAsked(node)) {
             return ReplicaState.UNKNOWN;
         }
-        ReplicaReport report = replicas.get(new Place(group, node));
+        ReplicaReport report = replicas.get(new ReplicaKey(group, node));
         if (report == null) {
             return answer.response().isEmpty() ? ReplicaState.AWAY : ReplicaState.MISSING;
         }

@@ -45,42 +45,42 @@ final class JobOperations {
                 context,
                 request,
                 AdminResponse.Jobs.class,
-                told -> {
+                reported -> {
                     List<JobCall.Job> jobs =
-                            told.jobs().stream().map(JobOperations::listed).toList();
+                            reported.jobs().stream().map(JobOperations::listed).toList();
                     context.answer(new OperatorResponse<>(call, new JobCall.Jobs(jobs)));
                 });
     }
 
     /** What a job works on. */
-    private record Route(
+    private record Endpoints(
             String kind,
             String account,
             String source,
             String target,
             Optional<Instant> restoreTime) {
-        static Route of(Job.Definition subject) {
-            return switch (subject) {
+        static Endpoints of(Job.Definition definition) {
+            return switch (definition) {
                 case Job.ImportingExporting(
                                 var kind,
                                 String account,
                                 String table,
                                 String bucket) ->
                         kind == ImportExportSpec.Kind.EXPORT
-                                ? new Route(
+                                ? new Endpoints(
                                         kind.name(),
                                         account,
                                         table,
                                         "s3://" + bucket,
                                         Optional.empty())
-                                : new Route(
+                                : new Endpoints(
                                         kind.name(),
                                         account,
                                         "s3://" + bucket,
                                         table,
                                         Optional.empty());
                 case Job.Restoring restore ->
-                        new Route(
+                        new Endpoints(
                                 "RESTORE",
                                 restore.accountId(),
                                 restore.sourceName(),
@@ -91,16 +91,16 @@ final class JobOperations {
     }
 
     private static JobCall.Job listed(Job job) {
-        Route route = Route.of(job.definition());
+        Endpoints endpoints = Endpoints.of(job.definition());
         long errors = job.progress().files().errors();
         boolean isAborted = job.state() == Job.State.FAILED || job.state() == Job.State.CANCELLED;
         return new JobCall.Job(
                 job.id(),
-                route.kind(),
-                route.account(),
-                route.source(),
-                route.target(),
-                route.restoreTime(),
+                endpoints.kind(),
+                endpoints.account(),
+                endpoints.source(),
+                endpoints.target(),
+                endpoints.restoreTime(),
                 job.state().name(),
                 Instant.ofEpochMilli(job.startedMillis()),
                 job.hasEnded()

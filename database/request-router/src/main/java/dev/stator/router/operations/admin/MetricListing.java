@@ -67,13 +67,13 @@ final class MetricListing {
         CallMembers.require(!name.isEmpty(), "NodeName must not be empty");
         NodeAnswer answer = answers.getFirst();
         Optional<RunningProcess> process = Optional.empty();
-        if (answer.response().orElse(null) instanceof AdminResponse.NodeMetrics told) {
-            CallMembers.require(told.process().isPresent(), "No node is called '" + name + "'");
-            process = told.process();
-            told.series().forEach(this::add);
+        if (answer.response().orElse(null) instanceof AdminResponse.NodeMetrics reported) {
+            CallMembers.require(reported.process().isPresent(), "No node is called '" + name + "'");
+            process = reported.process();
+            reported.series().forEach(this::add);
         }
         return new MonitorCall.NodeMetrics(
-                asked(name, answer, process.isPresent()), answer.node().rpc(), process, data());
+                askedNode(name, answer, process.isPresent()), answer.node().rpc(), process, data());
     }
 
     /** Only routers count the requests of clients, so no other node is missed. */
@@ -81,23 +81,26 @@ final class MetricListing {
         List<MeteringNode> nodes = new ArrayList<>();
         for (NodeAnswer answer : answers) {
             String name = answer.node().name();
-            if (answer.response().orElse(null) instanceof AdminResponse.TableMetrics told) {
-                told.series().forEach(this::add);
+            if (answer.response().orElse(null) instanceof AdminResponse.TableMetrics reported) {
+                reported.series().forEach(this::add);
                 if (answer.node().has(NodeRole.ROUTER)) {
-                    Optional<Long> since = Optional.of(nowSecond - told.uptimeSeconds());
-                    nodes.add(new MeteringNode(asked(name, answer, true), since, told.isFull()));
+                    Optional<Long> since = Optional.of(nowSecond - reported.uptimeSeconds());
+                    nodes.add(
+                            new MeteringNode(
+                                    askedNode(name, answer, true), since, reported.isFull()));
                 }
             } else if (answer.node().has(NodeRole.ROUTER)) {
-                nodes.add(new MeteringNode(asked(name, answer, false), Optional.empty(), false));
+                nodes.add(
+                        new MeteringNode(askedNode(name, answer, false), Optional.empty(), false));
             }
         }
         return new MonitorCall.TableMetrics(data(), nodes);
     }
 
-    private static AskedNode asked(String name, NodeAnswer answer, boolean hasAnswered) {
+    private static AskedNode askedNode(String name, NodeAnswer answer, boolean hasAnswered) {
         return new AskedNode(
                 name,
-                (hasAnswered ? QueryOutcome.ANSWERED : WatchOperations.missing(answer)).name());
+                (hasAnswered ? QueryOutcome.ANSWERED : MonitorOperations.missing(answer)).name());
     }
 
     private void add(MetricSeries series) {

@@ -36,7 +36,7 @@ final class NodeListing {
         if (call.withoutControlPlane()) {
             context.askEachNode(
                     new AdminRequest.CountReplicas(),
-                    answers -> context.answer(new OperatorResponse<>(call, asHeard(answers))));
+                    answers -> context.answer(new OperatorResponse<>(call, fromAnswers(answers))));
         } else {
             ask(call, new AdminRequest.ListNodes(), context);
         }
@@ -56,13 +56,13 @@ final class NodeListing {
                 context,
                 request,
                 AdminResponse.Nodes.class,
-                told ->
+                reported ->
                         context.askEachNode(
                                 new AdminRequest.CountReplicas(),
                                 answers ->
                                         context.answer(
                                                 new OperatorResponse<>(
-                                                        call, of(told.nodes(), answers)))));
+                                                        call, of(reported.nodes(), answers)))));
     }
 
     private static NodeCall.Nodes of(List<NodeReport> reports, List<NodeAnswer> answers) {
@@ -79,7 +79,7 @@ final class NodeListing {
     }
 
     /** Returns the list as the router's own node sees it, whose answer is the first. */
-    private static NodeCall.Nodes asHeard(List<NodeAnswer> answers) {
+    private static NodeCall.Nodes fromAnswers(List<NodeAnswer> answers) {
         List<ListedNode> nodes = new ArrayList<>();
         for (NodeAnswer answer : answers) {
             int replicas = counts(answer).map(ReplicaCounts::replicas).orElse(0);
@@ -104,7 +104,7 @@ final class NodeListing {
         boolean answers =
                 counts.isPresent()
                         || (!report.isDown()
-                                && answer.map(asked -> asked.response().isPresent()).orElse(true));
+                                && answer.map(it -> it.response().isPresent()).orElse(true));
         Optional<NodeUsage> usage = report.usage().filter(_ -> answers);
         return new ListedNode(
                 report.node().name(),
@@ -114,11 +114,11 @@ final class NodeListing {
                 counts.map(ReplicaCounts::leads).orElse(answers ? report.leads() : 0),
                 report.node().roles().roles().stream().map(NodeRole::word).toList(),
                 unlessEmpty(report.node().rack()),
-                usage.filter(told -> told.diskBytes() > 0)
-                        .map(told -> new NodeCall.Disk(told.freeBytes(), told.diskBytes())),
-                usage.map(told -> (long) told.loadPercent()),
+                usage.filter(it -> it.diskBytes() > 0)
+                        .map(it -> new NodeCall.Disk(it.freeBytes(), it.diskBytes())),
+                usage.map(it -> (long) it.loadPercent()),
                 Optional.of(answers),
-                counts.map(told -> new NodeCall.CountedReplicas(told.intact(), told.damaged())));
+                counts.map(it -> new NodeCall.CountedReplicas(it.intact(), it.damaged())));
     }
 
     private static NodeState state(NodeReport report, boolean answers) {

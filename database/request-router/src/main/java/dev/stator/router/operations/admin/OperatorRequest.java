@@ -30,7 +30,7 @@ import java.util.Optional;
 public record OperatorRequest(Operation operation, OperatorCall<?> call) implements ApiRequest {
     @Override
     public void start(OperationContext context) {
-        bind(context);
+        authorize(context);
         switch (call) {
             case ControlCall<?> forwarded -> ForwardedCalls.answer(forwarded, context);
             case NodeCall.ListNodes list -> NodeListing.list(list, context);
@@ -56,7 +56,7 @@ public record OperatorRequest(Operation operation, OperatorCall<?> call) impleme
             case MonitorCall.DescribeDiagnostics describe ->
                     DiagnosticsListing.describe(describe, context);
             case MonitorCall.DescribeAvailability describe ->
-                    WatchOperations.describe(describe, context);
+                    MonitorOperations.describe(describe, context);
             case MonitorCall.ListAlarms list -> AlarmListing.list(list, context);
             case MonitorCall.DescribeNodeMetrics describe ->
                     MetricListing.describe(describe, context);
@@ -92,14 +92,14 @@ public record OperatorRequest(Operation operation, OperatorCall<?> call) impleme
     /**
      * A call is about the whole cluster. Actions that begin with List or Describe change nothing.
      */
-    private void bind(OperationContext context) {
-        boolean onlyLooks =
+    private void authorize(OperationContext context) {
+        boolean isReadOnly =
                 call instanceof CapacityCall.ConfigureThrottling configure && configure.onlyReads();
-        context.bind(
-                onlyLooks ? IamAction.DESCRIBE_THROTTLING : operation.action(),
+        context.authorize(
+                isReadOnly ? IamAction.DESCRIBE_THROTTLING : operation.action(),
                 IamResource.Wildcard.ALL);
         if (startsScrub()) {
-            context.bind(IamAction.START_SCRUB, IamResource.Wildcard.ALL);
+            context.authorize(IamAction.START_SCRUB, IamResource.Wildcard.ALL);
         }
     }
 

@@ -83,7 +83,7 @@ final class PartitionListing {
                 context,
                 ForwardedCalls.request(call, context),
                 AdminResponse.Heat.class,
-                told -> context.answer(new OperatorResponse<>(call, of(told.map()))));
+                reported -> context.answer(new OperatorResponse<>(call, of(reported.map()))));
     }
 
     private static GroupCall.Heat of(HeatMap map) {

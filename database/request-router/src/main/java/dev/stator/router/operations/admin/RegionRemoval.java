@@ -82,11 +82,11 @@ final class RegionRemoval {
                         find(call, page.tables().getLast().table().id().value(), context);
                         return;
                     }
-                    List<String> peers = context.peers().regionsOf(SystemAccount.ID);
+                    List<String> remotes = context.remoteRegions().regionsOf(SystemAccount.ID);
                     CallMembers.require(
-                            call.startAfter().isPresent() || peers.contains(call.region()),
+                            call.startAfter().isPresent() || remotes.contains(call.region()),
                             "No global table has a replica in %s, and it is not one of the other regions: %s"
-                                    .formatted(call.region(), peers));
+                                    .formatted(call.region(), remotes));
                     answer(call, List.of(), Optional.empty(), context);
                 });
     }

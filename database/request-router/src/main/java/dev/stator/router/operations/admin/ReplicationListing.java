@@ -60,7 +60,7 @@ final class ReplicationListing {
             return;
         }
         if (call.startAfter().isPresent()
-                || context.peers().regionsOf(SystemAccount.ID).isEmpty()) {
+                || context.remoteRegions().regionsOf(SystemAccount.ID).isEmpty()) {
             list(call, Long.parseLong(after), List.of(), context);
         } else {
             MissingReplicas.read(context, lost -> list(call, 0, lost, context));
@@ -156,25 +156,25 @@ final class ReplicationListing {
             long nowMillis) {
         Optional<ReplicatedTable> stored = state.map(ReplicaState::status);
         GlobalTable global = globalOf(table);
-        List<PeerRegion> peers = new ArrayList<>();
+        List<PeerRegion> remotes = new ArrayList<>();
         for (GlobalTable.Replica replica : global.remotes()) {
-            PeerRegion peer =
+            PeerRegion remote =
                     stored.stream()
                             .flatMap(status -> status.peers().stream())
                             .filter(each -> each.region().equals(replica.region()))
                             .findFirst()
                             .orElse(PeerRegion.starting(replica.region()));
             if (paused.contains(replica.region())) {
-                peer =
-                        peer.withState(State.PAUSED)
+                remote =
+                        remote.withState(State.PAUSED)
                                 .withCause(Optional.of("An operator has paused the link"));
             }
             if (!isRunning) {
-                peer = peer.withState(State.NOT_RUNNING).withCause(Optional.of(NOT_RUNNING));
+                remote = remote.withState(State.NOT_RUNNING).withCause(Optional.of(NOT_RUNNING));
             }
-            peers.add(
-                    Staleness.judged(
-                            peer,
+            remotes.add(
+                    Staleness.withLag(
+                            remote,
                             state.map(ReplicaState::inboundLinks).orElse(InboundLinks.NONE),
                             table,
                             nowMillis));
@@ -187,7 +187,7 @@ final class ReplicationListing {
                 stored.map(ReplicatedTable::roundBegan).orElse(Instant.EPOCH),
                 stored.filter(ReplicatedTable::roundOverdue).isPresent(),
                 stored.map(ReplicatedTable::verifiedRequest).orElse(0L),
-                peers);
+                remotes);
     }
 
     static void verify(VerifyReplication call, OperationContext context) {

@@ -84,14 +84,14 @@ final class ScrubListing {
         List<ScrubbedNode> nodes = new ArrayList<>();
         for (NodeAnswer answer : answers) {
             Optional<FileCheck> files = Optional.empty();
-            if (answer.response().orElse(null) instanceof AdminResponse.Scrubs told) {
-                isOn |= told.isOn();
-                FileReport own = told.files();
+            if (answer.response().orElse(null) instanceof AdminResponse.Scrubs reported) {
+                isOn |= reported.isOn();
+                FileReport own = reported.files();
                 files =
                         Optional.of(
                                 new FileCheck(
                                         time(own.checkedMillis()), own.isRunning(), own.damaged()));
-                for (ScrubReport report : told.replicas()) {
+                for (ScrubReport report : reported.replicas()) {
                     newest.merge(
                             report.group().value(),
                             report,

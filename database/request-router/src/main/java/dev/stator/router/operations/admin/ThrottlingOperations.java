@@ -43,9 +43,10 @@ final class ThrottlingOperations {
                         ? new AdminRequest.DescribeThrottling()
                         : new AdminRequest.ChangeThrottling(change),
                 AdminResponse.ThrottlingInForce.class,
-                told ->
+                reported ->
                         context.answer(
-                                new OperatorResponse<>(call, of(told.mode(), told.setting()))));
+                                new OperatorResponse<>(
+                                        call, of(reported.mode(), reported.setting()))));
     }
 
     private static ThrottlingMode mode(String word) {

@@ -56,8 +56,8 @@ public final class BackupOperations {
                                                     context)));
             case BackupRequest.Listing list -> list(list, context);
             case BackupRequest.RestoreTable restore -> {
-                context.bind(backupOf(restore.backupArn()));
-                RestoreOperations.bindTarget(restore.targetTableName(), context);
+                context.authorize(backupOf(restore.backupArn()));
+                RestoreOperations.authorizeTarget(restore.targetTableName(), context);
                 tableOf(restore.backupArn()).checkRestore(context, restore.overrides());
                 askInAnyRegion(
                         restore.backupArn(),
@@ -70,7 +70,7 @@ public final class BackupOperations {
 
     /** An auto-admin of any version says whether the table is missing. */
     private static void create(BackupRequest.Create request, OperationContext context) {
-        String name = ControlPlane.bindTable(context, request.tableName());
+        String name = ControlPlane.authorizeTable(context, request.tableName());
         ContinuousBackups.withTable(
                 name,
                 "Table not found: " + name,
@@ -90,9 +90,9 @@ public final class BackupOperations {
 
     private static void list(BackupRequest.Listing request, OperationContext context) {
         Optional<TableReference> table = request.tableName().map(TableReference::parse);
-        context.bind(
+        context.authorize(
                 IamResource.Wildcard.of(table.map(TableReference::name), IamResource.Kind.BACKUP));
-        table.ifPresent(given -> given.checkControl(context));
+        table.ifPresent(given -> given.checkControlAccess(context));
         BackupQuery query =
                 new BackupQuery(
                         table.map(TableReference::name),
@@ -147,12 +147,12 @@ public final class BackupOperations {
         return table;
     }
 
-    private static IamResource.OfTable backupOf(String arn) {
-        return IamResource.OfTable.in(arn, tableOf(arn), IamResource.Kind.BACKUP);
+    private static IamResource.SubResource backupOf(String arn) {
+        return IamResource.SubResource.in(arn, tableOf(arn), IamResource.Kind.BACKUP);
     }
 
     private static Backup.Key keyOf(String arn, OperationContext context) {
-        IamResource.OfTable backup = backupOf(arn);
+        IamResource.SubResource backup = backupOf(arn);
         backup.table().checkAccount(context);
         return new Backup.Key(context.accountId(), backup.table().name(), backup.name());
     }
@@ -163,7 +163,7 @@ public final class BackupOperations {
             Function<Backup.Key, AdminRequest> request,
             OperationContext context,
             Consumer<Backup> then) {
-        context.bind(backupOf(arn));
+        context.authorize(backupOf(arn));
         tableOf(arn).checkAccount(context);
         if (!tableOf(arn).isOfRegion(context)) {
             throw new ApiException(notFound(arn));

@@ -21,12 +21,12 @@ public final class ContinuousBackups {
 
     public static void describe(
             DescribeContinuousBackupsRequest request, OperationContext context) {
-        String name = ControlPlane.bindTable(context, request.tableName());
+        String name = ControlPlane.authorizeTable(context, request.tableName());
         ask(name, new AdminRequest.DescribeRecovery(context.accountId(), name), false, context);
     }
 
     public static void update(UpdateContinuousBackupsRequest request, OperationContext context) {
-        String name = ControlPlane.bindTable(context, request.tableName());
+        String name = ControlPlane.authorizeTable(context, request.tableName());
         ask(
                 name,
                 new AdminRequest.ChangeRecovery(context.accountId(), name, request.periodDays()),

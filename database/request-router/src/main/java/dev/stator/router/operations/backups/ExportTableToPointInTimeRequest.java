@@ -17,6 +17,6 @@ public record ExportTableToPointInTimeRequest(
 
     @Override
     public void start(OperationContext context) {
-        TransferOperations.export(this, context);
+        ImportExportOperations.export(this, context);
     }
 }

@@ -18,6 +18,6 @@ public record ImportTableRequest(
 
     @Override
     public void start(OperationContext context) {
-        TransferOperations.importTable(this, context);
+        ImportExportOperations.importTable(this, context);
     }
 }

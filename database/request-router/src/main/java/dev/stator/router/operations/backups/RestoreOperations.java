@@ -20,17 +20,18 @@ public final class RestoreOperations {
     private RestoreOperations() {}
 
     /** The developer guide's policies allow a restore on its source alone. */
-    static void bindTarget(String tableName, OperationContext context) {
+    static void authorizeTarget(String tableName, OperationContext context) {
         for (IamAction action : IamAction.TO_FILL_TABLE) {
-            context.bind(action, TableReference.named(tableName));
+            context.authorize(action, TableReference.named(tableName));
         }
-        context.bind(context.operation().action().unlessDenied(), TableReference.named(tableName));
+        context.authorize(
+                context.operation().action().unlessDenied(), TableReference.named(tableName));
     }
 
     public static void restore(RestoreTableToPointInTimeRequest request, OperationContext context) {
         TableReference table = TableReference.parse(request.source());
-        context.bind(table);
-        bindTarget(request.targetTableName(), context);
+        context.authorize(table);
+        authorizeTarget(request.targetTableName(), context);
         table.checkRestore(context, request.overrides());
         String name = table.name();
         // The service does not repeat an ARN.

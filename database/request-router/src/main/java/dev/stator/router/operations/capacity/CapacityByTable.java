@@ -15,7 +15,7 @@ public final class CapacityByTable {
     }
 
     /** What the response says, tables in the order in which the request named them first. */
-    public List<dev.stator.api.shapes.ConsumedCapacity> report(ReturnConsumedCapacity asked) {
-        return CapacityReport.ofTransaction(asked, List.copyOf(tables.values()));
+    public List<dev.stator.api.shapes.ConsumedCapacity> report(ReturnConsumedCapacity requested) {
+        return CapacityReport.ofTransaction(requested, List.copyOf(tables.values()));
     }
 }

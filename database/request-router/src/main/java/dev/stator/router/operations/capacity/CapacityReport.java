@@ -20,10 +20,10 @@ public final class CapacityReport {
     private CapacityReport() {}
 
     /** Returns what a charge takes of the table and of each index. */
-    public static ConsumedCapacity of(TableReference reference, ConsumedUnits charge) {
-        double tableUnits = charge.units();
+    public static ConsumedCapacity of(TableReference reference, ConsumedUnits consumedUnits) {
+        double tableUnits = consumedUnits.units();
         ConsumedCapacity consumed = ConsumedCapacity.none(reference.given());
-        for (IndexUnits index : charge.indexes()) {
+        for (IndexUnits index : consumedUnits.indexes()) {
             if (index.isLocal()) {
                 tableUnits -= index.units();
                 consumed = consumed.plusLocalIndex(index.name(), write(index.units()));
@@ -34,7 +34,7 @@ public final class CapacityReport {
             }
         }
         return consumed.plusTable(
-                charge.access() == Access.WRITE
+                consumedUnits.access() == Access.WRITE
                         ? write(tableUnits)
                         : dev.stator.model.capacity.ReadWriteUnits.read(tableUnits));
     }
@@ -50,45 +50,45 @@ public final class CapacityReport {
 
     /** What a response says; nothing unless it was asked for. */
     public static Optional<dev.stator.api.shapes.ConsumedCapacity> of(
-            ReturnConsumedCapacity asked, ConsumedCapacity consumed) {
-        return of(asked, consumed, CapacityReport::sum);
+            ReturnConsumedCapacity requested, ConsumedCapacity consumed) {
+        return of(requested, consumed, CapacityReport::sum);
     }
 
     /** What the response to a batch says, table by table. */
     public static List<dev.stator.api.shapes.ConsumedCapacity> of(
-            ReturnConsumedCapacity asked, List<ConsumedCapacity> consumed) {
-        return of(asked, consumed, CapacityReport::sum);
+            ReturnConsumedCapacity requested, List<ConsumedCapacity> consumed) {
+        return of(requested, consumed, CapacityReport::sum);
     }
 
     /** What the response to a transaction says, table by table, read and write units apart. */
     static List<dev.stator.api.shapes.ConsumedCapacity> ofTransaction(
-            ReturnConsumedCapacity asked, List<ConsumedCapacity> consumed) {
-        return of(asked, consumed, CapacityReport::apart);
+            ReturnConsumedCapacity requested, List<ConsumedCapacity> consumed) {
+        return of(requested, consumed, CapacityReport::separated);
     }
 
     private static List<dev.stator.api.shapes.ConsumedCapacity> of(
-            ReturnConsumedCapacity asked, List<ConsumedCapacity> consumed, Form form) {
+            ReturnConsumedCapacity requested, List<ConsumedCapacity> consumed, UnitsFormat format) {
         List<dev.stator.api.shapes.ConsumedCapacity> report = new ArrayList<>();
         for (ConsumedCapacity ofTable : consumed) {
-            of(asked, ofTable, form).ifPresent(report::add);
+            of(requested, ofTable, format).ifPresent(report::add);
         }
         return report;
     }
 
     private static Optional<dev.stator.api.shapes.ConsumedCapacity> of(
-            ReturnConsumedCapacity asked, ConsumedCapacity consumed, Form form) {
-        return switch (asked) {
+            ReturnConsumedCapacity requested, ConsumedCapacity consumed, UnitsFormat format) {
+        return switch (requested) {
             case NONE -> Optional.empty();
-            case TOTAL -> Optional.of(total(consumed, form));
-            case INDEXES -> Optional.of(byIndex(consumed, form));
+            case TOTAL -> Optional.of(total(consumed, format));
+            case INDEXES -> Optional.of(byIndex(consumed, format));
         };
     }
 
     private static dev.stator.api.shapes.ConsumedCapacity total(
-            ConsumedCapacity consumed, Form form) {
+            ConsumedCapacity consumed, UnitsFormat format) {
         return new dev.stator.api.shapes.ConsumedCapacity(
                 consumed.tableName(),
-                form.of(consumed.total()),
+                format.of(consumed.total()),
                 Optional.empty(),
                 new LinkedHashMap<>(),
                 new LinkedHashMap<>(),
@@ -96,25 +96,26 @@ public final class CapacityReport {
     }
 
     private static dev.stator.api.shapes.ConsumedCapacity byIndex(
-            ConsumedCapacity consumed, Form form) {
+            ConsumedCapacity consumed, UnitsFormat format) {
         return new dev.stator.api.shapes.ConsumedCapacity(
                 consumed.tableName(),
-                form.of(consumed.total()),
-                Optional.of(form.of(consumed.table())),
-                units(consumed.localIndexes(), form),
-                units(consumed.globalIndexes(), form),
+                format.of(consumed.total()),
+                Optional.of(format.of(consumed.table())),
+                units(consumed.localIndexes(), format),
+                units(consumed.globalIndexes(), format),
                 consumed.vectorWriteBytes());
     }
 
     private static SequencedMap<String, Capacity> units(
-            SequencedMap<String, dev.stator.model.capacity.ReadWriteUnits> indexes, Form form) {
+            SequencedMap<String, dev.stator.model.capacity.ReadWriteUnits> indexes,
+            UnitsFormat format) {
         SequencedMap<String, Capacity> units = new LinkedHashMap<>();
-        indexes.forEach((name, capacity) -> units.put(name, form.of(capacity)));
+        indexes.forEach((name, capacity) -> units.put(name, format.of(capacity)));
         return units;
     }
 
     /** How units are told. */
-    private interface Form {
+    private interface UnitsFormat {
         Capacity of(dev.stator.model.capacity.ReadWriteUnits capacity);
     }
 
@@ -122,7 +123,7 @@ public final class CapacityReport {
         return Capacity.of(capacity.total());
     }
 
-    private static Capacity apart(dev.stator.model.capacity.ReadWriteUnits capacity) {
+    private static Capacity separated(dev.stator.model.capacity.ReadWriteUnits capacity) {
         return new Capacity(
                 capacity.total(), present(capacity.readUnits()), present(capacity.writeUnits()));
     }

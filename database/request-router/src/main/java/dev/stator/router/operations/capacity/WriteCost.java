@@ -18,7 +18,7 @@ import java.util.Optional;
 /** How a request finds what a write consumes in the indexes of its table. */
 public enum WriteCost {
     /** The leader's answer has the units. */
-    TOLD,
+    FROM_LEADER,
 
     /**
      * The write fetches both images of the item, and the router applies the leader's rule to them.
@@ -28,13 +28,13 @@ public enum WriteCost {
     FROM_IMAGES;
 
     public static WriteCost of(
-            OperationContext context, TableDescriptor table, ReturnConsumedCapacity asked) {
+            OperationContext context, TableDescriptor table, ReturnConsumedCapacity requested) {
         TableSchema schema = table.schema();
         boolean routerCounts =
-                asked != ReturnConsumedCapacity.NONE
+                requested != ReturnConsumedCapacity.NONE
                         && !context.leadersCountIndexes()
                         && !(schema.localIndexes().isEmpty() && schema.globalIndexes().isEmpty());
-        return routerCounts || Meter.countsKeysOfIndexes(table) ? FROM_IMAGES : TOLD;
+        return routerCounts || Meter.countsKeysOfIndexes(table) ? FROM_IMAGES : FROM_LEADER;
     }
 
     public boolean needsImages() {
@@ -44,9 +44,9 @@ public enum WriteCost {
     /**
      * @param change empty for the condition check of a transaction
      */
-    public ConsumedUnits charge(
+    public ConsumedUnits consumedUnits(
             TableDescriptor table, Optional<Change> change, Written written, WriteKind kind) {
-        if (this == TOLD || change.isEmpty()) {
+        if (this == FROM_LEADER || change.isEmpty()) {
             return ConsumedUnits.ofWrite(written, kind);
         }
         Item after = written.imageAfter(change.get()).orElse(null);

@@ -84,8 +84,8 @@ public final class BatchMember implements OperationContext {
     }
 
     @Override
-    public Peers peers() {
-        return batch.peers();
+    public RemoteRegions remoteRegions() {
+        return batch.remoteRegions();
     }
 
     @Override
@@ -109,13 +109,13 @@ public final class BatchMember implements OperationContext {
     }
 
     @Override
-    public void bind(IamResource resource) {
-        batch.bind(resource);
+    public void authorize(IamResource resource) {
+        batch.authorize(resource);
     }
 
     @Override
-    public void bind(IamAction action, IamResource resource, RequestKeys keys) {
-        batch.bind(action, resource, keys);
+    public void authorize(IamAction action, IamResource resource, RequestKeys keys) {
+        batch.authorize(action, resource, keys);
     }
 
     @Override

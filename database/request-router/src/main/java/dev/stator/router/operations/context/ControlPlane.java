@@ -41,7 +41,7 @@ public final class ControlPlane {
             AdminRequest request,
             BiConsumer<TableDescriptor, TableContents> then,
             Consumer<ApiError> otherwise) {
-        context.callAdmin(request, response -> take(context, response, then, otherwise));
+        context.callAdmin(request, response -> expectTable(context, response, then, otherwise));
     }
 
     /**
@@ -71,7 +71,7 @@ public final class ControlPlane {
     }
 
     /** Goes on with an answer that must be a table or an error. */
-    public static void take(
+    public static void expectTable(
             OperationContext context,
             AdminResponse response,
             BiConsumer<TableDescriptor, TableContents> then,
@@ -87,21 +87,21 @@ public final class ControlPlane {
     /**
      * Binds a table that is given by name or ARN, and returns its name if the caller can reach it.
      */
-    public static String bindTable(OperationContext context, String given) {
-        return bindTable(context, given, RequestKeys.NONE);
+    public static String authorizeTable(OperationContext context, String given) {
+        return authorizeTable(context, given, RequestKeys.NONE);
     }
 
-    public static String bindTable(OperationContext context, String given, RequestKeys keys) {
+    public static String authorizeTable(OperationContext context, String given, RequestKeys keys) {
         TableReference reference = TableReference.parse(given);
-        context.bind(context.operation().action(), reference, keys);
-        reference.checkControl(context);
+        context.authorize(context.operation().action(), reference, keys);
+        reference.checkControlAccess(context);
         return reference.name();
     }
 
     /** Binds a table's replica in another region, as a request to that region would. */
-    public static void bindReplica(
+    public static void authorizeReplica(
             OperationContext context, IamAction action, IamResource.Replica replica) {
-        context.bind(
+        context.authorize(
                 action,
                 replica,
                 RequestKeys.NONE.with(ConditionKey.REQUESTED_REGION, replica.region()));

@@ -10,20 +10,20 @@ public final class FanOut {
     static final int MAX_CONCURRENT_CALLS = 16;
 
     private final int count;
-    private final Call call;
+    private final Task call;
     private final Runnable whenAllAreDone;
     private int begun;
     private int done;
     private boolean isBeginning;
 
-    private FanOut(int count, Call call, Runnable whenAllAreDone) {
+    private FanOut(int count, Task call, Runnable whenAllAreDone) {
         this.count = count;
         this.call = call;
         this.whenAllAreDone = whenAllAreDone;
     }
 
     /** One of the calls. */
-    public interface Call {
+    public interface Task {
         /**
          * @param index counted from 0
          * @param whenDone to be run once, when the call has been answered
@@ -31,7 +31,7 @@ public final class FanOut {
         void begin(int index, Runnable whenDone);
     }
 
-    public static void run(int count, Call call, Runnable whenAllAreDone) {
+    public static void run(int count, Task call, Runnable whenAllAreDone) {
         if (count == 0) {
             whenAllAreDone.run();
             return;

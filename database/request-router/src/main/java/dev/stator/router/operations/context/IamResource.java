@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public sealed interface IamResource
         permits TableReference,
-                IamResource.OfTable,
+                IamResource.SubResource,
                 IamResource.Replica,
                 IamResource.GlobalTable,
                 IamResource.OfLambda,
@@ -27,7 +27,8 @@ public sealed interface IamResource
     String toArn(String region, String callerAccountId);
 
     static IamResource of(StreamName stream) {
-        return new OfTable(TableReference.named(stream.tableName()), Kind.STREAM, stream.label());
+        return new SubResource(
+                TableReference.named(stream.tableName()), Kind.STREAM, stream.label());
     }
 
     /** The types of resource whose ARN continues that of a table. */
@@ -51,10 +52,10 @@ public sealed interface IamResource
     }
 
     /** An index, stream, backup, export or import. A policy on the table does not cover it. */
-    record OfTable(TableReference table, Kind kind, String name) implements IamResource {
+    record SubResource(TableReference table, Kind kind, String name) implements IamResource {
         /** Returns the resource of an ARN that begins with that of the table, and the infix. */
-        public static OfTable in(String arn, TableReference table, Kind kind) {
-            return new OfTable(
+        public static SubResource in(String arn, TableReference table, Kind kind) {
+            return new SubResource(
                     table, kind, arn.substring(table.given().length() + kind.infix().length()));
         }
 

@@ -92,15 +92,16 @@ public final class ItemAccess implements RequestKeys {
     }
 
     /** Binds a write. One that returns the item if its condition fails needs ALL_OLD as well. */
-    public static void bindWrite(
+    public static void authorizeWrite(
             OperationContext context,
             IamAction action,
             IamResource table,
             RequestKeys keys,
             ReturnValuesOnConditionCheckFailure onFailure) {
-        context.bind(action, table, keys);
+        context.authorize(action, table, keys);
         if (onFailure == ReturnValuesOnConditionCheckFailure.ALL_OLD) {
-            context.bind(action, table, keys.with(ConditionKey.RETURN_VALUES, onFailure.name()));
+            context.authorize(
+                    action, table, keys.with(ConditionKey.RETURN_VALUES, onFailure.name()));
         }
     }
 

@@ -53,10 +53,10 @@ public interface OperationContext extends RequestContext {
     TriggerRules triggerRules();
 
     /** Returns the link to other regions. Its calls end with the request's deadline. */
-    Peers peers();
+    RemoteRegions remoteRegions();
 
     /** Binds a resource with the action of the operation's row. */
-    void bind(IamResource resource);
+    void authorize(IamResource resource);
 
     /**
      * Declares that the request performs an action on a resource, which has to be authorized. An
@@ -64,12 +64,12 @@ public interface OperationContext extends RequestContext {
      * The router holds the table, every call and the answer back until it has decided on all
      * bindings so far. A denial ends the request.
      */
-    default void bind(IamAction action, IamResource resource) {
-        bind(action, resource, RequestKeys.NONE);
+    default void authorize(IamAction action, IamResource resource) {
+        authorize(action, resource, RequestKeys.NONE);
     }
 
     /** Binds a resource for which the request has condition keys of its own. */
-    void bind(IamAction action, IamResource resource, RequestKeys keys);
+    void authorize(IamAction action, IamResource resource, RequestKeys keys);
 
     /** A denied one of {@link RequestKeys#parts}. */
     record Denial(RequestKeys part, ApiError error) {}
@@ -140,7 +140,7 @@ public interface OperationContext extends RequestContext {
     /**
      * Makes the calls of a batch. Its writes to one partition may travel and be logged together.
      */
-    default void together(Runnable calls) {
+    default void batchCalls(Runnable calls) {
         calls.run();
     }
 

@@ -3,14 +3,14 @@ package dev.stator.router.operations.context;
 /**
  * What the read of a stream shard does when nodes lack records.
  *
- * @param isPatient whether it waits for a silent node that may have what the others lack
+ * @param awaitsUnresponsive whether it waits for a silent node that may have what the others lack
  */
-public record ShardReadRules(boolean isPatient, UnknownRest unknownRest) {
+public record ShardReadRules(boolean awaitsUnresponsive, MissingTail missingTail) {
     /** For a table that exists, and a reader that may miss nothing. */
-    public static final ShardReadRules EXACT = new ShardReadRules(true, UnknownRest.PENDING);
+    public static final ShardReadRules EXACT = new ShardReadRules(true, MissingTail.PENDING);
 
     /** What it means if no node knows anything of a closed shard beyond the reader's position. */
-    public enum UnknownRest {
+    public enum MissingTail {
         /** The table exists, and its replicas have yet to apply the rest. */
         PENDING,
 

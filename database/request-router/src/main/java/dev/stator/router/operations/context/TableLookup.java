@@ -11,7 +11,7 @@ public final class TableLookup {
     /** Goes on with the table; without one, or with one that is still being made, it fails. */
     public static void find(
             OperationContext context, TableReference reference, Consumer<TableDescriptor> then) {
-        reference.checkReach(context);
+        reference.checkItemAccess(context);
         context.findTable(
                 reference.name(),
                 found -> {

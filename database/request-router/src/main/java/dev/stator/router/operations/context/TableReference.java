@@ -67,7 +67,7 @@ public record TableReference(String given, String region, String accountId, Stri
 
     /** Returns the index where a request names one, and else the table. */
     public IamResource orIndex(Optional<String> indexName) {
-        return indexName.isPresent() ? new OfTable(this, Kind.INDEX, indexName.get()) : this;
+        return indexName.isPresent() ? new SubResource(this, Kind.INDEX, indexName.get()) : this;
     }
 
     /**
@@ -76,7 +76,7 @@ public record TableReference(String given, String region, String accountId, Stri
      *
      * @throws ApiException if the caller can not reach the table
      */
-    public void checkReach(OperationContext context) {
+    public void checkItemAccess(OperationContext context) {
         checkRegion(context);
         if (isOfOtherAccount(context.accountId())) {
             throw new ApiException(new ApiError.AccessDenied(denied(context)));
@@ -84,7 +84,7 @@ public record TableReference(String given, String region, String accountId, Stri
     }
 
     /** The same for requests about the table. */
-    public void checkControl(OperationContext context) {
+    public void checkControlAccess(OperationContext context) {
         checkRegion(context);
         checkAccount(context);
     }

@@ -17,7 +17,7 @@ public final class Conditions {
         new ExpressionForm()
                 .legacy("Expected", condition.expected())
                 .legacy("ConditionalOperator", condition.conditionalOperator())
-                .valued("ConditionExpression", condition.expression())
+                .expressionWithValues("ConditionExpression", condition.expression())
                 .check(attributes);
     }
 

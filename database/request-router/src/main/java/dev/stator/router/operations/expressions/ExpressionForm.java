@@ -15,7 +15,7 @@ public final class ExpressionForm {
     private final List<String> expressions = new ArrayList<>(3);
     private final List<String> legacy = new ArrayList<>(3);
 
-    private boolean hasValued;
+    private boolean mayUseValues;
 
     /** Notes a parameter that holds an expression without values. */
     public ExpressionForm expression(String name, Optional<String> expression) {
@@ -26,8 +26,8 @@ public final class ExpressionForm {
     }
 
     /** Notes a parameter that holds an expression which may use values. */
-    public ExpressionForm valued(String name, Optional<String> expression) {
-        hasValued |= expression.isPresent();
+    public ExpressionForm expressionWithValues(String name, Optional<String> expression) {
+        mayUseValues |= expression.isPresent();
         return expression(name, expression);
     }
 
@@ -56,7 +56,7 @@ public final class ExpressionForm {
             throw ApiException.validation(
                     "ExpressionAttributeNames can only be specified when using expressions");
         }
-        if (attributes.values().isPresent() && !hasValued) {
+        if (attributes.values().isPresent() && !mayUseValues) {
             throw ApiException.validation(
                     "ExpressionAttributeValues can only be specified when using expressions");
         }

@@ -2,7 +2,7 @@ package dev.stator.router.operations.expressions;
 
 import dev.stator.api.shapes.AttributeAction;
 import dev.stator.api.shapes.AttributeValueUpdate;
-import dev.stator.api.shapes.Choice;
+import dev.stator.api.shapes.EnumChoice;
 import dev.stator.api.shapes.ExpectedAttributeValue;
 import dev.stator.api.shapes.ItemUpdate;
 import dev.stator.api.shapes.QueryKeyCondition;
@@ -87,7 +87,7 @@ public final class LegacyForms {
 
     /** The operator that joins the conditions of a parameter, once it is one and they are there. */
     private static Optional<ConditionalOperator> operator(
-            Optional<Choice<ConditionalOperator>> operator,
+            Optional<EnumChoice<ConditionalOperator>> operator,
             Optional<? extends SequencedMap<String, ?>> joined) {
         if (operator.isEmpty()) {
             return Optional.empty();

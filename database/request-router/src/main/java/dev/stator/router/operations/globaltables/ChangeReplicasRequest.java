@@ -25,7 +25,7 @@ public record ChangeReplicasRequest(String tableName, String replicaId, ReplicaC
 
     @Override
     public void start(OperationContext context) {
-        String name = ControlPlane.bindTable(context, tableName);
+        String name = ControlPlane.authorizeTable(context, tableName);
         ControlPlane.call(
                 context,
                 new AdminRequest.ChangeReplicas(context.accountId(), name, replicaId, change),

@@ -8,7 +8,7 @@ import dev.stator.model.table.SystemAccount;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.ConsumerTable.ItemKey;
-import dev.stator.router.consumertable.ConsumerTable.Write;
+import dev.stator.router.consumertable.ConsumerTable.RowWrite;
 import dev.stator.router.consumertable.RequestPort;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.LinkedHashSet;
@@ -23,10 +23,10 @@ import java.util.function.Consumer;
  */
 public final class LinkPauses {
     /** A process lets calls pass for this long after it has begun to read the item. */
-    public static final long TRUST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    public static final long CACHE_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A change is answered when all processes follow it, and the calls before it have arrived. */
-    private static final long SETTLING_NANOS = 2 * TRUST_NANOS;
+    private static final long SETTLING_NANOS = 2 * CACHE_TTL_NANOS;
 
     private static final long TABLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final ItemKey KEY = new ItemKey("links", "paused");
@@ -68,38 +68,38 @@ public final class LinkPauses {
         if (context.featureLevel() < FeatureLevel.GLOBAL_TABLES) {
             throw new ApiException(FeatureLevel.notYet(FeatureLevel.GLOBAL_TABLES));
         }
-        List<String> peers = context.peers().regionsOf(SystemAccount.ID);
-        List<String> named = call.region().map(List::of).orElse(peers);
-        if (peers.isEmpty()) {
+        List<String> remotes = context.remoteRegions().regionsOf(SystemAccount.ID);
+        List<String> named = call.region().map(List::of).orElse(remotes);
+        if (remotes.isEmpty()) {
             throw ApiException.validation("This cluster has no link: 'peers' names no region");
         }
-        if (!peers.containsAll(named)) {
+        if (!remotes.containsAll(named)) {
             throw ApiException.validation(
-                    "Region must be one of the other regions: " + String.join(", ", peers));
+                    "Region must be one of the other regions: " + String.join(", ", remotes));
         }
-        Write write =
-                new Write(
+        RowWrite write =
+                new RowWrite(
                         KEY,
                         (call.paused() ? "ADD" : "DELETE") + " #regions :named",
                         "",
                         Map.of(":named", new AttributeValue.StringSet(new LinkedHashSet<>(named))));
         LinkPauses pauses = of(context);
-        Consumer<List<String>> answer = paused -> then.accept(linksOf(peers, paused));
+        Consumer<List<String>> answer = paused -> then.accept(linksOf(remotes, paused));
         pauses.write(
                 write,
                 context,
                 () -> context.after(SETTLING_NANOS, () -> pauses.read(answer, context::fail)));
     }
 
-    private static LinkCall.Links linksOf(List<String> peers, List<String> paused) {
+    private static LinkCall.Links linksOf(List<String> remotes, List<String> paused) {
         return new LinkCall.Links(
-                peers.stream()
-                        .map(peer -> new LinkCall.Link(peer, paused.contains(peer)))
+                remotes.stream()
+                        .map(remote -> new LinkCall.Link(remote, paused.contains(remote)))
                         .toList());
     }
 
     /** Creates the table if there is none. The request's deadline bounds the attempts. */
-    private void write(Write write, OperationContext context, Runnable done) {
+    private void write(RowWrite write, OperationContext context, Runnable done) {
         Runnable again = () -> context.after(TABLE_POLL_NANOS, () -> write(write, context, done));
         table.write(
                 write,

@@ -26,7 +26,7 @@ public record ListGlobalTablesRequest(long afterTableId) implements ApiRequest {
 
     @Override
     public void start(OperationContext context) {
-        context.bind(IamResource.Wildcard.ALL);
+        context.authorize(IamResource.Wildcard.ALL);
         ControlPlane.forward(
                 context,
                 new AdminRequest.ListGlobalTables(afterTableId),

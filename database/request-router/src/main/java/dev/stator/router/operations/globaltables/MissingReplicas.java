@@ -35,14 +35,15 @@ public final class MissingReplicas {
 
     private MissingReplicas() {}
 
-    static void note(OperationContext context, String fromRegion, RemoteCall.ReportMissing report) {
+    static void record(
+            OperationContext context, String fromRegion, RemoteCall.ReportMissing report) {
         if (context.featureLevel() < FeatureLevel.FAILBACK) {
             throw new ApiException(FeatureLevel.notYet(FeatureLevel.FAILBACK));
         }
         RemoteCall.Target target = report.target();
-        String name = ControlPlane.bindTable(context, target.tableName());
-        ConsumerTable.Write write =
-                new ConsumerTable.Write(
+        String name = ControlPlane.authorizeTable(context, target.tableName());
+        ConsumerTable.RowWrite write =
+                new ConsumerTable.RowWrite(
                         new ItemKey(PARTITION, target.toReplicaId()),
                         "SET #account = :account, #table = :table, #region = :region, #peer = :peer",
                         "",
@@ -55,7 +56,7 @@ public final class MissingReplicas {
                                 value(fromRegion),
                                 ":peer",
                                 value(target.fromReplicaId())));
-        CallBack.describe(
+        CallerVerification.describe(
                 context,
                 fromRegion,
                 target,
@@ -83,11 +84,11 @@ public final class MissingReplicas {
     }
 
     /** A region that has come back empty has no table for it yet. The report comes again. */
-    private static void store(OperationContext context, ConsumerTable.Write write) {
+    private static void store(OperationContext context, ConsumerTable.RowWrite write) {
         ConsumerTable table = ProgressStore.table(context);
         table.write(
                 write,
-                () -> context.answer(new PeerResponse(new RemoteAnswer.Missing())),
+                () -> context.answer(new RemoteResponse(new RemoteAnswer.Missing())),
                 error -> {
                     if (error instanceof ApiError.ResourceNotFound) {
                         table.create(() -> context.fail(error), context::fail);
@@ -148,11 +149,11 @@ public final class MissingReplicas {
                 () ->
                         ProgressStore.table(context)
                                 .write(
-                                        ConsumerTable.Write.delete(key, "", Map.of()),
+                                        ConsumerTable.RowWrite.delete(key, "", Map.of()),
                                         done,
                                         context::fail);
-        if (context.peers().regionsOf(lost.account()).contains(lost.region())) {
-            CallBack.describe(
+        if (context.remoteRegions().regionsOf(lost.account()).contains(lost.region())) {
+            CallerVerification.describe(
                     context,
                     lost.region(),
                     target,

@@ -52,12 +52,12 @@ public final class ProgressStore {
         return new ItemKey("replicas", replicaId);
     }
 
-    public static ItemKey linkKey(String replicaId, String peerId) {
-        return new ItemKey("links/" + replicaId, peerId);
+    public static ItemKey linkKey(String replicaId, String remoteId) {
+        return new ItemKey("links/" + replicaId, remoteId);
     }
 
-    public static ItemKey admissionKey(String replicaId, String peerId) {
-        return linkKey(replicaId, "admitted/" + peerId);
+    public static ItemKey admissionKey(String replicaId, String remoteId) {
+        return linkKey(replicaId, "admitted/" + remoteId);
     }
 
     public static ItemKey endKey(String replicaId) {
@@ -82,7 +82,7 @@ public final class ProgressStore {
     /**
      * Tells whether this region has run a replica. One that a restore has lost has left no trace.
      */
-    static void readWasHere(OperationContext context, String replicaId, Consumer<Boolean> then) {
+    static void readHasHosted(OperationContext context, String replicaId, Consumer<Boolean> then) {
         get(
                 context,
                 replicaKey(replicaId),
@@ -129,7 +129,7 @@ public final class ProgressStore {
                     long number = now > last ? now : last + 1 + now % REQUEST_STEP_MAX;
                     table(context)
                             .write(
-                                    new ConsumerTable.Write(
+                                    new ConsumerTable.RowWrite(
                                             requestKey(replicaId),
                                             "SET #request = :next",
                                             "attribute_not_exists(#request) OR #request < :next",

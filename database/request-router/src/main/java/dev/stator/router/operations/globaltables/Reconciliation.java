@@ -59,7 +59,7 @@ public final class Reconciliation {
     private final Removal removal;
     private final NavigableMap<PlacementKey, KeyVersion> ours = new TreeMap<>();
 
-    private record Page(MissingWrites writes) implements ApiResponse {}
+    private record PageResponse(MissingWrites writes) implements ApiResponse {}
 
     private Reconciliation(ReconcileRegion call, OperationContext context, TableDescriptor table) {
         this.call = call;
@@ -95,13 +95,13 @@ public final class Reconciliation {
                 call.account(),
                 context.operation(),
                 inner -> {
-                    String name = ControlPlane.bindTable(inner, call.table());
+                    String name = ControlPlane.authorizeTable(inner, call.table());
                     ControlPlane.call(
                             inner,
                             new AdminRequest.DescribeTable(inner.accountId(), name),
                             table -> new Reconciliation(call, inner, table).read(range));
                 },
-                page -> then.accept(((Page) page).writes()),
+                page -> then.accept(((PageResponse) page).writes()),
                 context::fail);
     }
 
@@ -120,7 +120,7 @@ public final class Reconciliation {
     /** Answers the region that has removed this one, also before this one has learned of that. */
     static void serve(OperationContext context, String fromRegion, RemoteCall.ReadRemoved read) {
         String fromId = read.target().fromReplicaId();
-        String name = ControlPlane.bindTable(context, read.target().tableName());
+        String name = ControlPlane.authorizeTable(context, read.target().tableName());
         ApiError gone =
                 new ApiError.ResourceNotFound(
                         "The region %s does not have the table that was a replica"
@@ -135,12 +135,12 @@ public final class Reconciliation {
                                     .former()
                                     .removalOf(fromRegion)
                                     .filter(it -> it.id().equals(fromId));
-                    boolean isPeer =
+                    boolean isRemote =
                             global != null
                                     && global.replicaIn(fromRegion)
                                             .filter(it -> it.id().equals(fromId))
                                             .isPresent();
-                    if (!isPeer && known.isEmpty()) {
+                    if (!isRemote && known.isEmpty()) {
                         throw new ApiException(gone);
                     }
                     long round =
@@ -153,7 +153,7 @@ public final class Reconciliation {
                                 List<VersionedItem> items =
                                         inRegion(page.items(), context.region());
                                 context.answer(
-                                        new PeerResponse(
+                                        new RemoteResponse(
                                                 new RemovedPage(
                                                         items.stream()
                                                                 .map(VersionedItem::keyVersion)
@@ -162,7 +162,7 @@ public final class Reconciliation {
                                                         page.next(),
                                                         round,
                                                         known.map(Removal::keepsVersions)
-                                                                .orElse(isPeer))));
+                                                                .orElse(isRemote))));
                             });
                 },
                 error -> context.fail(error instanceof ApiError.ResourceNotFound ? gone : error));
@@ -198,7 +198,7 @@ public final class Reconciliation {
         var target =
                 new RemoteCall.Target(
                         table.accountId(), table.name(), removal.ownId(), removal.id());
-        context.peers()
+        context.remoteRegions()
                 .call(
                         removal.region(),
                         new RemoteCall.ReadRemoved(target, range, withItems),
@@ -221,13 +221,14 @@ public final class Reconciliation {
         List<MissingWrite> writes = new ArrayList<>();
         Set<PlacementKey> winners = new TreeSet<>();
         for (PlacementKey key : keys) {
-            Optional<Outcome> outcome = rule.judge(theirs.get(key), ours.get(key));
+            Optional<Outcome> outcome = rule.evaluate(theirs.get(key), ours.get(key));
             outcome.ifPresent(it -> writes.add(writeOf(key, theirs.get(key), it)));
             if (outcome.equals(Optional.of(Outcome.WINS))) {
                 winners.add(key);
             }
         }
-        Page answer = new Page(new MissingWrites(writes, next.map(Reconciliation::textOf)));
+        PageResponse answer =
+                new PageResponse(new MissingWrites(writes, next.map(Reconciliation::textOf)));
         if (!call.apply() || winners.isEmpty()) {
             context.answer(answer);
         } else if (hasItems) {
@@ -243,7 +244,7 @@ public final class Reconciliation {
         SequencedMap<String, String> attributes = new LinkedHashMap<>();
         List<AttributeValue> values = key.values();
         for (int i = 0; i < values.size(); i++) {
-            attributes.put(table.key().names().get(i), KeyText.of(values.get(i)));
+            attributes.put(table.key().names().get(i), KeyValueText.of(values.get(i)));
         }
         return new MissingWrite(
                 attributes,
@@ -269,7 +270,7 @@ public final class Reconciliation {
                 new RemoteCall.Target(
                         table.accountId(), table.name(), GlobalTable.Definition.OPERATOR, "");
         var writes =
-                PeerWrites.checked(
+                RemoteWrites.checked(
                         new RemoteCall.ApplyWrites(own, round, items, false),
                         table.key(),
                         context.arrivedAtMillis());
@@ -278,7 +279,7 @@ public final class Reconciliation {
             ReplicaData.write(context, table, writes, _ -> done.run());
             return;
         }
-        List<GlobalTable.Replica> peers = global.remotes();
+        List<GlobalTable.Replica> remotes = global.remotes();
         ProgressStore.readStatus(
                 context,
                 global.own().id(),
@@ -292,20 +293,20 @@ public final class Reconciliation {
                                 "Writes are applied only while the table replicates to all its regions; see 'stator admin replication'");
                     }
                     FanOut.run(
-                            peers.size(),
+                            remotes.size(),
                             (index, sent) ->
-                                    context.peers()
+                                    context.remoteRegions()
                                             .call(
-                                                    peers.get(index).region(),
+                                                    remotes.get(index).region(),
                                                     new RemoteCall.ApplyWrites(
                                                             GlobalChanges.target(
-                                                                    table, peers.get(index)),
+                                                                    table, remotes.get(index)),
                                                             round,
                                                             items,
                                                             false,
                                                             Optional.of(0L)
                                                                     .filter(_ ->
-                                                                            peers.get(index)
+                                                                            remotes.get(index)
                                                                                             .reachedGeneration()
                                                                                     > 0)),
                                                     _ -> sent.run(),
@@ -314,7 +315,7 @@ public final class Reconciliation {
                 });
     }
 
-    private static boolean takesWrites(ReplicationCall.PeerRegion peer) {
-        return peer.state().isWorking() && peer.state() != ReplicationCall.State.STARTING;
+    private static boolean takesWrites(ReplicationCall.PeerRegion remote) {
+        return remote.state().isWorking() && remote.state() != ReplicationCall.State.STARTING;
     }
 }

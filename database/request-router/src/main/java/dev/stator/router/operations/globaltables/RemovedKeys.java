@@ -15,7 +15,7 @@ record RemovedKeys(Removal removal, RemovedPage page) {
     private static final int ROUNDS_APART_MAX = 2;
 
     /** Returns empty if the removed replica has nothing that this table lacks. */
-    Optional<Outcome> judge(@Nullable KeyVersion theirs, @Nullable KeyVersion ours) {
+    Optional<Outcome> evaluate(@Nullable KeyVersion theirs, @Nullable KeyVersion ours) {
         if (!isItem(theirs) && !isItem(ours)) {
             return Optional.empty();
         }

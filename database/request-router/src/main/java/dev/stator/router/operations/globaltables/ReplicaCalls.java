@@ -42,7 +42,7 @@ final class ReplicaCalls {
 
     static void start(OperationContext context, String fromRegion, RemoteCall.Control call) {
         String name = call.target().tableName();
-        if (!ControlPlane.bindTable(context, name).equals(name)) {
+        if (!ControlPlane.authorizeTable(context, name).equals(name)) {
             throw Refusal.invalid("A region names a table by its name");
         }
         ReplicaUpdates.checkConfigured(fromRegion, context);
@@ -59,7 +59,7 @@ final class ReplicaCalls {
                             table -> calls.confirmIntent(table, change, _ -> calls.decide(change)));
             case RemoteCall.DeleteReplica _, RemoteCall.DeleteReplicaOnce _ ->
                     calls.find(table -> calls.confirmIntent(table, call, calls::delete));
-            case RemoteCall.Leave _ -> calls.find(calls::letLeave);
+            case RemoteCall.Leave _ -> calls.find(calls::acceptLeave);
         }
     }
 
@@ -82,7 +82,7 @@ final class ReplicaCalls {
         lookUp(
                 table -> {
                     List<String> former = table.settings().former().ids();
-                    if (hasBothEnds(table, context.region())) {
+                    if (hasBothReplicas(table, context.region())) {
                         then.accept(table);
                     } else if (former.contains(target.fromReplicaId())) {
                         answer(new RemoteAnswer.Removed());
@@ -103,11 +103,11 @@ final class ReplicaCalls {
             answer(new RemoteAnswer.Missing());
             return;
         }
-        ProgressStore.readWasHere(
+        ProgressStore.readHasHosted(
                 context,
                 target.toReplicaId(),
-                wasHere -> {
-                    if (!wasHere) {
+                hasHosted -> {
+                    if (!hasHosted) {
                         answer(new RemoteAnswer.Missing());
                         return;
                     }
@@ -123,7 +123,7 @@ final class ReplicaCalls {
     }
 
     /** Returns whether a region's descriptor has the caller's replica and the called one. */
-    private boolean hasBothEnds(TableDescriptor table, String region) {
+    private boolean hasBothReplicas(TableDescriptor table, String region) {
         GlobalTable global = table.settings().global();
         return global != null
                 && global.region().equals(region)
@@ -144,7 +144,7 @@ final class ReplicaCalls {
             then.accept(Optional.empty());
             return;
         }
-        CallBack.describe(
+        CallerVerification.describe(
                 context,
                 fromRegion,
                 target,
@@ -154,7 +154,7 @@ final class ReplicaCalls {
                         return;
                     }
                     if (description instanceof RemoteAnswer.Missing) {
-                        context.peers().noteDuplicate(fromRegion);
+                        context.remoteRegions().noteDuplicate(fromRegion);
                     }
                     context.fail(
                             new ApiError.Validation(
@@ -190,7 +190,7 @@ final class ReplicaCalls {
                         : new ReplicaChange.DeleteFor(fromRegion, intent.get().number()));
     }
 
-    private void letLeave(TableDescriptor table) {
+    private void acceptLeave(TableDescriptor table) {
         confirm(caller -> {
             if (caller.map(it -> it.own().status().isLeaving()).orElse(true)) {
                 change(new ReplicaChange.Remove(target.fromReplicaId()));
@@ -230,7 +230,7 @@ final class ReplicaCalls {
         boolean isTarget =
                 source.accountId().equals(context.accountId())
                         && source.name().equals(target.tableName())
-                        && hasBothEnds(source, fromRegion);
+                        && hasBothReplicas(source, fromRegion);
         if (!isTarget) {
             throw Refusal.invalid("The source is not the table that the call names");
         }
@@ -243,10 +243,10 @@ final class ReplicaCalls {
         }
         globalOf(replica)
                 .remotes()
-                .forEach(peer -> ReplicaUpdates.checkConfigured(peer.region(), context));
+                .forEach(remote -> ReplicaUpdates.checkConfigured(remote.region(), context));
         lookUp(
                 table -> {
-                    if (!hasBothEnds(table, context.region())) {
+                    if (!hasBothReplicas(table, context.region())) {
                         throw ReplicaRules.nameTaken(target.tableName());
                     }
                     describe(table);
@@ -298,6 +298,6 @@ final class ReplicaCalls {
     }
 
     private void answer(RemoteAnswer.Description description) {
-        context.answer(new PeerResponse(description));
+        context.answer(new RemoteResponse(description));
     }
 }

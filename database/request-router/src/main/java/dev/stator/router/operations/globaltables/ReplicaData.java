@@ -55,7 +55,7 @@ final class ReplicaData {
             String tableName,
             Predicate<GlobalTable> isWanted,
             Consumer<TableDescriptor> then) {
-        context.bind(TableReference.named(tableName));
+        context.authorize(TableReference.named(tableName));
         context.findTable(
                 tableName,
                 found ->
@@ -71,8 +71,8 @@ final class ReplicaData {
             TableDescriptor table,
             KeyRange range,
             Consumer<ItemsRead> then) {
-        if (!PeerWrites.fits(range.from())
-                || (range.to() != null && !PeerWrites.fits(range.to()))) {
+        if (!RemoteWrites.fits(range.from())
+                || (range.to() != null && !RemoteWrites.fits(range.to()))) {
             throw Refusal.invalid("A bound of the range is too long");
         }
         context.call(
@@ -108,7 +108,7 @@ final class ReplicaData {
         }
         hasConflict = false;
         unanswered = Math.min(unsent.size(), WRITES_MAX);
-        context.together(() -> {
+        context.batchCalls(() -> {
             for (int left = unanswered; left > 0; left--) {
                 Write write = unsent.remove();
                 context.call(table, write.key(), write, outcome -> answered(write, outcome));

@@ -33,7 +33,7 @@ public record ShardEndRequest(StreamName stream, long groupId) implements ApiReq
 
     @Override
     public void start(OperationContext context) {
-        context.bind(IamResource.of(stream));
+        context.authorize(IamResource.of(stream));
         context.findTable(
                 stream.tableName(),
                 table ->

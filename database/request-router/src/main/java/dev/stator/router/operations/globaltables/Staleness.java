@@ -26,33 +26,34 @@ public final class Staleness {
 
     private Staleness() {}
 
-    public static PeerRegion judged(
-            PeerRegion peer, InboundLinks receipts, TableDescriptor table, long nowMillis) {
+    public static PeerRegion withLag(
+            PeerRegion remote, InboundLinks inboundLinks, TableDescriptor table, long nowMillis) {
         boolean isNew =
                 globalOf(table)
-                        .replicaIn(peer.region())
+                        .replicaIn(remote.region())
                         .filter(it -> it.status() == GlobalTable.Status.CREATING)
                         .isPresent();
-        if (table.isNewReplica() || (isNew && peer.receivedUpTo().isEmpty())) {
-            return peer.withLag(Lag.NONE);
+        if (table.isNewReplica() || (isNew && remote.receivedUpTo().isEmpty())) {
+            return remote.withLag(Lag.NONE);
         }
         Optional<Long> receivedMillis =
-                peer.receivedUpTo()
+                remote.receivedUpTo()
                         .map(Instant::toEpochMilli)
                         .filter(millis -> millis <= nowMillis + SKEW_MILLIS);
         long millis = Math.max(0, nowMillis - receivedMillis.orElse(table.completeSinceMillis()));
-        InboundLink receipt =
-                receipts.of(peer.region())
-                        .orElse(new InboundLink(peer.region(), true, NORMAL_MILLIS_MAX));
+        InboundLink link =
+                inboundLinks
+                        .of(remote.region())
+                        .orElse(new InboundLink(remote.region(), true, NORMAL_MILLIS_MAX));
         boolean isCaughtUp =
                 receivedMillis.isPresent()
-                        && peer.state().isWorking()
-                        && !receipt.isRecovering()
-                        && millis <= receipt.normalMillis();
-        return peer.withLag(
+                        && remote.state().isWorking()
+                        && !link.isRecovering()
+                        && millis <= link.normalMillis();
+        return remote.withLag(
                 new Lag(
                         Optional.of(millis),
-                        millis > receipt.normalMillis() + STALE_MILLIS,
+                        millis > link.normalMillis() + STALE_MILLIS,
                         isCaughtUp));
     }
 

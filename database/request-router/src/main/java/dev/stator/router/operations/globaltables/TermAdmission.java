@@ -36,7 +36,7 @@ final class TermAdmission {
 
     private final OperationContext context;
 
-    private final GlobalTable.Replica peer;
+    private final GlobalTable.Replica remote;
     private final RemoteCall.Introduce call;
     private final ConsumerTable.ItemKey key;
 
@@ -48,8 +48,8 @@ final class TermAdmission {
         this.context = context;
 
         this.call = call;
-        peer = globalOf(table).replicaIn(fromRegion).orElseThrow();
-        key = ProgressStore.admissionKey(call.target().toReplicaId(), peer.id());
+        remote = globalOf(table).replicaIn(fromRegion).orElseThrow();
+        key = ProgressStore.admissionKey(call.target().toReplicaId(), remote.id());
     }
 
     void start() {
@@ -65,14 +65,14 @@ final class TermAdmission {
                 context,
                 key,
                 item ->
-                        judge(
+                        evaluate(
                                 item.flatMap(it ->
                                                 ProgressStore.decode(
                                                         it, DerivedCodec::readAdmittedTerms))
                                         .orElse(NONE)));
     }
 
-    private void judge(AdmittedTerms known) {
+    private void evaluate(AdmittedTerms known) {
         Term term = call.terms().getLast();
         boolean isKnown = !known.terms().isEmpty() && known.terms().getLast().id() == term.id();
         List<Term> latest =
@@ -83,9 +83,9 @@ final class TermAdmission {
             admit(known, new AdmittedTerms(latest, known.sites(), true));
             return;
         }
-        CallBack.describe(
+        CallerVerification.describe(
                 context,
-                peer.region(),
+                remote.region(),
                 call.target(),
                 description -> confirm(known, description),
                 error ->
@@ -94,7 +94,7 @@ final class TermAdmission {
                                 call.target().toReplicaId(),
                                 state -> {
                                     List<Term> polled =
-                                            state.map(it -> it.remoteProgress().get(peer.id()))
+                                            state.map(it -> it.remoteProgress().get(remote.id()))
                                                     .map(ReplicaProgress::terms)
                                                     .orElse(List.of());
                                     if (known.sites().contains(call.site())
@@ -118,7 +118,7 @@ final class TermAdmission {
                 || description instanceof RemoteAnswer.Removed) {
             context.fail(new ApiError.ServiceUnavailable("The replicas are changing"));
         } else if (!continues(actual, call.terms())) {
-            context.peers().noteDuplicate(peer.region());
+            context.remoteRegions().noteDuplicate(remote.region());
             answer(Verdict.DUPLICATE, 0);
         } else if (actual.getLast().id() != call.terms().getLast().id()) {
             context.fail(new ApiError.ServiceUnavailable("A later term has begun"));
@@ -148,8 +148,8 @@ final class TermAdmission {
 
     /** A slow call must not take the record back, so it is stored only over what was read. */
     private void admit(AdmittedTerms known, AdmittedTerms next) {
-        ConsumerTable.Write write =
-                new ConsumerTable.Write(
+        ConsumerTable.RowWrite write =
+                new ConsumerTable.RowWrite(
                         key,
                         "SET #state = :next",
                         "attribute_not_exists(#state) OR #state = :known",
@@ -171,6 +171,6 @@ final class TermAdmission {
     }
 
     private void answer(Verdict verdict, long epoch) {
-        context.answer(new PeerResponse(new RemoteAnswer.Admission(verdict, epoch)));
+        context.answer(new RemoteResponse(new RemoteAnswer.Admission(verdict, epoch)));
     }
 }

@@ -43,9 +43,9 @@ public final class BatchGetItemOperation {
 
     private final BatchGetItemRequest request;
     private final OperationContext context;
-    private final List<OfTable> tables = new ArrayList<>();
-    private final List<Read> reads = new ArrayList<>();
-    private final ResponseRoom room = new ResponseRoom();
+    private final List<TableReads> tables = new ArrayList<>();
+    private final List<KeyRead> reads = new ArrayList<>();
+    private final ResponseBudget budget = new ResponseBudget();
     private @Nullable ApiError firstError;
 
     private BatchGetItemOperation(BatchGetItemRequest request, OperationContext context) {
@@ -54,40 +54,40 @@ public final class BatchGetItemOperation {
     }
 
     /** The part of the request that is about one table. */
-    private final class OfTable implements ItemAccess.Source {
+    private final class TableReads implements ItemAccess.Source {
         final TableReference reference;
-        final KeysAndAttributes asked;
+        final KeysAndAttributes requested;
         final Optional<Projection> projection;
         ConsumedCapacity consumed;
 
-        OfTable(String given, KeysAndAttributes asked, Optional<Projection> projection) {
+        TableReads(String given, KeysAndAttributes requested, Optional<Projection> projection) {
             reference = TableReference.parse(given);
-            this.asked = asked;
+            this.requested = requested;
             this.projection = projection;
             consumed = ConsumedCapacity.none(given);
         }
 
         @Override
         public ItemAccess access() {
-            return new ItemAccess(asked.keys(), request.returnConsumedCapacity())
+            return new ItemAccess(requested.keys(), request.returnConsumedCapacity())
                     .reading(Optional.empty(), projection);
         }
     }
 
     /** The read of one key. */
-    private static final class Read {
-        final OfTable ofTable;
+    private static final class KeyRead {
+        final TableReads ofTable;
         final TableDescriptor table;
         final Item key;
-        final PlacementKey placedAt;
+        final PlacementKey placementKey;
         boolean processed;
         Optional<Item> item = Optional.empty();
 
-        Read(OfTable ofTable, TableDescriptor table, Item key) {
+        KeyRead(TableReads ofTable, TableDescriptor table, Item key) {
             this.ofTable = ofTable;
             this.table = table;
             this.key = key;
-            placedAt = table.key().placementKey(key);
+            placementKey = table.key().placementKey(key);
         }
     }
 
@@ -95,7 +95,7 @@ public final class BatchGetItemOperation {
         BatchGetItemOperation operation = new BatchGetItemOperation(request, context);
         operation.check();
         operation.tables.forEach(
-                table -> context.bind(context.operation().action(), table.reference, table));
+                table -> context.authorize(context.operation().action(), table.reference, table));
         operation.findTables(0);
     }
 
@@ -106,17 +106,17 @@ public final class BatchGetItemOperation {
         checkForms();
         int keys = 0;
         for (Map.Entry<String, KeysAndAttributes> entry : request.requestItems().entrySet()) {
-            KeysAndAttributes asked = entry.getValue();
+            KeysAndAttributes requested = entry.getValue();
             Optional<Projection> projection =
-                    Projections.compile(asked.projection(), asked.expressionAttributes());
-            tables.add(new OfTable(entry.getKey(), asked, projection));
-            keys += asked.keys().size();
+                    Projections.compile(requested.projection(), requested.expressionAttributes());
+            tables.add(new TableReads(entry.getKey(), requested, projection));
+            keys += requested.keys().size();
         }
         if (keys > MAX_KEYS) {
             throw ApiException.validation(Messages.tooManyItems("BatchGetItem"));
         }
-        for (OfTable ofTable : tables) {
-            if (ofTable.asked.repeatsKeys()) {
+        for (TableReads ofTable : tables) {
+            if (ofTable.requested.hasDuplicateKeys()) {
                 throw ApiException.validation(Messages.DUPLICATE_KEYS);
             }
         }
@@ -126,10 +126,10 @@ public final class BatchGetItemOperation {
     private void checkForms() {
         Optional<String> expression = Optional.empty();
         Optional<List<String>> attributes = Optional.empty();
-        for (KeysAndAttributes asked : request.requestItems().values()) {
-            Projections.checkForm(asked.projection(), asked.expressionAttributes());
-            expression = expression.or(asked.projection()::expression);
-            attributes = attributes.or(asked.projection()::attributesToGet);
+        for (KeysAndAttributes requested : request.requestItems().values()) {
+            Projections.checkForm(requested.projection(), requested.expressionAttributes());
+            expression = expression.or(requested.projection()::expression);
+            attributes = attributes.or(requested.projection()::attributesToGet);
         }
         new ExpressionForm()
                 .legacy("AttributesToGet", attributes)
@@ -142,7 +142,7 @@ public final class BatchGetItemOperation {
             FanOut.run(reads.size(), this::read, this::answer);
             return;
         }
-        OfTable ofTable = tables.get(index);
+        TableReads ofTable = tables.get(index);
         TableLookup.find(
                 context,
                 ofTable.reference,
@@ -152,25 +152,25 @@ public final class BatchGetItemOperation {
                 });
     }
 
-    private void addReads(OfTable ofTable, TableDescriptor table) {
+    private void addReads(TableReads ofTable, TableDescriptor table) {
         ofTable.projection.ifPresent(kept -> ScalarKeys.check(table, kept.paths()));
         // A key that is written in two ways is read once, as the service does.
-        for (Item key : new LinkedHashSet<>(ofTable.asked.keys())) {
+        for (Item key : new LinkedHashSet<>(ofTable.requested.keys())) {
             table.key().validateKey(key);
-            reads.add(new Read(ofTable, table, key));
+            reads.add(new KeyRead(ofTable, table, key));
         }
     }
 
     private void read(int index, Runnable whenDone) {
-        Read read = reads.get(index);
-        if (room.isFull(context.knownGroup(read.table, read.placedAt))) {
+        KeyRead read = reads.get(index);
+        if (budget.isFull(context.knownGroup(read.table, read.placementKey))) {
             whenDone.run();
             return;
         }
         PartitionRequest.Get get =
                 new PartitionRequest.Get(
-                        read.placedAt,
-                        read.ofTable.asked.consistentRead(),
+                        read.placementKey,
+                        read.ofTable.requested.consistentRead(),
                         read.ofTable.projection);
         context.call(
                 read.table,
@@ -191,8 +191,8 @@ public final class BatchGetItemOperation {
                 });
     }
 
-    private void got(Read read, Optional<Item> item, int sizeBytes) {
-        if (!room.take(context.knownGroup(read.table, read.placedAt), sizeBytes)) {
+    private void got(KeyRead read, Optional<Item> item, int sizeBytes) {
+        if (!budget.take(context.knownGroup(read.table, read.placementKey), sizeBytes)) {
             return;
         }
         read.processed = true;
@@ -202,7 +202,7 @@ public final class BatchGetItemOperation {
                         CapacityReport.ofRead(
                                 read.ofTable.reference,
                                 sizeBytes,
-                                ReadKind.of(read.ofTable.asked.consistentRead())));
+                                ReadKind.of(read.ofTable.requested.consistentRead())));
     }
 
     private void failed(ApiError error) {
@@ -215,7 +215,7 @@ public final class BatchGetItemOperation {
         SequencedMap<String, List<Item>> responses = new LinkedHashMap<>();
         SequencedMap<String, List<Item>> unprocessed = new LinkedHashMap<>();
         boolean anyProcessed = false;
-        for (Read read : reads) {
+        for (KeyRead read : reads) {
             String table = read.ofTable.reference.given();
             if (read.processed) {
                 anyProcessed = true;
@@ -238,7 +238,7 @@ public final class BatchGetItemOperation {
         SequencedMap<String, List<Item>> ofAllTables = new LinkedHashMap<>();
         SequencedMap<String, KeysAndAttributes> toRetry = new LinkedHashMap<>();
         List<ConsumedCapacity> consumed = new ArrayList<>();
-        for (OfTable ofTable : tables) {
+        for (TableReads ofTable : tables) {
             String table = ofTable.reference.given();
             ofAllTables.put(table, responses.getOrDefault(table, Collections.emptyList()));
             List<Item> keys = unprocessed.get(table);
@@ -247,9 +247,9 @@ public final class BatchGetItemOperation {
                         table,
                         new KeysAndAttributes(
                                 keys,
-                                ofTable.asked.projection(),
-                                ofTable.asked.consistentRead(),
-                                ofTable.asked.expressionAttributes()));
+                                ofTable.requested.projection(),
+                                ofTable.requested.consistentRead(),
+                                ofTable.requested.expressionAttributes()));
             }
             consumed.add(ofTable.consumed);
         }

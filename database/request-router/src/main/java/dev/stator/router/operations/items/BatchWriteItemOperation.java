@@ -58,8 +58,8 @@ public final class BatchWriteItemOperation {
 
     private final BatchWriteItemRequest request;
     private final OperationContext context;
-    private final List<OfTable> tables = new ArrayList<>();
-    private final List<Write> writes = new ArrayList<>();
+    private final List<TableWrites> tables = new ArrayList<>();
+    private final List<KeyWrite> writes = new ArrayList<>();
 
     /** A table may be there twice, by its name and by its ARN. */
     private final Map<TableId, Set<PlacementKey>> keysByTable = new HashMap<>();
@@ -71,7 +71,7 @@ public final class BatchWriteItemOperation {
     private @Nullable ApiError firstError;
 
     /** What the whole batch is answered with, whatever became of its other writes. */
-    private @Nullable ApiError decisiveError;
+    private @Nullable ApiError batchError;
 
     private BatchWriteItemOperation(BatchWriteItemRequest request, OperationContext context) {
         this.request = request;
@@ -79,45 +79,49 @@ public final class BatchWriteItemOperation {
     }
 
     /** The part of the request that is about one table. */
-    private final class OfTable implements ItemAccess.Source {
+    private final class TableWrites implements ItemAccess.Source {
         final TableReference reference;
-        final List<WriteRequest> asked;
+        final List<WriteRequest> requested;
         final List<ItemCollectionMetrics> metrics = new ArrayList<>();
         ConsumedCapacity consumed;
 
-        OfTable(String given, List<WriteRequest> asked) {
+        TableWrites(String given, List<WriteRequest> requested) {
             reference = TableReference.parse(given);
-            this.asked = asked;
+            this.requested = requested;
             consumed = ConsumedCapacity.none(given);
         }
 
         @Override
         public ItemAccess access() {
             return new ItemAccess(
-                    asked.stream().map(BatchWriteItemOperation::keyed).toList(),
+                    requested.stream().map(BatchWriteItemOperation::keyOrItem).toList(),
                     request.returnConsumedCapacity());
         }
     }
 
     /** One write. */
-    private static final class Write {
-        final OfTable ofTable;
+    private static final class KeyWrite {
+        final TableWrites ofTable;
         final TableDescriptor table;
-        final WriteRequest asked;
+        final WriteRequest requested;
         final PlacementKey key;
         boolean processed;
 
-        Write(OfTable ofTable, TableDescriptor table, WriteRequest asked, PlacementKey key) {
+        KeyWrite(
+                TableWrites ofTable,
+                TableDescriptor table,
+                WriteRequest requested,
+                PlacementKey key) {
             this.ofTable = ofTable;
             this.table = table;
-            this.asked = asked;
+            this.requested = requested;
             this.key = key;
         }
     }
 
     /** Returns what holds the key attributes, perhaps among others. */
-    private static Item keyed(WriteRequest asked) {
-        return switch (asked) {
+    private static Item keyOrItem(WriteRequest requested) {
+        return switch (requested) {
             case WriteRequest.Put(Item item) -> item;
             case WriteRequest.Delete(Item deleted) -> deleted;
         };
@@ -127,7 +131,7 @@ public final class BatchWriteItemOperation {
         BatchWriteItemOperation operation = new BatchWriteItemOperation(request, context);
         operation.check();
         operation.tables.forEach(
-                table -> context.bind(context.operation().action(), table.reference, table));
+                table -> context.authorize(context.operation().action(), table.reference, table));
         operation.findTables(0);
     }
 
@@ -137,15 +141,15 @@ public final class BatchWriteItemOperation {
         }
         int count = 0;
         for (Map.Entry<String, List<WriteRequest>> entry : request.requestItems().entrySet()) {
-            tables.add(new OfTable(entry.getKey(), entry.getValue()));
+            tables.add(new TableWrites(entry.getKey(), entry.getValue()));
             count += entry.getValue().size();
         }
         if (count > MAX_WRITES) {
             throw ApiException.validation(Messages.tooManyItems("BatchWriteItem"));
         }
-        for (OfTable ofTable : tables) {
-            for (WriteRequest asked : ofTable.asked) {
-                if (asked instanceof WriteRequest.Put(Item item)) {
+        for (TableWrites ofTable : tables) {
+            for (WriteRequest requested : ofTable.requested) {
+                if (requested instanceof WriteRequest.Put(Item item)) {
                     ValueRules.checkSize(item);
                 }
             }
@@ -155,11 +159,11 @@ public final class BatchWriteItemOperation {
     private void findTables(int index) {
         if (index == tables.size()) {
             unanswered = writes.size() + 1;
-            context.together(() -> writes.forEach(this::write));
+            context.batchCalls(() -> writes.forEach(this::write));
             oneDone();
             return;
         }
-        OfTable ofTable = tables.get(index);
+        TableWrites ofTable = tables.get(index);
         TableLookup.find(
                 context,
                 ofTable.reference,
@@ -169,11 +173,11 @@ public final class BatchWriteItemOperation {
                 });
     }
 
-    private void addWrites(OfTable ofTable, TableDescriptor table) {
+    private void addWrites(TableWrites ofTable, TableDescriptor table) {
         Set<PlacementKey> keys = keysByTable.computeIfAbsent(table.id(), id -> new HashSet<>());
-        for (WriteRequest asked : ofTable.asked) {
+        for (WriteRequest requested : ofTable.requested) {
             PlacementKey key =
-                    switch (asked) {
+                    switch (requested) {
                         case WriteRequest.Put(Item item) -> keyOfPut(table, item);
                         case WriteRequest.Delete(Item deleted) -> {
                             table.key().validateKey(deleted);
@@ -183,7 +187,7 @@ public final class BatchWriteItemOperation {
             if (!keys.add(key)) {
                 throw ApiException.validation(Messages.DUPLICATE_KEYS);
             }
-            writes.add(new Write(ofTable, table, asked, key));
+            writes.add(new KeyWrite(ofTable, table, requested, key));
         }
     }
 
@@ -193,10 +197,10 @@ public final class BatchWriteItemOperation {
         return table.key().placementKey(item);
     }
 
-    private void write(Write write) {
+    private void write(KeyWrite write) {
         WriteCost cost = WriteCost.of(context, write.table, request.returnConsumedCapacity());
         Change change =
-                switch (write.asked) {
+                switch (write.requested) {
                     case WriteRequest.Put(Item item) -> new Change.Put(item);
                     case WriteRequest.Delete ignored -> new Change.Delete();
                 };
@@ -221,7 +225,7 @@ public final class BatchWriteItemOperation {
                                 written(
                                         write,
                                         written,
-                                        cost.charge(
+                                        cost.consumedUnits(
                                                 write.table,
                                                 Optional.of(change),
                                                 written,
@@ -237,7 +241,7 @@ public final class BatchWriteItemOperation {
                             if (nothingDone) {
                                 failed(error);
                             } else {
-                                decided(error);
+                                failBatch(error);
                             }
                         }
                     }
@@ -251,13 +255,15 @@ public final class BatchWriteItemOperation {
         }
     }
 
-    private void written(Write write, PartitionResponse.Written written, ConsumedUnits charge) {
+    private void written(
+            KeyWrite write, PartitionResponse.Written written, ConsumedUnits consumedUnits) {
         write.processed = true;
         if (!write.table.schema().localIndexes().isEmpty()) {
             collectionBytes.put(collectionOf(write), written.collectionBytes());
         }
-        OfTable ofTable = write.ofTable;
-        ofTable.consumed = ofTable.consumed.plus(CapacityReport.of(ofTable.reference, charge));
+        TableWrites ofTable = write.ofTable;
+        ofTable.consumed =
+                ofTable.consumed.plus(CapacityReport.of(ofTable.reference, consumedUnits));
     }
 
     /** A write that was refused for the load may succeed later, so it counts as unprocessed. */
@@ -268,7 +274,7 @@ public final class BatchWriteItemOperation {
                 || error instanceof ApiError.ServiceUnavailable) {
             failed(error);
         } else {
-            decided(error);
+            failBatch(error);
         }
     }
 
@@ -278,9 +284,9 @@ public final class BatchWriteItemOperation {
         }
     }
 
-    private void decided(ApiError error) {
-        if (decisiveError == null) {
-            decisiveError = error;
+    private void failBatch(ApiError error) {
+        if (batchError == null) {
+            batchError = error;
         }
     }
 
@@ -289,35 +295,35 @@ public final class BatchWriteItemOperation {
         if (request.returnItemCollectionMetrics() != ReturnItemCollectionMetrics.SIZE) {
             return;
         }
-        for (Write write : writes) {
+        for (KeyWrite write : writes) {
             Long bytes = collectionBytes.remove(collectionOf(write));
             if (bytes != null) {
                 write.ofTable.metrics.add(
-                        CollectionMetrics.of(write.table, keyed(write.asked), bytes));
+                        CollectionMetrics.of(write.table, keyOrItem(write.requested), bytes));
             }
         }
     }
 
-    private static List<Object> collectionOf(Write write) {
+    private static List<Object> collectionOf(KeyWrite write) {
         String name = write.table.key().partitionKey().name();
-        AttributeValue value = Objects.requireNonNull(keyed(write.asked).get(name), name);
+        AttributeValue value = Objects.requireNonNull(keyOrItem(write.requested).get(name), name);
         return List.of(write.ofTable.reference.given(), value);
     }
 
     private void answer() {
-        if (decisiveError != null) {
-            context.fail(decisiveError);
+        if (batchError != null) {
+            context.fail(batchError);
             return;
         }
         SequencedMap<String, List<WriteRequest>> unprocessed = new LinkedHashMap<>();
         boolean anyProcessed = false;
-        for (Write write : writes) {
+        for (KeyWrite write : writes) {
             if (write.processed) {
                 anyProcessed = true;
             } else {
                 unprocessed
                         .computeIfAbsent(write.ofTable.reference.given(), name -> new ArrayList<>())
-                        .add(write.asked);
+                        .add(write.requested);
             }
         }
         if (!anyProcessed && firstError != null) {
@@ -327,7 +333,7 @@ public final class BatchWriteItemOperation {
         reportCollections();
         SequencedMap<String, List<ItemCollectionMetrics>> metrics = new LinkedHashMap<>();
         List<ConsumedCapacity> consumed = new ArrayList<>();
-        for (OfTable ofTable : tables) {
+        for (TableWrites ofTable : tables) {
             if (!ofTable.metrics.isEmpty()) {
                 metrics.put(ofTable.reference.given(), ofTable.metrics);
             }

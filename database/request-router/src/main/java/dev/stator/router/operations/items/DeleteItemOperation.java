@@ -25,13 +25,13 @@ public final class DeleteItemOperation implements ItemAccess.Source, Consumer<Ta
     private DeleteItemOperation(DeleteItemRequest request, OperationContext context) {
         this.request = request;
         this.context = context;
-        condition = ItemWrite.readAsked(() -> condition(request));
+        condition = ItemWrite.parseRequest(() -> condition(request));
         reference = TableReference.parse(request.tableName());
     }
 
     public static void start(DeleteItemRequest request, OperationContext context) {
         DeleteItemOperation operation = new DeleteItemOperation(request, context);
-        ItemAccess.bindWrite(
+        ItemAccess.authorizeWrite(
                 context,
                 request.operation().action(),
                 operation.reference,

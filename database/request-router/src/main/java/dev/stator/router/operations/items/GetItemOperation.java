@@ -36,7 +36,7 @@ public final class GetItemOperation implements ItemAccess.Source {
 
     public static void start(GetItemRequest request, OperationContext context) {
         GetItemOperation operation = new GetItemOperation(request, context);
-        context.bind(request.operation().action(), operation.reference, operation);
+        context.authorize(request.operation().action(), operation.reference, operation);
         TableLookup.find(context, operation.reference, operation::get);
     }
 

@@ -69,9 +69,9 @@ public final class ItemWrite {
      * Reads what a request asks for. What is wrong with that, PutItem, UpdateItem and DeleteItem
      * report as one violated constraint (observed in October 2026).
      */
-    static <T> T readAsked(Supplier<T> reading) {
+    static <T> T parseRequest(Supplier<T> parser) {
         try {
-            return reading.get();
+            return parser.get();
         } catch (ApiException refused) {
             throw refused.error() instanceof ApiError.Validation(String message)
                     ? ApiException.validation("1 validation error detected: " + message)
@@ -114,7 +114,7 @@ public final class ItemWrite {
             Optional<Condition> condition,
             ReturnValuesOnConditionCheckFailure onFailure,
             Continuation then) {
-        PlacementKey placed = table.key().placementKey(key);
+        PlacementKey placementKey = table.key().placementKey(key);
         boolean isBlind =
                 change.replacesItem()
                         && condition.isEmpty()
@@ -122,9 +122,9 @@ public final class ItemWrite {
                         && returns.consumedCapacity() == ReturnConsumedCapacity.NONE;
         PartitionRequest.Write write =
                 isBlind
-                        ? PartitionRequest.Write.blind(placed, change)
+                        ? PartitionRequest.Write.blind(placementKey, change)
                         : new PartitionRequest.Write(
-                                placed,
+                                placementKey,
                                 change,
                                 condition,
                                 wantsBefore(),
@@ -192,7 +192,9 @@ public final class ItemWrite {
         if (returns.consumedCapacity() == ReturnConsumedCapacity.NONE) {
             return Optional.empty();
         }
-        ConsumedUnits charge = cost.charge(table, Optional.of(change), written, WriteKind.STANDARD);
-        return CapacityReport.of(returns.consumedCapacity(), CapacityReport.of(reference, charge));
+        ConsumedUnits consumedUnits =
+                cost.consumedUnits(table, Optional.of(change), written, WriteKind.STANDARD);
+        return CapacityReport.of(
+                returns.consumedCapacity(), CapacityReport.of(reference, consumedUnits));
     }
 }

@@ -28,14 +28,14 @@ public final class PutItemOperation implements ItemAccess.Source, Consumer<Table
     private PutItemOperation(PutItemRequest request, OperationContext context) {
         this.request = request;
         this.context = context;
-        condition = ItemWrite.readAsked(() -> condition(request));
+        condition = ItemWrite.parseRequest(() -> condition(request));
         ValueRules.checkSize(request.item());
         reference = TableReference.parse(request.tableName());
     }
 
     public static void start(PutItemRequest request, OperationContext context) {
         PutItemOperation operation = new PutItemOperation(request, context);
-        ItemAccess.bindWrite(
+        ItemAccess.authorizeWrite(
                 context,
                 request.operation().action(),
                 operation.reference,

@@ -38,27 +38,27 @@ public final class UpdateItemOperation implements ItemAccess.Source {
     private UpdateItemOperation(UpdateItemRequest request, OperationContext context) {
         this.request = request;
         this.context = context;
-        Asked asked = ItemWrite.readAsked(() -> asked(request));
-        update = asked.update();
-        condition = asked.condition();
+        ParsedUpdate parsed = ItemWrite.parseRequest(() -> parse(request));
+        update = parsed.update();
+        condition = parsed.condition();
         reference = TableReference.parse(request.tableName());
     }
 
-    private record Asked(UpdateExpression update, Optional<Condition> condition) {}
+    private record ParsedUpdate(UpdateExpression update, Optional<Condition> condition) {}
 
-    private static Asked asked(UpdateItemRequest request) {
+    private static ParsedUpdate parse(UpdateItemRequest request) {
         new ExpressionForm()
                 .legacy("AttributeUpdates", request.update().attributeUpdates())
                 .legacy("Expected", request.condition().expected())
                 .legacy("ConditionalOperator", request.condition().conditionalOperator())
-                .valued("UpdateExpression", request.update().expression())
-                .valued("ConditionExpression", request.condition().expression())
+                .expressionWithValues("UpdateExpression", request.update().expression())
+                .expressionWithValues("ConditionExpression", request.condition().expression())
                 .check(request.expressionAttributes());
         ExpressionContext placeholders = Placeholders.of(request.expressionAttributes());
         UpdateExpression update = compile(request.update(), placeholders);
         Optional<Condition> condition = Conditions.compile(request.condition(), placeholders);
         placeholders.refuseUnused();
-        return new Asked(update, condition);
+        return new ParsedUpdate(update, condition);
     }
 
     private static UpdateExpression compile(ItemUpdate update, ExpressionContext placeholders) {
@@ -70,7 +70,7 @@ public final class UpdateItemOperation implements ItemAccess.Source {
 
     public static void start(UpdateItemRequest request, OperationContext context) {
         UpdateItemOperation operation = new UpdateItemOperation(request, context);
-        ItemAccess.bindWrite(
+        ItemAccess.authorizeWrite(
                 context,
                 request.operation().action(),
                 operation.reference,
@@ -89,7 +89,7 @@ public final class UpdateItemOperation implements ItemAccess.Source {
 
     private void update(TableDescriptor table) {
         table.key().validateKey(request.key());
-        checkCharge();
+        checkUpdateSize();
         KeyAttributes.of(table.key()).refuseInUpdate(update);
         IndexKeyRules.checkUpdate(table, update);
         ScalarKeys.check(table, update.paths());
@@ -109,7 +109,7 @@ public final class UpdateItemOperation implements ItemAccess.Source {
                                                 result.itemCollectionMetrics())));
     }
 
-    private void checkCharge() {
+    private void checkUpdateSize() {
         if (update.origin() == UpdateExpression.Origin.EXPRESSION
                 && UpdateSize.of(update) > ItemSize.MAX_ITEM_BYTES) {
             throw ApiException.validation(Messages.UPDATED_ITEM_TOO_LARGE);

@@ -18,7 +18,7 @@ import dev.stator.router.consumertable.ConsumerTable.ItemKey;
 import dev.stator.router.consumertable.Mapping;
 import dev.stator.router.consumertable.MappingSettings;
 import dev.stator.router.consumertable.MappingStore;
-import dev.stator.router.consumertable.MappingStore.Outcome;
+import dev.stator.router.consumertable.MappingStore.SaveResult;
 import dev.stator.router.consumertable.StoredMapping;
 import dev.stator.router.consumertable.StoredMapping.State;
 import dev.stator.router.operations.context.ControlPlane;
@@ -93,17 +93,17 @@ final class MappingOperations {
         SequencedMap<String, String> tags = TagRules.newTags(request.tags());
         RequestKeys keys = RequestKeys.ofTags(request.tags());
         MappingSettings settings = request.settings().applyTo(SettingsChange.DEFAULTS, context);
-        context.bind(
+        context.authorize(
                 context.operation().action(),
                 IamResource.Wildcard.ALL,
                 withFunction(keys, settings));
         if (!tags.isEmpty()) {
-            context.bind(
+            context.authorize(
                     Operation.LAMBDA_TAG_RESOURCE.action(),
                     IamResource.OfLambda.mapping("*"),
                     keys);
         }
-        bindReads(stream);
+        authorizeReads(stream);
         request.settings().check(SettingsChange.DEFAULTS, context);
         if (context.featureLevel() < FeatureLevel.TRIGGERS) {
             throw new ApiException(FeatureLevel.notYet(FeatureLevel.TRIGGERS));
@@ -134,8 +134,8 @@ final class MappingOperations {
     }
 
     /** A mapping has no role of its own, so its caller must be allowed to read the stream. */
-    private void bindReads(StreamName stream) {
-        STREAM_READS.forEach(read -> context.bind(read.action(), IamResource.of(stream)));
+    private void authorizeReads(StreamName stream) {
+        STREAM_READS.forEach(read -> context.authorize(read.action(), IamResource.of(stream)));
     }
 
     private RequestKeys withFunction(RequestKeys keys, MappingSettings settings) {
@@ -146,13 +146,13 @@ final class MappingOperations {
     }
 
     /** Binds a mapping with its tags, and the function that it has or gets. */
-    private void bind(StoredMapping stored, MappingSettings settings, RequestKeys keys) {
+    private void authorize(StoredMapping stored, MappingSettings settings, RequestKeys keys) {
         RequestKeys all =
                 (key, tag, none) ->
                         key == ConditionKey.RESOURCE_TAG
                                 ? AccessRequest.Context.valuesIn(stored.tags(), tag)
                                 : keys.valuesOf(key, tag, none);
-        context.bind(
+        context.authorize(
                 context.operation().action(),
                 IamResource.OfLambda.mapping(stored.mapping().uuid()),
                 withFunction(all, settings));
@@ -160,7 +160,7 @@ final class MappingOperations {
 
     private void insert(StoredMapping created) {
         Runnable again = () -> insert(created);
-        Runnable awaitTable = () -> pause(created, again, NO_TABLE_YET);
+        Runnable awaitTable = () -> backOff(created, again, NO_TABLE_YET);
         store.save(
                 Optional.empty(),
                 created,
@@ -210,9 +210,9 @@ final class MappingOperations {
     private StoredMapping updated(StoredMapping before, SettingsChange change) {
         MappingSettings settings = change.applyTo(before.mapping().settings(), context);
         if (change.functionName().isPresent()) {
-            bind(before, settings, RequestKeys.NONE);
+            authorize(before, settings, RequestKeys.NONE);
         }
-        bindReads(before.mapping().stream());
+        authorizeReads(before.mapping().stream());
         change.check(before.mapping().settings(), context);
         refuseDeleting(before);
         State transition = State.UPDATING;
@@ -260,22 +260,22 @@ final class MappingOperations {
 
     /** Reads a mapping and then binds it, since its condition keys are stored with it. */
     private void find(String uuid, RequestKeys keys, Consumer<StoredMapping> then) {
-        Consumer<Optional<StoredMapping>> bound =
+        Consumer<Optional<StoredMapping>> authorizing =
                 found -> {
                     if (found.isEmpty()) {
-                        context.bind(
+                        context.authorize(
                                 context.operation().action(),
                                 IamResource.OfLambda.mapping(uuid),
                                 keys);
                         throw new ApiException(NOT_FOUND);
                     }
-                    bind(found.get(), found.get().mapping().settings(), keys);
+                    authorize(found.get(), found.get().mapping().settings(), keys);
                     then.accept(found.get());
                 };
         if (LambdaArns.isUuid(uuid)) {
-            store.get(context.accountId(), uuid, bound, context::fail);
+            store.get(context.accountId(), uuid, authorizing, context::fail);
         } else {
-            bound.accept(Optional.empty());
+            authorizing.accept(Optional.empty());
         }
     }
 
@@ -303,16 +303,16 @@ final class MappingOperations {
     }
 
     private void saved(
-            Outcome outcome, StoredMapping wanted, ApiResponse response, Runnable again) {
+            SaveResult outcome, StoredMapping wanted, ApiResponse response, Runnable again) {
         switch (outcome) {
-            case Outcome.Saved _ -> {
+            case SaveResult.Saved _ -> {
                 context.triggerRules().changed().run();
                 context.answer(response);
             }
-            case Outcome.Contended _ -> pause(wanted, again, CONTENDED);
-            case Outcome.TooMany _ -> context.fail(TOO_MANY);
-            case Outcome.FiltersTooLong _ -> context.fail(FILTERS_TOO_LONG);
-            case Outcome.Duplicate(String uuid) ->
+            case SaveResult.Contended _ -> backOff(wanted, again, CONTENDED);
+            case SaveResult.TooMany _ -> context.fail(TOO_MANY);
+            case SaveResult.FiltersTooLong _ -> context.fail(FILTERS_TOO_LONG);
+            case SaveResult.Duplicate(String uuid) ->
                     context.fail(
                             new ApiError.DuplicateItem(
                                     "An event source mapping with this stream and function already exists. Please update or delete the existing mapping with UUID "
@@ -321,13 +321,13 @@ final class MappingOperations {
     }
 
     /** Backs off exponentially. The jitter comes from the UUID, which is random. */
-    private void pause(StoredMapping wanted, Runnable again, ApiError givenUp) {
+    private void backOff(StoredMapping wanted, Runnable again, ApiError timeoutError) {
         long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(context.elapsedNanos());
         long span = Math.clamp(elapsedMillis, 4 * PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
         int jitter = (context.elapsedNanos() + wanted.mapping().uuid()).hashCode();
         long millis = PAUSE_MILLIS_MIN + Math.floorMod(jitter, span);
         if (elapsedMillis + millis > RETRY_MILLIS_MAX) {
-            context.fail(givenUp);
+            context.fail(timeoutError);
         } else {
             context.after(TimeUnit.MILLISECONDS.toNanos(millis), again);
         }
@@ -341,7 +341,7 @@ final class MappingOperations {
         if (!request.marker().map(LambdaArns::isUuid).orElse(true)) {
             throw ApiException.validation("Marker is not the NextMarker of an earlier answer");
         }
-        context.bind(IamResource.Wildcard.ALL);
+        context.authorize(IamResource.Wildcard.ALL);
         listAfter(
                 request.marker().map(uuid -> MappingStore.key(context.accountId(), uuid)),
                 mapping ->
@@ -365,12 +365,12 @@ final class MappingOperations {
                         listAfter(page.last(), isWanted, itemsMax);
                         return;
                     }
-                    List<StoredMapping> told = wanted.stream().limit(itemsMax).toList();
+                    List<StoredMapping> listed = wanted.stream().limit(itemsMax).toList();
                     context.answer(
                             new MappingRequest.Listed(
-                                    told.stream().map(this::described).toList(),
-                                    page.last().isPresent() || told.size() < wanted.size()
-                                            ? Optional.of(told.getLast().mapping().uuid())
+                                    listed.stream().map(this::described).toList(),
+                                    page.last().isPresent() || listed.size() < wanted.size()
+                                            ? Optional.of(listed.getLast().mapping().uuid())
                                             : Optional.empty()));
                 },
                 context::fail);

@@ -14,9 +14,9 @@ import java.util.SequencedMap;
 /** The requests of Lambda's API, and their answers. */
 public sealed interface MappingRequest extends ApiRequest {
     /**
-     * @param remark says which of the mapping's settings cannot take effect
+     * @param warning says which of the mapping's settings cannot take effect
      */
-    record Described(StoredMapping stored, Optional<String> remark) implements ApiResponse {}
+    record Described(StoredMapping stored, Optional<String> warning) implements ApiResponse {}
 
     record Listed(List<Described> mappings, Optional<String> nextMarker) implements ApiResponse {}
 

@@ -57,8 +57,8 @@ public record SettingsChange(
         Optional<FailureDestination> destination =
                 failureDestination.flatMap(LambdaArns::destination);
         function.map(IamResource.OfLambda::function)
-                .ifPresent(resource -> context.bind(IamAction.INVOKE_FUNCTION, resource));
-        destination.ifPresent(it -> bind(it, context));
+                .ifPresent(resource -> context.authorize(IamAction.INVOKE_FUNCTION, resource));
+        destination.ifPresent(it -> authorize(it, context));
         TriggerRules rules = context.triggerRules();
         String account = context.accountId();
         if (function.isPresent() && !rules.hasFunction(account, function.get())) {
@@ -112,13 +112,13 @@ public record SettingsChange(
         }
     }
 
-    private static void bind(FailureDestination destination, OperationContext context) {
+    private static void authorize(FailureDestination destination, OperationContext context) {
         switch (destination) {
             case FailureDestination.Bucket(String name) ->
-                    context.bind(
+                    context.authorize(
                             IamAction.PUT_OBJECT, IamResource.Bucket.objects(name, "aws/lambda/"));
             case FailureDestination.Queue(String arn) ->
-                    context.bind(IamAction.SEND_MESSAGE, new IamResource.Queue(arn));
+                    context.authorize(IamAction.SEND_MESSAGE, new IamResource.Queue(arn));
         }
     }
 

@@ -74,7 +74,7 @@ public final class QueryOperation implements ItemAccess.Source {
 
     public static void start(QueryRequest request, OperationContext context) {
         QueryOperation operation = new QueryOperation(request, context);
-        context.bind(
+        context.authorize(
                 request.operation().action(),
                 operation.reference.orIndex(request.read().indexName()),
                 operation);
@@ -105,8 +105,8 @@ public final class QueryOperation implements ItemAccess.Source {
                         "KeyConditions",
                         hasExpression ? request.keyCondition().conditions() : Optional.empty())
                 .expression("ProjectionExpression", read.projection().expression())
-                .valued("FilterExpression", read.filter().expression())
-                .valued("KeyConditionExpression", request.keyCondition().expression())
+                .expressionWithValues("FilterExpression", read.filter().expression())
+                .expressionWithValues("KeyConditionExpression", request.keyCondition().expression())
                 .check(read.expressionAttributes());
     }
 
@@ -125,7 +125,7 @@ public final class QueryOperation implements ItemAccess.Source {
         target.checkAllAttributes(read);
         target.checkProjected(expressions.projection());
         ScalarKeys.check(table, expressions.filter());
-        new RangeAnswer(context, reference, target, read, expressions)
+        new RangeReader(context, reference, target, read, expressions)
                 .read(
                         condition.range(),
                         request.scanIndexForward(),
@@ -138,7 +138,7 @@ public final class QueryOperation implements ItemAccess.Source {
         if (target.index().isEmpty() && target.key().sort().isEmpty()) {
             throw ApiException.validation(ENDS_WITH_START_KEY);
         }
-        checkPlace(target, startKey, condition);
+        checkStartInRange(target, startKey, condition);
     }
 
     /**
@@ -146,7 +146,7 @@ public final class QueryOperation implements ItemAccess.Source {
      * The service looks at the attributes one by one, at the last of the partition key after those
      * of the sort key.
      */
-    private void checkPlace(ReadTarget target, Item startKey, KeyCondition condition) {
+    private void checkStartInRange(ReadTarget target, Item startKey, KeyCondition condition) {
         List<AttributeValue> wanted = condition.partitionValues();
         List<AttributeValue> given = new ArrayList<>(wanted.size());
         for (KeyAttribute attribute : target.key().partition()) {
@@ -184,7 +184,7 @@ public final class QueryOperation implements ItemAccess.Source {
         return read.filter().conditions().isPresent() ? "QueryFilter" : "Filter Expression";
     }
 
-    private void answer(ReadTarget target, KeyRange range, RangeAnswer.Result result) {
+    private void answer(ReadTarget target, KeyRange range, RangeReader.Result result) {
         boolean forward = request.scanIndexForward();
         context.answer(
                 new QueryResponse(

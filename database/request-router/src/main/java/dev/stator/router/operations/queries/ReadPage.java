@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param count how many passed the filter
  * @param evaluatedCount how many were read
  * @param evaluatedBytes their sizes, before filter and projection
- * @param charge what they cost
+ * @param consumedUnits what they cost
  * @param lastKey where the next page begins; absent where the range has been read to its end
  */
 public record ReadPage(
@@ -20,5 +20,5 @@ public record ReadPage(
         int count,
         int evaluatedCount,
         long evaluatedBytes,
-        PageUnits charge,
+        PageUnits consumedUnits,
         Optional<Item> lastKey) {}

@@ -46,7 +46,7 @@ public final class ScanOperation implements ItemAccess.Source {
                 .legacy("ScanFilter", read.filter().conditions())
                 .legacy("ConditionalOperator", read.filter().conditionalOperator())
                 .expression("ProjectionExpression", read.projection().expression())
-                .valued("FilterExpression", read.filter().expression())
+                .expressionWithValues("FilterExpression", read.filter().expression())
                 .check(read.expressionAttributes());
         ExpressionContext placeholders =
                 Placeholders.of(read.expressionAttributes()).reportingSizes();
@@ -61,7 +61,7 @@ public final class ScanOperation implements ItemAccess.Source {
 
     public static void start(ScanRequest request, OperationContext context) {
         ScanOperation operation = new ScanOperation(request, context);
-        context.bind(
+        context.authorize(
                 request.operation().action(),
                 operation.reference.orIndex(request.read().indexName()),
                 operation);
@@ -111,7 +111,7 @@ public final class ScanOperation implements ItemAccess.Source {
         expressions.projection().ifPresent(kept -> ScalarKeys.check(table, kept.paths()));
         ScalarKeys.check(table, expressions.filter());
         target.checkProjected(expressions.projection());
-        new RangeAnswer(context, reference, target, read, expressions)
+        new RangeReader(context, reference, target, read, expressions)
                 .read(range, true, this::answer);
     }
 
@@ -138,7 +138,7 @@ public final class ScanOperation implements ItemAccess.Source {
         }
     }
 
-    private void answer(RangeAnswer.Result result) {
+    private void answer(RangeReader.Result result) {
         context.answer(
                 new ScanResponse(
                         result.items(),

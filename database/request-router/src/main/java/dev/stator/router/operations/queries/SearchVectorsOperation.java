@@ -75,13 +75,13 @@ final class SearchVectorsOperation {
     private static final List<Integer> ALL_DIMENSIONS =
             IntStream.range(0, VectorSchema.DIMENSIONS_MAX).boxed().toList();
 
-    private static final class Found {
+    private static final class Candidate {
         private final int sizeBytes;
 
         /** Null once it and the nearer ones are too large for an answer. */
         private @Nullable Item item;
 
-        Found(Item item, int sizeBytes) {
+        Candidate(Item item, int sizeBytes) {
             this.item = item;
             this.sizeBytes = sizeBytes;
         }
@@ -96,7 +96,7 @@ final class SearchVectorsOperation {
     private final SearchCondition.Bound condition;
     private final Optional<Projection> projection;
     private final List<Integer> dimensions;
-    private final NearestNeighbors<Found> nearest;
+    private final NearestNeighbors<Candidate> nearest;
     private long entries;
     private long entryBytes;
     private long reservedBytes;
@@ -104,7 +104,7 @@ final class SearchVectorsOperation {
     static void start(SearchVectorsRequest request, OperationContext context) {
         new ExpressionForm()
                 .expression("ProjectionExpression", request.projection().expression())
-                .valued("SearchConditionExpression", request.conditionExpression())
+                .expressionWithValues("SearchConditionExpression", request.conditionExpression())
                 .check(request.expressionAttributes());
         ExpressionContext placeholders = Placeholders.of(request.expressionAttributes());
         SearchCondition condition =
@@ -114,7 +114,7 @@ final class SearchVectorsOperation {
         Optional<Projection> projection = Projections.compile(request.projection(), placeholders);
         placeholders.refuseUnused();
         TableReference reference = TableReference.parse(request.tableName());
-        context.bind(reference.orIndex(Optional.of(request.indexName())));
+        context.authorize(reference.orIndex(Optional.of(request.indexName())));
         TableLookup.find(
                 context,
                 reference,
@@ -135,7 +135,7 @@ final class SearchVectorsOperation {
         SecondaryIndex.Global global = searchable(table, request.indexName());
         indexId = global.placement().id();
         index = global.vector().orElseThrow();
-        vector = packed(request.searchVector(), index);
+        vector = encoded(request.searchVector(), index);
         this.condition = condition.bindTo(index);
         dimensions = projection.map(this::selectedDimensions).orElse(List.of());
         this.projection = dimensions.isEmpty() ? projection : projection.map(this::withWholeVector);
@@ -154,9 +154,9 @@ final class SearchVectorsOperation {
         return index;
     }
 
-    private static Bytes packed(List<AttributeValue> elements, VectorSchema index) {
-        Bytes packed = Vectors.encode(elements);
-        if (packed == null) {
+    private static Bytes encoded(List<AttributeValue> elements, VectorSchema index) {
+        Bytes encoded = Vectors.encode(elements);
+        if (encoded == null) {
             throw ApiException.validation(
                     "Search vector contains invalid values. All values in the search vector must be"
                             + " a 32-bit floating-point number attribute");
@@ -166,15 +166,15 @@ final class SearchVectorsOperation {
                     "Input search vector dimension %s does not match vector index dimension %s"
                             .formatted(elements.size(), index.dimensions()));
         }
-        return packed;
+        return encoded;
     }
 
     /** Applies the projection to a vector whose elements are their own positions. */
-    private List<Integer> selectedDimensions(Projection asked) {
-        if (!asked.topLevelAttributes().contains(index.attribute())) {
+    private List<Integer> selectedDimensions(Projection requested) {
+        if (!requested.topLevelAttributes().contains(index.attribute())) {
             return List.of();
         }
-        if (asked.paths().contains(DocumentPath.of(index.attribute()))) {
+        if (requested.paths().contains(DocumentPath.of(index.attribute()))) {
             return ALL_DIMENSIONS.subList(0, index.dimensions());
         }
         List<AttributeValue> positions =
@@ -182,17 +182,18 @@ final class SearchVectorsOperation {
                         .<AttributeValue>mapToObj(i -> new AttributeValue.N(DecimalNumber.of(i)))
                         .toList();
         Item selected =
-                asked.apply(Item.of(Map.of(index.attribute(), new AttributeValue.L(positions))));
+                requested.apply(
+                        Item.of(Map.of(index.attribute(), new AttributeValue.L(positions))));
         return selected.get(index.attribute()) instanceof AttributeValue.L(var elements)
                 ? elements.stream().map(position -> (int) Vectors.toFloat(position)).toList()
                 : List.of();
     }
 
     /** No path leads into a packed vector. */
-    private Projection withWholeVector(Projection asked) {
+    private Projection withWholeVector(Projection requested) {
         DocumentPath whole = DocumentPath.of(index.attribute());
         return new Projection(
-                asked.paths().stream()
+                requested.paths().stream()
                         .map(path -> path.attribute().equals(index.attribute()) ? whole : path)
                         .distinct()
                         .toList());
@@ -270,16 +271,16 @@ final class SearchVectorsOperation {
         VectorSearch.Ranking ranking = page.ranking().orElseThrow();
         for (int i = 0; i < page.items().size(); i++) {
             VectorSearch.Rank rank = ranking.ranks().get(i);
-            nearest.offer(new Found(page.items().get(i), rank.sizeBytes()), rank.distance());
+            nearest.offer(new Candidate(page.items().get(i), rank.sizeBytes()), rank.distance());
         }
-        holdWhatFits();
+        trimAndReserve();
         return ranking.next();
     }
 
     /** Memory is taken for the most that is held at once, since nearer items replace others. */
-    private void holdWhatFits() {
+    private void trimAndReserve() {
         long bytes = 0;
-        for (NearestNeighbors.Neighbor<Found> each : nearest.inOrder()) {
+        for (NearestNeighbors.Neighbor<Candidate> each : nearest.inOrder()) {
             bytes += each.value().sizeBytes;
             if (bytes > RESPONSE_BYTES_MAX) {
                 each.value().item = null;
@@ -292,7 +293,7 @@ final class SearchVectorsOperation {
         }
     }
 
-    private SearchVectorsResponse.Result resultOf(NearestNeighbors.Neighbor<Found> found) {
+    private SearchVectorsResponse.Result resultOf(NearestNeighbors.Neighbor<Candidate> found) {
         Item item = found.value().item;
         if (item == null) {
             throw ApiException.validation(

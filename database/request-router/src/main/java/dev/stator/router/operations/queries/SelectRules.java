@@ -1,6 +1,6 @@
 package dev.stator.router.operations.queries;
 
-import dev.stator.api.shapes.Choice;
+import dev.stator.api.shapes.EnumChoice;
 import dev.stator.api.shapes.RangeRead;
 import dev.stator.api.shapes.Select;
 import dev.stator.model.error.ApiException;
@@ -15,8 +15,8 @@ final class SelectRules {
         }
         Select select =
                 switch (read.select().get()) {
-                    case Choice.Known<Select>(Select known) -> known;
-                    case Choice.Unknown<Select>(String refusal) -> throw refusal(refusal);
+                    case EnumChoice.Known<Select>(Select known) -> known;
+                    case EnumChoice.Unknown<Select>(String refusal) -> throw refusal(refusal);
                 };
         boolean hasExpression = read.projection().expression().isPresent();
         boolean hasAttributes = read.projection().attributesToGet().isPresent();

@@ -71,21 +71,21 @@ public final class BatchExecuteStatementOperation {
     public static void start(BatchExecuteStatementRequest request, OperationContext context) {
         BatchExecuteStatementOperation operation =
                 new BatchExecuteStatementOperation(request, context);
-        operation.bind();
+        operation.parseAndAuthorize();
         FanOut.run(
                 operation.members.size(),
                 operation::find,
                 () -> context.takeDenials(operation::runAll));
     }
 
-    private void bind() {
+    private void parseAndAuthorize() {
         for (StatementText text : request.statements()) {
             Member member = new Member(text);
             members.add(member);
             try {
                 BoundStatement statement =
                         ExecuteStatementOperation.bind(text, Statement::parseAlone);
-                StatementAccess.bind(statement, text, members.size() - 1, context);
+                StatementAccess.authorize(statement, text, members.size() - 1, context);
                 member.statement = statement;
             } catch (ApiException refused) {
                 member.error = refused.error();
@@ -150,7 +150,7 @@ public final class BatchExecuteStatementOperation {
             context.fail(
                     new ApiError.Validation(
                             "Read and write requests together in the same batch is not supported."));
-        } else if (repeatsItems()) {
+        } else if (hasDuplicateItems()) {
             context.fail(new ApiError.Validation(Messages.DUPLICATE_KEYS));
         } else {
             FanOut.run(members.size(), this::run, this::answer);
@@ -167,14 +167,14 @@ public final class BatchExecuteStatementOperation {
         return kinds.size() > 1;
     }
 
-    private boolean repeatsItems() {
-        record Place(TableId table, PlacementKey key) {}
-        Set<Place> places = new HashSet<>();
+    private boolean hasDuplicateItems() {
+        record ItemId(TableId table, PlacementKey key) {}
+        Set<ItemId> seen = new HashSet<>();
         for (Member member : members) {
             ItemStatement item = member.item;
             if (item != null && !item.isRefused()) {
                 PlacementKey key = item.table().key().placementKey(item.key());
-                if (!places.add(new Place(item.table().id(), key))) {
+                if (!seen.add(new ItemId(item.table().id(), key))) {
                     return true;
                 }
             }
@@ -193,7 +193,7 @@ public final class BatchExecuteStatementOperation {
         of.step(() ->
                 item.run(
                         of,
-                        ItemStatement.Manner.of(member.text, request.returnConsumedCapacity()),
+                        ItemStatement.RunOptions.of(member.text, request.returnConsumedCapacity()),
                         result -> {
                             member.result = result;
                             whenDone.run();
@@ -201,12 +201,13 @@ public final class BatchExecuteStatementOperation {
     }
 
     private void answer() {
-        List<BatchExecuteStatementResponse.Of> responses = new ArrayList<>(members.size());
+        List<BatchExecuteStatementResponse.StatementResponse> responses =
+                new ArrayList<>(members.size());
         BatchCapacity consumed = new BatchCapacity();
         for (Member member : members) {
             Optional<StatementResult> result = Optional.ofNullable(member.result);
             responses.add(
-                    new BatchExecuteStatementResponse.Of(
+                    new BatchExecuteStatementResponse.StatementResponse(
                             Optional.ofNullable(member.error).map(StatementErrors::of),
                             Optional.ofNullable(member.tableName),
                             result.flatMap(of -> of.items().stream().findFirst())));

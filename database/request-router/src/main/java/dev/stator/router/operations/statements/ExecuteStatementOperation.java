@@ -13,20 +13,20 @@ import java.util.function.Function;
 public final class ExecuteStatementOperation {
     private final ExecuteStatementRequest request;
     private final OperationContext context;
-    private final ItemStatement.Manner manner;
-    private final long binding;
+    private final ItemStatement.RunOptions options;
+    private final long statementHash;
 
     private ExecuteStatementOperation(ExecuteStatementRequest request, OperationContext context) {
         this.request = request;
         this.context = context;
         StatementText text = request.statement();
-        manner = ItemStatement.Manner.of(text, request.returnConsumedCapacity());
-        binding = NextToken.binding(text.statement(), text.parameters());
+        options = ItemStatement.RunOptions.of(text, request.returnConsumedCapacity());
+        statementHash = NextToken.statementHash(text.statement(), text.parameters());
     }
 
     public static void start(ExecuteStatementRequest request, OperationContext context) {
         BoundStatement bound = bind(request.statement(), Statement::parseAlone);
-        StatementAccess.bind(bound, request.statement(), 0, context);
+        StatementAccess.authorize(bound, request.statement(), 0, context);
         new ExecuteStatementOperation(request, context).run(bound);
     }
 
@@ -46,24 +46,24 @@ public final class ExecuteStatementOperation {
     private void run(BoundStatement statement) {
         switch (statement) {
             case BoundStatement.Select select ->
-                    SelectStatement.plan(select, manner.consistentRead(), context, this::select);
+                    SelectStatement.plan(select, options.consistentRead(), context, this::select);
             default ->
                     ItemStatement.ofWrite(
-                            statement, context, write -> write.run(context, manner, this::answer));
+                            statement, context, write -> write.run(context, options, this::answer));
         }
     }
 
     private void select(SelectStatement select) {
         Optional<ItemStatement> ofOneItem = select.ofOneItem();
         if (ofOneItem.isPresent()) {
-            request.nextToken().ifPresent(token -> NextToken.decode(token, binding));
-            ofOneItem.get().run(context, manner, this::answer);
+            request.nextToken().ifPresent(token -> NextToken.decode(token, statementHash));
+            ofOneItem.get().run(context, options, this::answer);
             return;
         }
         select.read(
-                new SelectStatement.Page(
-                        manner.consistentRead(),
-                        request.nextToken().map(token -> NextToken.decode(token, binding)),
+                new SelectStatement.PageOptions(
+                        options.consistentRead(),
+                        request.nextToken().map(token -> NextToken.decode(token, statementHash)),
                         request.limit(),
                         request.returnConsumedCapacity()),
                 this::answer);
@@ -73,7 +73,7 @@ public final class ExecuteStatementOperation {
         context.answer(
                 new ExecuteStatementResponse(
                         result.items(),
-                        result.next().map(next -> next.encode(binding)),
+                        result.next().map(next -> next.encode(statementHash)),
                         result.lastKey(),
                         result.consumedCapacity()));
     }

@@ -75,7 +75,7 @@ public final class ExecuteTransactionOperation {
         operation.check();
         for (int i = 0; i < operation.elements.size(); i++) {
             Element element = operation.elements.get(i);
-            StatementAccess.bind(element.statement, element.text, i, context);
+            StatementAccess.authorize(element.statement, element.text, i, context);
         }
         operation.findTables(0);
     }
@@ -133,7 +133,7 @@ public final class ExecuteTransactionOperation {
             return;
         }
         Element element = elements.get(index);
-        element.reference.checkReach(context);
+        element.reference.checkItemAccess(context);
         context.findTable(
                 element.reference.name(),
                 found -> {
@@ -190,7 +190,7 @@ public final class ExecuteTransactionOperation {
                         BoundRead::placementKey);
             }
         }
-        bound.refuseCanceledFirst();
+        bound.checkCanceledFirst();
         TransactedReads.run(
                 context,
                 bound.actions(),
@@ -227,10 +227,10 @@ public final class ExecuteTransactionOperation {
                         BoundWrite::key);
             }
         }
-        bound.refuseCanceledFirst();
+        bound.checkCanceledFirst();
         TransactedWrites.run(
                 new BatchMember(context, error -> context.fail(withDuplicates(error))),
-                new TransactedWrites.Asked(
+                new TransactedWrites.Input(
                         bound.actions(),
                         request.clientRequestToken(),
                         request.returnConsumedCapacity(),

@@ -46,11 +46,11 @@ final class ItemStatement {
     private final TableReference reference;
     private final TableDescriptor table;
     private final Item key;
-    private final Action action;
+    private final ItemAction action;
     private double failedUnits;
 
     private ItemStatement(
-            TableReference reference, TableDescriptor table, Item key, Action action) {
+            TableReference reference, TableDescriptor table, Item key, ItemAction action) {
         this.reference = reference;
         this.table = table;
         this.key = key;
@@ -58,8 +58,8 @@ final class ItemStatement {
     }
 
     /** What is done with the item. */
-    private sealed interface Action {
-        record Read(Optional<Columns> columns) implements Action {}
+    private sealed interface ItemAction {
+        record Read(Optional<Columns> columns) implements ItemAction {}
 
         /**
          * @param updated what an update that returns what it modified has changed
@@ -69,21 +69,21 @@ final class ItemStatement {
                 Optional<Condition> condition,
                 ReturnValue returned,
                 Optional<UpdateExpression> updated)
-                implements Action {}
+                implements ItemAction {}
 
         /**
          * The service finds out what is wrong when it comes to the item: a batch names its table.
          */
-        record Refused(ApiError reason) implements Action {}
+        record Refused(ApiError reason) implements ItemAction {}
     }
 
     /** What running it takes and gives. */
-    record Manner(
+    record RunOptions(
             boolean consistentRead,
             ReturnValuesOnConditionCheckFailure onFailure,
             ReturnConsumedCapacity returnConsumedCapacity) {
-        static Manner of(StatementText text, ReturnConsumedCapacity returnConsumedCapacity) {
-            return new Manner(
+        static RunOptions of(StatementText text, ReturnConsumedCapacity returnConsumedCapacity) {
+            return new RunOptions(
                     text.consistentRead(), text.returnValuesOnFailure(), returnConsumedCapacity);
         }
     }
@@ -108,18 +108,19 @@ final class ItemStatement {
     /** The read of the item with a key. */
     static ItemStatement read(
             TableReference reference, TableDescriptor table, Item key, Optional<Columns> columns) {
-        return new ItemStatement(reference, table, key, new Action.Read(columns));
+        return new ItemStatement(reference, table, key, new ItemAction.Read(columns));
     }
 
     /** One that is refused when it is run. */
     static ItemStatement refused(
             TableReference reference, TableDescriptor table, ApiException reason) {
-        return new ItemStatement(reference, table, Item.EMPTY, new Action.Refused(reason.error()));
+        return new ItemStatement(
+                reference, table, Item.EMPTY, new ItemAction.Refused(reason.error()));
     }
 
     /** Whether it comes to nothing, so that there is no item. */
     boolean isRefused() {
-        return action instanceof Action.Refused;
+        return action instanceof ItemAction.Refused;
     }
 
     /** Finds the table of a write, and what it does there; errors end the operation. */
@@ -166,10 +167,10 @@ final class ItemStatement {
                         clause -> {
                             KeyAttributes key = KeyAttributes.of(table.key());
                             if (KeyEqualities.hasKeyTypeMismatch(clause, key)) {
-                                throw StatementsInTransactions.misfit();
+                                throw StatementsInTransactions.keyMismatch();
                             }
                             return KeyEqualities.ofWrite(clause, key)
-                                    .orElseThrow(StatementsInTransactions::misfit);
+                                    .orElseThrow(StatementsInTransactions::keyMismatch);
                         });
         return bind(statement, where, reference, table);
     }
@@ -214,7 +215,7 @@ final class ItemStatement {
                 reference,
                 table,
                 table.key().keyOf(item),
-                new Action.Write(
+                new ItemAction.Write(
                         new Change.Put(item),
                         Optional.of(isNew),
                         ReturnValue.NONE,
@@ -238,7 +239,7 @@ final class ItemStatement {
                 reference,
                 table,
                 where.key(),
-                new Action.Write(
+                new ItemAction.Write(
                         new Change.Update(
                                 where.key(), update, IndexKeyRules.written(table, update)),
                         where.condition()
@@ -261,7 +262,7 @@ final class ItemStatement {
                 reference,
                 table,
                 where.key(),
-                new Action.Write(
+                new ItemAction.Write(
                         new Change.Delete(),
                         where.condition().map(rest -> new Condition.Or(List.of(isMissing, rest))),
                         returned(statement.returning()),
@@ -286,7 +287,7 @@ final class ItemStatement {
 
     /** A write as an action of a transaction. */
     BoundWrite bound(boolean itemOnFailure) {
-        if (!(action instanceof Action.Write write)) {
+        if (!(action instanceof ItemAction.Write write)) {
             throw new IllegalStateException("no write");
         }
         return new BoundWrite(
@@ -299,23 +300,23 @@ final class ItemStatement {
     }
 
     /** Runs it; errors end the operation. */
-    void run(OperationContext context, Manner manner, Consumer<StatementResult> then) {
+    void run(OperationContext context, RunOptions options, Consumer<StatementResult> then) {
         switch (action) {
-            case Action.Read read -> read(read, context, manner, then);
-            case Action.Write write -> write(write, context, manner, then);
-            case Action.Refused(ApiError reason) -> context.fail(reason);
+            case ItemAction.Read read -> read(read, context, options, then);
+            case ItemAction.Write write -> write(write, context, options, then);
+            case ItemAction.Refused(ApiError reason) -> context.fail(reason);
         }
     }
 
     private void read(
-            Action.Read read,
+            ItemAction.Read read,
             OperationContext context,
-            Manner manner,
+            RunOptions options,
             Consumer<StatementResult> then) {
         PartitionRequest.Get get =
                 new PartitionRequest.Get(
                         table.key().placementKey(key),
-                        manner.consistentRead(),
+                        options.consistentRead(),
                         read.columns().map(Columns::projection));
         context.call(
                 table,
@@ -331,12 +332,12 @@ final class ItemStatement {
                                         StatementResult.of(
                                                 item.map(found -> row(read, found)),
                                                 CapacityReport.of(
-                                                        manner.returnConsumedCapacity(),
+                                                        options.returnConsumedCapacity(),
                                                         CapacityReport.ofRead(
                                                                 reference,
                                                                 sizeBytes,
                                                                 ReadKind.of(
-                                                                        manner
+                                                                        options
                                                                                 .consistentRead())))));
                         case Outcome.Served(PartitionResponse.Refused(ApiError error, int _)) ->
                                 context.fail(error);
@@ -345,23 +346,23 @@ final class ItemStatement {
                 });
     }
 
-    private static Item row(Action.Read read, Item found) {
+    private static Item row(ItemAction.Read read, Item found) {
         return read.columns().map(columns -> columns.of(found)).orElse(found);
     }
 
     private void write(
-            Action.Write write,
+            ItemAction.Write write,
             OperationContext context,
-            Manner manner,
+            RunOptions options,
             Consumer<StatementResult> then) {
         WriteReturns returns =
                 new WriteReturns(
                         write.returned(),
-                        manner.returnConsumedCapacity(),
+                        options.returnConsumedCapacity(),
                         ReturnItemCollectionMetrics.NONE);
         ItemWrite itemWrite =
                 new ItemWrite(context, reference, table, returns)
-                        .chargingFailure(charge -> failedUnits = charge.units());
+                        .chargingFailure(consumedUnits -> failedUnits = consumedUnits.units());
         if (write.change() instanceof Change.Put) {
             itemWrite.failingWith(DUPLICATE);
         }
@@ -369,14 +370,14 @@ final class ItemStatement {
                 key,
                 write.change(),
                 write.condition(),
-                manner.onFailure(),
+                options.onFailure(),
                 result ->
                         then.accept(
                                 StatementResult.of(
                                         returned(write, result), result.consumedCapacity())));
     }
 
-    private static Optional<Item> returned(Action.Write write, ItemWrite.Result result) {
+    private static Optional<Item> returned(ItemAction.Write write, ItemWrite.Result result) {
         return switch (write.returned()) {
             case NONE -> Optional.empty();
             case ALL_OLD -> result.before();

@@ -26,7 +26,7 @@ record NextToken(int read, Optional<Item> lastKey) {
     private static final int VERSION = 1;
 
     /** What a token is bound to. */
-    static long binding(String statement, List<AttributeValue> parameters) {
+    static long statementHash(String statement, List<AttributeValue> parameters) {
         BinaryWriter writer = new BinaryWriter();
         writer.writeString(statement);
         parameters.forEach(parameter -> ItemCodec.write(writer, parameter));
@@ -34,10 +34,10 @@ record NextToken(int read, Optional<Item> lastKey) {
         return XxHash64.hash(bytes, 0, bytes.length);
     }
 
-    String encode(long binding) {
+    String encode(long statementHash) {
         BinaryWriter writer = new BinaryWriter();
         writer.writeByte(VERSION);
-        writer.writeFixed64(binding);
+        writer.writeFixed64(statementHash);
         writer.writeVarint(read);
         writer.writeBoolean(lastKey.isPresent());
         lastKey.ifPresent(key -> ItemCodec.write(writer, key));
@@ -49,20 +49,20 @@ record NextToken(int read, Optional<Item> lastKey) {
      *
      * @throws ApiException (validation) if it is none, or of another statement
      */
-    static NextToken decode(String text, long binding) {
+    static NextToken decode(String text, long statementHash) {
         try {
             BinaryReader reader = new BinaryReader(Base64.getDecoder().decode(text));
             if (reader.readByte() != VERSION) {
                 throw invalid();
             }
-            long boundTo = reader.readFixed64();
+            long tokenHash = reader.readFixed64();
             int read = reader.readVarint32();
             Optional<Item> lastKey =
                     reader.readBoolean()
                             ? Optional.of(ItemCodec.readItem(reader))
                             : Optional.empty();
             reader.expectEnd();
-            if (boundTo != binding) {
+            if (tokenHash != statementHash) {
                 throw ApiException.validation("NextToken does not match request");
             }
             return new NextToken(read, lastKey);

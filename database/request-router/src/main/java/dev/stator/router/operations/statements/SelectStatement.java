@@ -19,12 +19,12 @@ import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.TableLookup;
 import dev.stator.router.operations.context.TableReference;
 import dev.stator.router.operations.expressions.ScalarKeys;
-import dev.stator.router.operations.queries.RangeAnswer;
+import dev.stator.router.operations.queries.PageReader;
+import dev.stator.router.operations.queries.RangeReader;
 import dev.stator.router.operations.queries.ReadExpressions;
 import dev.stator.router.operations.queries.ReadPage;
 import dev.stator.router.operations.queries.ReadTarget;
 import dev.stator.router.operations.queries.StartKeys;
-import dev.stator.router.operations.queries.TablePage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +66,7 @@ final class SelectStatement {
     }
 
     /** How a page is read. */
-    record Page(
+    record PageOptions(
             boolean consistentRead,
             Optional<NextToken> start,
             OptionalInt limit,
@@ -132,7 +132,7 @@ final class SelectStatement {
     }
 
     /** Reads a page; errors end the operation. */
-    void read(Page page, Consumer<StatementResult> then) {
+    void read(PageOptions page, Consumer<StatementResult> then) {
         select.columns().ifPresent(columns -> ScalarKeys.check(target.table(), columns.paths()));
         target.checkProjected(select.columns().map(Columns::projection));
         target.entries().ifPresent(this::checkFilter);
@@ -143,7 +143,7 @@ final class SelectStatement {
             if (!denials.isEmpty() && start.read() >= allowed.reads().size()) {
                 throw new ApiException(denials.getFirst().error());
             }
-            new Reading(page, allowed.reads(), then).read(start);
+            new PageRun(page, allowed.reads(), then).read(start);
         });
     }
 
@@ -168,8 +168,8 @@ final class SelectStatement {
     }
 
     /** One page, being read. */
-    private final class Reading {
-        private final Page page;
+    private final class PageRun {
+        private final PageOptions page;
         private final List<ReadPlan.Read> parts;
         private final Consumer<StatementResult> then;
         private final List<Item> items = new ArrayList<>();
@@ -179,7 +179,7 @@ final class SelectStatement {
         private Optional<Item> lastKey = Optional.empty();
         private ConsumedCapacity consumed = ConsumedCapacity.none(reference.given());
 
-        Reading(Page page, List<ReadPlan.Read> parts, Consumer<StatementResult> then) {
+        PageRun(PageOptions page, List<ReadPlan.Read> parts, Consumer<StatementResult> then) {
             this.page = page;
             this.parts = parts;
             this.then = then;
@@ -212,21 +212,21 @@ final class SelectStatement {
             page.limit().ifPresent(limit -> read.limit(limit - evaluated));
             ReadExpressions expressions =
                     new ReadExpressions(where, select.columns().map(Columns::projection), false);
-            RangeAnswer answer =
-                    new RangeAnswer(context, reference, target, read.build(), expressions);
+            RangeReader reader =
+                    new RangeReader(context, reference, target, read.build(), expressions);
             if (from.lastKey().isPresent() && from.read() + 1 < parts.size()) {
                 // The empty rest of a part costs nothing beside another part.
-                answer = answer.freeIfEmpty();
+                reader = reader.freeIfEmpty();
             }
-            answer.read(part.range(), plan.isForward(), result -> add(from, part, result));
+            reader.read(part.range(), plan.isForward(), result -> add(from, part, result));
         }
 
         private boolean isFull() {
             return (page.limit().isPresent() && evaluated >= page.limit().getAsInt())
-                    || evaluatedBytes >= TablePage.MAX_BYTES;
+                    || evaluatedBytes >= PageReader.MAX_BYTES;
         }
 
-        private void add(NextToken from, ReadPlan.Read part, RangeAnswer.Result result) {
+        private void add(NextToken from, ReadPlan.Read part, RangeReader.Result result) {
             ReadPage read = result.page();
             lastKey = read.lastKey();
             evaluated += read.evaluatedCount();

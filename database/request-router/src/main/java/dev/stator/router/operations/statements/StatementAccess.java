@@ -53,7 +53,7 @@ record StatementAccess(
         boolean isOfFailure)
         implements RequestKeys {
 
-    static void bind(
+    static void authorize(
             BoundStatement statement, StatementText text, int position, OperationContext context) {
         IamResource source =
                 TableReference.parse(statement.source().table())
@@ -67,14 +67,14 @@ record StatementAccess(
                     case BoundStatement.Delete _ -> IamAction.PARTIQL_DELETE;
                 };
         Operation operation = context.operation();
-        context.bind(
+        context.authorize(
                 action,
                 source,
                 new StatementAccess(statement, operation, position, Optional.empty(), false));
         if (text.returnValuesOnFailure() == ReturnValuesOnConditionCheckFailure.ALL_OLD
                 && (statement instanceof BoundStatement.Update
                         || statement instanceof BoundStatement.Delete)) {
-            context.bind(
+            context.authorize(
                     action,
                     source,
                     new StatementAccess(statement, operation, position, Optional.empty(), true));

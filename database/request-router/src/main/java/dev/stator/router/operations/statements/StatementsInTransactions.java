@@ -94,7 +94,7 @@ final class StatementsInTransactions {
             BoundStatement.Select select, TableReference reference, TableDescriptor table) {
         KeyAttributes key = KeyAttributes.of(table.key());
         if (KeyEqualities.hasKeyTypeMismatch(select.where(), key)) {
-            throw misfit();
+            throw keyMismatch();
         }
         return new BoundRead(
                 reference,
@@ -131,7 +131,7 @@ final class StatementsInTransactions {
                 .bound(onFailure == ReturnValuesOnConditionCheckFailure.ALL_OLD);
     }
 
-    static ApiException misfit() {
+    static ApiException keyMismatch() {
         return ApiException.validation(Messages.KEY_SCHEMA_MISMATCH);
     }
 }

@@ -31,7 +31,7 @@ public final class DescribeStreamOperation {
         this.request = request;
         this.context = context;
         name = StreamArns.parse(request.streamArn(), context);
-        context.bind(IamResource.of(name));
+        context.authorize(IamResource.of(name));
     }
 
     public static void start(DescribeStreamRequest request, OperationContext context) {
@@ -59,7 +59,7 @@ public final class DescribeStreamOperation {
                         parent);
     }
 
-    private void answer(StreamLookup.Found found) {
+    private void answer(StreamLookup.FoundStream found) {
         StreamDescriptor stream = found.stream();
         List<Shard> shards = new ArrayList<>();
         Optional<String> last = Optional.empty();
@@ -83,7 +83,7 @@ public final class DescribeStreamOperation {
                                 last)));
     }
 
-    private List<Shard> wanted(StreamLookup.Found found) {
+    private List<Shard> wanted(StreamLookup.FoundStream found) {
         List<Shard> wanted = new ArrayList<>();
         String after = request.exclusiveStartShardId().orElse("");
         List<StreamShard> shards = StreamShardIds.ordered(found.stream());

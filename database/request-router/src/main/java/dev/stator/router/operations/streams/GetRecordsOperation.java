@@ -25,7 +25,7 @@ import dev.stator.router.operations.context.IamResource;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.OperationContext.Outcome;
 import dev.stator.router.operations.context.ShardReadRules;
-import dev.stator.router.operations.context.ShardReadRules.UnknownRest;
+import dev.stator.router.operations.context.ShardReadRules.MissingTail;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,16 +51,16 @@ public final class GetRecordsOperation {
         this.request = request;
         this.context = context;
         iterator = StreamShardIterator.decode(request.shardIterator());
-        context.bind(IamResource.of(iterator.stream()));
+        context.authorize(IamResource.of(iterator.stream()));
     }
 
     /** What the records are made by. */
-    private record Source(
+    private record ShardSource(
             PartitionDescriptor partition,
             KeySchema key,
             StreamViewType viewType,
             long untilLsn,
-            UnknownRest unknownRest) {}
+            MissingTail missingTail) {}
 
     public static void start(GetRecordsRequest request, OperationContext context) {
         GetRecordsOperation operation = new GetRecordsOperation(request, context);
@@ -81,20 +81,20 @@ public final class GetRecordsOperation {
             return;
         }
         KeySchema key = table.orElseThrow().key();
-        long untilLsn = iterator.place().untilLsn();
+        long untilLsn = iterator.position().untilLsn();
         context.findPartition(
                 table.orElseThrow(),
-                new GroupId(iterator.place().groupId()),
+                new GroupId(iterator.position().groupId()),
                 found ->
                         found.ifPresentOrElse(
                                 partition ->
                                         read(
-                                                new Source(
+                                                new ShardSource(
                                                         partition,
                                                         key,
                                                         stream.viewType(),
                                                         untilLsn,
-                                                        UnknownRest.PENDING)),
+                                                        MissingTail.PENDING)),
                                 this::askControlPlane));
     }
 
@@ -102,50 +102,50 @@ public final class GetRecordsOperation {
         StreamLookup.find(
                 context,
                 iterator.stream(),
-                new StreamShardChoice.OfGroup(iterator.place().groupId()),
+                new StreamShardChoice.OfGroup(iterator.position().groupId()),
                 StreamLookup.NO_SUCH_STREAM,
                 this::readStream);
     }
 
-    private void readStream(StreamLookup.Found found) {
+    private void readStream(StreamLookup.FoundStream found) {
         StreamDescriptor stream = found.stream();
         StreamDescriptor.Part part =
-                stream.find(iterator.place().groupId())
+                stream.find(iterator.position().groupId())
                         .orElseThrow(() ->
                                 new ApiException(
                                         new ApiError.ResourceNotFound(
                                                 StreamLookup.NO_SUCH_STREAM)));
         long until =
                 Math.min(
-                        iterator.place().untilLsn(),
-                        part.shards().endAfter(iterator.place().afterLsn()));
+                        iterator.position().untilLsn(),
+                        part.shards().endAfter(iterator.position().afterLsn()));
         if (hasEnded && until == StreamBounds.OPEN) {
             // Whoever is told that a shard has ended must find the one that goes on from it.
-            answer(List.of(), List.of(), iterator.place().afterLsn(), 0);
+            answer(List.of(), List.of(), iterator.position().afterLsn(), 0);
             return;
         }
         if (until != part.shards().untilLsn()) {
             iterator = iterator.endingAt(until);
         }
         read(
-                new Source(
+                new ShardSource(
                         part.partition(),
                         stream.table().key(),
                         stream.stream().viewType(),
                         until,
-                        found.unknownRest()));
+                        found.missingTail()));
     }
 
-    private void read(Source source) {
-        StreamShardIterator.Place place = iterator.place();
-        if (place.afterLsn() >= source.untilLsn()) {
+    private void read(ShardSource source) {
+        StreamShardIterator.Position position = iterator.position();
+        if (position.afterLsn() >= source.untilLsn()) {
             context.answer(new GetRecordsResponse(List.of(), Optional.empty()));
             return;
         }
         context.readStreamShard(
                 source.partition(),
                 new ReadChanges(
-                        place.afterLsn(),
+                        position.afterLsn(),
                         source.untilLsn(),
                         new PageBounds(entriesMax(), bytesMax()),
                         false,
@@ -153,7 +153,7 @@ public final class GetRecordsOperation {
                         request.isStrict(),
                         request.ofWrites()),
                 new ShardReadRules(
-                        iterator.isPatient() && !request.ofWrites(), source.unknownRest()),
+                        iterator.awaitsUnresponsive() && !request.ofWrites(), source.missingTail()),
                 outcome -> {
                     switch (outcome) {
                         case Outcome.Served(ChangesRead page) -> answer(page, source);
@@ -176,8 +176,8 @@ public final class GetRecordsOperation {
         return iterator.sinceMillis() > 0 ? GetRecordsRequest.MAX_LIMIT : request.limit();
     }
 
-    private void answer(ChangesRead page, Source source) {
-        long afterLsn = iterator.place().afterLsn();
+    private void answer(ChangesRead page, ShardSource source) {
+        long afterLsn = iterator.position().afterLsn();
         if (page.missingToLsn() > afterLsn && iterator.isExact()) {
             throw StreamShardIterator.trimmed();
         }
@@ -194,7 +194,7 @@ public final class GetRecordsOperation {
         StreamRecords shard =
                 new StreamRecords(
                         context.region(),
-                        iterator.place().groupId(),
+                        iterator.position().groupId(),
                         source.key(),
                         source.viewType());
         long readTo = Math.max(page.readToLsn(), page.missingToLsn());

@@ -20,7 +20,7 @@ import dev.stator.router.operations.context.IamResource;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.OperationContext.Outcome;
 import dev.stator.router.operations.context.ShardReadRules;
-import dev.stator.router.operations.context.ShardReadRules.UnknownRest;
+import dev.stator.router.operations.context.ShardReadRules.MissingTail;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -45,15 +45,15 @@ public final class GetShardIteratorOperation {
         this.request = request;
         this.context = context;
         name = StreamArns.parse(request.streamArn(), context);
-        context.bind(IamResource.of(name));
+        context.authorize(IamResource.of(name));
     }
 
     /** The shard that the request names. */
-    private record Target(
+    private record TargetShard(
             StreamShard shard,
             PartitionDescriptor partition,
             SequenceNumbers numbers,
-            UnknownRest unknownRest) {}
+            MissingTail missingTail) {}
 
     public static void start(GetShardIteratorRequest request, OperationContext context) {
         GetShardIteratorOperation operation = new GetShardIteratorOperation(request, context);
@@ -105,7 +105,7 @@ public final class GetShardIteratorOperation {
         return Refusal.invalid("SequenceNumber should not be passed for this iterator type");
     }
 
-    private void findShard(StreamLookup.Found found) {
+    private void findShard(StreamLookup.FoundStream found) {
         StreamShard shard =
                 StreamShardIds.find(found.stream(), request.shardId())
                         .orElseThrow(() ->
@@ -116,12 +116,12 @@ public final class GetShardIteratorOperation {
         if (request.sequenceNumber().isPresent() && !isAtNumber()) {
             throw numberNotWanted();
         }
-        Target target =
-                new Target(
+        TargetShard target =
+                new TargetShard(
                         shard,
                         found.stream().find(shard.name().groupId()).orElseThrow().partition(),
                         found.numbersOf(shard),
-                        found.unknownRest());
+                        found.missingTail());
         long since = shard.sinceLsn();
         switch (request.shardIteratorType()) {
             case TRIM_HORIZON -> findHorizon(target, since, HORIZON_READS_MAX);
@@ -136,7 +136,7 @@ public final class GetShardIteratorOperation {
      * is told of any later loss. Otherwise it begins with the oldest record that is left when it
      * reads.
      */
-    private void findHorizon(Target target, long afterLsn, int readsLeft) {
+    private void findHorizon(TargetShard target, long afterLsn, int readsLeft) {
         StreamShard shard = target.shard();
         long lenient = shard.parent().isEmpty() ? 0 : StreamShardIterator.SUCCESSOR;
         if (afterLsn >= shard.untilLsn() || readsLeft == 0) {
@@ -163,7 +163,7 @@ public final class GetShardIteratorOperation {
      * the oldest record only where this operation says that its checkpoint is trimmed; after the
      * same error of GetRecords it asks for the same place again.
      */
-    private void findNumber(Target target) {
+    private void findNumber(TargetShard target) {
         StreamShard shard = target.shard();
         long lsn = target.numbers().lsn(request.sequenceNumber().orElseThrow()).orElse(0);
         if (lsn < shard.firstLsn() || lsn > shard.lastLsn() || lsn == StreamBounds.OPEN) {
@@ -197,7 +197,7 @@ public final class GetShardIteratorOperation {
     /**
      * Refuses a number that the shard has not reached: its reader would skip the records up to it.
      */
-    private void checkReached(Target target, long lsn, Runnable accept) {
+    private void checkReached(TargetShard target, long lsn, Runnable accept) {
         findEnd(
                 target,
                 end -> {
@@ -212,7 +212,7 @@ public final class GetShardIteratorOperation {
         return ApiException.validation("Invalid SequenceNumber for the shard");
     }
 
-    private void findEnd(Target target, LongConsumer then) {
+    private void findEnd(TargetShard target, LongConsumer then) {
         if (!target.shard().isOpen()) {
             then.accept(target.shard().untilLsn());
             return;
@@ -231,11 +231,14 @@ public final class GetShardIteratorOperation {
     }
 
     private void read(
-            Target target, ReadChanges read, boolean isPatient, Consumer<ToReadChanges> then) {
+            TargetShard target,
+            ReadChanges read,
+            boolean awaitsUnresponsive,
+            Consumer<ToReadChanges> then) {
         context.readStreamShard(
                 target.partition(),
                 read,
-                new ShardReadRules(isPatient, target.unknownRest()),
+                new ShardReadRules(awaitsUnresponsive, target.missingTail()),
                 outcome -> {
                     switch (outcome) {
                         case Outcome.Served(ToReadChanges response) -> then.accept(response);
@@ -251,10 +254,10 @@ public final class GetShardIteratorOperation {
                 : Math.max(end.readToLsn(), shard.sinceLsn());
     }
 
-    private void answer(Target target, long afterLsn, long sinceMillis) {
+    private void answer(TargetShard target, long afterLsn, long sinceMillis) {
         StreamShard shard = target.shard();
-        StreamShardIterator.Place place =
-                new StreamShardIterator.Place(
+        StreamShardIterator.Position position =
+                new StreamShardIterator.Position(
                         shard.name().groupId(),
                         afterLsn,
                         shard.isLast() ? StreamBounds.OPEN : shard.untilLsn());
@@ -262,7 +265,7 @@ public final class GetShardIteratorOperation {
                 request.sequenceNumber().map(target.numbers()::from).orElse(target.numbers());
         StreamShardIterator iterator =
                 new StreamShardIterator(
-                        name, place, numbers, sinceMillis, context.arrivedAtMillis());
+                        name, position, numbers, sinceMillis, context.arrivedAtMillis());
         context.answer(new GetShardIteratorResponse(iterator.encode()));
     }
 }

@@ -26,7 +26,7 @@ public final class ListStreamsOperation {
                     "Limit cannot be greater than the maximum allowed size: "
                             + ListStreamsRequest.MAX_LIMIT);
         }
-        context.bind(IamResource.Wildcard.of(request.tableName(), IamResource.Kind.STREAM));
+        context.authorize(IamResource.Wildcard.of(request.tableName(), IamResource.Kind.STREAM));
         Optional<StreamName> startAfter =
                 request.exclusiveStartStreamArn().map(arn -> startOf(arn, request));
         context.callAdmin(

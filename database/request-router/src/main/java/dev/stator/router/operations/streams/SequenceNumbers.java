@@ -78,11 +78,11 @@ record SequenceNumbers(StreamShardName shard, long namedSinceMillis) {
     }
 
     private String named(long lsn) {
-        BinaryWriter place = new BinaryWriter();
-        place.writeFixed64(shard.openedAtMillis());
-        place.writeFixed64(shard.groupId());
-        place.writeFixed64(lsn);
-        long hash = XxHash64.hash(place.unsafeArray(), 0, place.size());
+        BinaryWriter position = new BinaryWriter();
+        position.writeFixed64(shard.openedAtMillis());
+        position.writeFixed64(shard.groupId());
+        position.writeFixed64(lsn);
+        long hash = XxHash64.hash(position.unsafeArray(), 0, position.size());
         return String.format(
                 Locale.ROOT, "2%019d%010d", lsn, Long.remainderUnsigned(hash, CHECKSUM_BOUND));
     }

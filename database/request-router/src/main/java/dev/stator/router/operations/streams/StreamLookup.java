@@ -12,7 +12,7 @@ import dev.stator.protocol.streams.StreamShard;
 import dev.stator.protocol.streams.StreamShardChoice;
 import dev.stator.router.operations.context.ControlPlane;
 import dev.stator.router.operations.context.OperationContext;
-import dev.stator.router.operations.context.ShardReadRules.UnknownRest;
+import dev.stator.router.operations.context.ShardReadRules.MissingTail;
 import java.util.function.Consumer;
 
 /** Asks the control plane about one stream. */
@@ -28,14 +28,14 @@ final class StreamLookup {
      * @param namedSinceMillis as in {@link SequenceNumbers}
      * @param hasEnds whether its table is deleted, and the replicas log where they end
      */
-    record Found(StreamDescriptor stream, long namedSinceMillis, boolean hasEnds) {
-        UnknownRest unknownRest() {
+    record FoundStream(StreamDescriptor stream, long namedSinceMillis, boolean hasEnds) {
+        MissingTail missingTail() {
             if (hasEnds) {
-                return UnknownRest.LOST;
+                return MissingTail.LOST;
             }
             return stream.table().status() == TableStatus.DELETING
-                    ? UnknownRest.EMPTY
-                    : UnknownRest.PENDING;
+                    ? MissingTail.EMPTY
+                    : MissingTail.PENDING;
         }
 
         SequenceNumbers numbersOf(StreamShard shard) {
@@ -53,7 +53,7 @@ final class StreamLookup {
             StreamName stream,
             StreamShardChoice choice,
             String notFound,
-            Consumer<Found> then) {
+            Consumer<FoundStream> then) {
         Consumer<AdminResponse> answered = answered(context, notFound, then);
         context.callAdmin(
                 new AdminRequest.DescribeStreamShards(context.accountId(), stream, choice),
@@ -69,15 +69,15 @@ final class StreamLookup {
     }
 
     private static Consumer<AdminResponse> answered(
-            OperationContext context, String notFound, Consumer<Found> then) {
+            OperationContext context, String notFound, Consumer<FoundStream> then) {
         return response -> {
             switch (response) {
                 case AdminResponse.Stream(StreamDescriptor found) ->
-                        then.accept(new Found(found, SequenceNumbers.NEVER, false));
+                        then.accept(new FoundStream(found, SequenceNumbers.NEVER, false));
                 case AdminResponse.NamedStream(StreamDescriptor found, long sinceMillis) ->
-                        then.accept(new Found(found, sinceMillis, false));
+                        then.accept(new FoundStream(found, sinceMillis, false));
                 case AdminResponse.StreamWithEnds(StreamDescriptor found, long sinceMillis) ->
-                        then.accept(new Found(found, sinceMillis, true));
+                        then.accept(new FoundStream(found, sinceMillis, true));
                 case AdminResponse.Failed(ApiError.ResourceNotFound _) ->
                         context.fail(new ApiError.ResourceNotFound(notFound));
                 case AdminResponse.Failed(ApiError error) -> context.fail(error);

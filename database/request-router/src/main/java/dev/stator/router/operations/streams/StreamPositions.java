@@ -16,7 +16,7 @@ public final class StreamPositions {
 
     /** Returns the position after which the iterator reads. */
     public static long ofIterator(String iterator) {
-        return StreamShardIterator.decode(iterator).place().afterLsn();
+        return StreamShardIterator.decode(iterator).position().afterLsn();
     }
 
     /**
@@ -29,7 +29,7 @@ public final class StreamPositions {
         StreamShardIterator known = StreamShardIterator.decode(iterator);
         return new StreamShardIterator(
                         known.stream(),
-                        known.place().after(afterLsn),
+                        known.position().after(afterLsn),
                         known.numbers(),
                         skipsTrimmed ? StreamShardIterator.SUCCESSOR : StreamShardIterator.EXACT,
                         nowMillis)

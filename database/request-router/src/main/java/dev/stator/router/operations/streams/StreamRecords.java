@@ -56,12 +56,12 @@ record StreamRecords(String region, long groupId, KeySchema key, StreamViewType 
 
     /** The same whenever the record is read; 32 hexadecimal digits. */
     private String eventId(long lsn) {
-        BinaryWriter place = new BinaryWriter();
-        place.writeFixed64(groupId);
-        place.writeFixed64(lsn);
-        long first = XxHash64.hash(place.unsafeArray(), 0, place.size());
-        place.writeFixed64(first);
-        long second = XxHash64.hash(place.unsafeArray(), 0, place.size());
+        BinaryWriter position = new BinaryWriter();
+        position.writeFixed64(groupId);
+        position.writeFixed64(lsn);
+        long first = XxHash64.hash(position.unsafeArray(), 0, position.size());
+        position.writeFixed64(first);
+        long second = XxHash64.hash(position.unsafeArray(), 0, position.size());
         return HexFormat.of().toHexDigits(first) + HexFormat.of().toHexDigits(second);
     }
 }

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  */
 record StreamShardIterator(
         StreamName stream,
-        Place place,
+        Position position,
         SequenceNumbers numbers,
         long sinceMillis,
         long issuedAtMillis) {
@@ -57,9 +57,9 @@ record StreamShardIterator(
      * @param untilLsn the end of the shard if it has a successor; otherwise {@link
      *     StreamBounds#OPEN}
      */
-    record Place(long groupId, long afterLsn, long untilLsn) {
-        Place after(long lsn) {
-            return new Place(groupId, lsn, untilLsn);
+    record Position(long groupId, long afterLsn, long untilLsn) {
+        Position after(long lsn) {
+            return new Position(groupId, lsn, untilLsn);
         }
     }
 
@@ -69,10 +69,10 @@ record StreamShardIterator(
         writer.writeByte(version);
         writer.writeString(stream.tableName());
         writer.writeString(stream.label());
-        writer.writeVarint(place.groupId());
-        writer.writeVarint(place.afterLsn());
+        writer.writeVarint(position.groupId());
+        writer.writeVarint(position.afterLsn());
         if (version >= VERSION_WITH_END) {
-            writer.writeVarint(place.untilLsn());
+            writer.writeVarint(position.untilLsn());
         }
         if (version >= VERSION_WITH_NUMBERS) {
             writer.writeVarint(numbers.shard().openedAtMillis());
@@ -89,7 +89,7 @@ record StreamShardIterator(
         if (numbers.namedSinceMillis() != SequenceNumbers.NEVER) {
             return VERSION_WITH_NUMBERS;
         }
-        return place.untilLsn() == StreamBounds.OPEN ? VERSION : VERSION_WITH_END;
+        return position.untilLsn() == StreamBounds.OPEN ? VERSION : VERSION_WITH_END;
     }
 
     /**
@@ -112,22 +112,22 @@ record StreamShardIterator(
                 throw invalid();
             }
             StreamName stream = new StreamName(reader.readString(), reader.readString());
-            Place place =
-                    new Place(
+            Position position =
+                    new Position(
                             reader.readVarint(),
                             reader.readVarint(),
                             version == VERSION ? StreamBounds.OPEN : reader.readVarint());
             SequenceNumbers numbers =
                     version < VERSION_WITH_NUMBERS
-                            ? SequenceNumbers.plainOf(place.groupId())
+                            ? SequenceNumbers.plainOf(position.groupId())
                             : new SequenceNumbers(
-                                    new StreamShardName(reader.readVarint(), place.groupId()),
+                                    new StreamShardName(reader.readVarint(), position.groupId()),
                                     reader.readVarint());
             StreamShardIterator iterator =
                     new StreamShardIterator(
-                            stream, place, numbers, reader.readZigzag(), reader.readVarint());
+                            stream, position, numbers, reader.readZigzag(), reader.readVarint());
             reader.expectEnd();
-            if (iterator.place.afterLsn() < 0) {
+            if (iterator.position.afterLsn() < 0) {
                 throw invalid();
             }
             return iterator;
@@ -154,14 +154,18 @@ record StreamShardIterator(
     }
 
     /** Returns whether to wait for a node that may have records which the others lack. */
-    boolean isPatient() {
+    boolean awaitsUnresponsive() {
         return sinceMillis == EXACT || sinceMillis == SUCCESSOR;
     }
 
     /** Returns the iterator that follows a page. */
     StreamShardIterator next(long readToLsn, boolean hasFound, long nowMillis) {
         return new StreamShardIterator(
-                stream, place.after(readToLsn), numbers, hasFound ? EXACT : sinceMillis, nowMillis);
+                stream,
+                position.after(readToLsn),
+                numbers,
+                hasFound ? EXACT : sinceMillis,
+                nowMillis);
     }
 
     /**
@@ -170,21 +174,25 @@ record StreamShardIterator(
     StreamShardIterator caughtUp() {
         return sinceMillis > 0
                 ? this
-                : new StreamShardIterator(stream, place, numbers, EXACT, issuedAtMillis);
+                : new StreamShardIterator(stream, position, numbers, EXACT, issuedAtMillis);
     }
 
     /**
      * Returns this iterator with the end of its shard, which has been closed and has a successor.
      */
     StreamShardIterator endingAt(long untilLsn) {
-        Place ending = new Place(place.groupId(), place.afterLsn(), untilLsn);
+        Position ending = new Position(position.groupId(), position.afterLsn(), untilLsn);
         return new StreamShardIterator(stream, ending, numbers, sinceMillis, issuedAtMillis);
     }
 
     /** Returns this iterator for a reader that has been given a record of this time. */
     StreamShardIterator fromRecordAt(long timestampMicros) {
         return new StreamShardIterator(
-                stream, place, numbers.fromRecordAt(timestampMicros), sinceMillis, issuedAtMillis);
+                stream,
+                position,
+                numbers.fromRecordAt(timestampMicros),
+                sinceMillis,
+                issuedAtMillis);
     }
 
     static ApiException trimmed() {

@@ -85,12 +85,13 @@ public final class CreateTableOperation {
             throw Refusal.unsupported(request.otherMembers().getFirst());
         }
         RequestKeys keys = RequestKeys.ofTags(request.tags().orElse(List.of()));
-        String name = ControlPlane.bindTable(context, request.tableName(), keys);
+        String name = ControlPlane.authorizeTable(context, request.tableName(), keys);
         if (request.tags().filter(given -> !given.isEmpty()).isPresent()) {
-            context.bind(Operation.TAG_RESOURCE.action(), TableReference.named(name), keys);
+            context.authorize(Operation.TAG_RESOURCE.action(), TableReference.named(name), keys);
         }
         if (request.resourcePolicy().isPresent()) {
-            context.bind(Operation.PUT_RESOURCE_POLICY.action(), TableReference.named(name), keys);
+            context.authorize(
+                    Operation.PUT_RESOURCE_POLICY.action(), TableReference.named(name), keys);
         }
         Throughput throughput = ThroughputRules.ofNewTable(mode, request.throughput());
         checkSchema();
@@ -143,7 +144,9 @@ public final class CreateTableOperation {
     private Map<String, WarmThroughput> warmIndexes() {
         Map<String, WarmThroughput> warm = new LinkedHashMap<>();
         for (GlobalSecondaryIndex index : globalIndexes) {
-            index.throughput().warm().ifPresent(asked -> warm.put(index.indexName(), asked));
+            index.throughput()
+                    .warm()
+                    .ifPresent(requested -> warm.put(index.indexName(), requested));
         }
         return warm;
     }

@@ -27,7 +27,7 @@ public record DeleteResourcePolicyRequest(String resourceArn, Optional<String> e
 
     @Override
     public void start(OperationContext context) {
-        ResourceArns.Resource resource = ResourcePolicies.resource(resourceArn, context);
+        ResourceArns.TableOrStream resource = ResourcePolicies.resource(resourceArn, context);
         ResourcePolicies.call(
                 context,
                 ResourcePolicies.changing(resource, Optional.empty(), expectedRevisionId),

@@ -20,7 +20,7 @@ public record DeleteTableRequest(String tableName) implements ApiRequest {
 
     @Override
     public void start(OperationContext context) {
-        String name = ControlPlane.bindTable(context, tableName);
+        String name = ControlPlane.authorizeTable(context, tableName);
         GlobalChanges.delete(
                 context,
                 name,

@@ -34,7 +34,7 @@ public record DescribeEndpointsRequest(String host) implements ApiRequest {
     @Override
     public void start(OperationContext context) {
         // Clients that discover endpoints call it by themselves, under their application's policy.
-        context.bind(operation().action().unlessDenied(), IamResource.Wildcard.ALL);
+        context.authorize(operation().action().unlessDenied(), IamResource.Wildcard.ALL);
         context.answer(new Response(List.of(new Response.Endpoint(host, CACHE_PERIOD_MINUTES))));
     }
 }

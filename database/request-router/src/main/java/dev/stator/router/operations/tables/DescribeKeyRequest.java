@@ -45,7 +45,7 @@ public record DescribeKeyRequest(String keyId) implements ApiRequest {
         String accountId = parts.group(2);
         String managed =
                 EncryptionRules.keyArn(EncryptionRules.MANAGED_KEY, parts.group(1), accountId);
-        context.bind(new IamResource.KmsKey(arn));
+        context.authorize(new IamResource.KmsKey(arn));
         context.answer(new Response(arn, accountId, parts.group(3), arn.equals(managed)));
     }
 }

@@ -24,7 +24,7 @@ public record DescribeLimitsRequest() implements ApiRequest {
 
     @Override
     public void start(OperationContext context) {
-        context.bind(IamResource.Wildcard.ALL);
+        context.authorize(IamResource.Wildcard.ALL);
         Quotas quotas = context.quotas();
         context.answer(
                 new Response(

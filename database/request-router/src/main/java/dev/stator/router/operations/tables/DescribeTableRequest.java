@@ -21,7 +21,7 @@ public record DescribeTableRequest(String tableName) implements ApiRequest {
 
     @Override
     public void start(OperationContext context) {
-        String name = ControlPlane.bindTable(context, tableName);
+        String name = ControlPlane.authorizeTable(context, tableName);
         ControlPlane.describe(
                 context,
                 new AdminRequest.DescribeTable(context.accountId(), name),

@@ -32,7 +32,7 @@ public record DescribeTimeToLiveRequest(String tableName) implements ApiRequest 
 
     @Override
     public void start(OperationContext context) {
-        String name = ControlPlane.bindTable(context, tableName);
+        String name = ControlPlane.authorizeTable(context, tableName);
         ControlPlane.call(
                 context,
                 new AdminRequest.DescribeTable(context.accountId(), name),

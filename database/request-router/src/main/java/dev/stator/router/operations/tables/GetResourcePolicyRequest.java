@@ -18,7 +18,7 @@ public record GetResourcePolicyRequest(String resourceArn) implements ApiRequest
 
     @Override
     public void start(OperationContext context) {
-        ResourceArns.Resource resource = ResourcePolicies.resource(resourceArn, context);
+        ResourceArns.TableOrStream resource = ResourcePolicies.resource(resourceArn, context);
         ResourcePolicies.call(
                 context,
                 ResourcePolicies.describing(resource),

@@ -48,19 +48,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GlobalChanges {
     /** A change of capacity waits so long for the other regions. */
-    private static final long ALONE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long FALLBACK_AFTER_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final OperationContext context;
     private final TableDescriptor table;
     private final BiConsumer<TableDescriptor, TableContents> answer;
 
     /** What the peers have answered, by region. */
-    private final Map<String, RemoteAnswer.Description> told = new TreeMap<>();
+    private final Map<String, RemoteAnswer.Description> descriptions = new TreeMap<>();
 
     /** What is made here if another region cannot be reached; null for a change that needs all. */
-    private @Nullable ReplicaChange alone;
+    private @Nullable ReplicaChange localFallback;
 
-    private boolean isAlone;
+    private boolean hasFallenBack;
 
     private GlobalChanges(
             OperationContext context,
@@ -84,11 +84,11 @@ public final class GlobalChanges {
                 global -> {
                     if (context.operation() == Operation.UPDATE_TIME_TO_LIVE) {
                         // The service asks for this one setting in every region.
-                        for (Replica peer : globalOf(global.table).remotes()) {
-                            ControlPlane.bindReplica(
+                        for (Replica remote : globalOf(global.table).remotes()) {
+                            ControlPlane.authorizeReplica(
                                     context,
                                     context.operation().action(),
-                                    new IamResource.Replica(peer.region(), name, false));
+                                    new IamResource.Replica(remote.region(), name, false));
                         }
                     }
                     Runnable admission =
@@ -109,7 +109,7 @@ public final class GlobalChanges {
                 context,
                 new AdminRequest.DeleteTable(context.accountId(), name),
                 answer,
-                global -> global.askPeers(() -> global.change(new ReplicaChange.Delete())));
+                global -> global.describeRemotes(() -> global.change(new ReplicaChange.Delete())));
     }
 
     private static void call(
@@ -123,7 +123,7 @@ public final class GlobalChanges {
                     if (response instanceof AdminResponse.IsGlobal(TableDescriptor table)) {
                         ifGlobal.accept(new GlobalChanges(context, table, answer));
                     } else {
-                        ControlPlane.take(context, response, answer, context::fail);
+                        ControlPlane.expectTable(context, response, answer, context::fail);
                     }
                 });
     }
@@ -159,8 +159,9 @@ public final class GlobalChanges {
                     new GlobalChanges(
                                     context,
                                     table,
-                                    (made, contents) ->
-                                            answer.accept(without(first.region(), made), contents))
+                                    (created, contents) ->
+                                            answer.accept(
+                                                    without(first.region(), created), contents))
                             .create(new ReplicaChange.Create(first.region(), first.overrides()));
             case UPDATE -> {
                 SequencedMap<String, ReplicaOverrides> byRegion = new TreeMap<>();
@@ -169,9 +170,9 @@ public final class GlobalChanges {
                 changeSetting(new ReplicaChange.Update(byRegion), () -> {});
             }
             case DELETE ->
-                    askPeers(() ->
+                    describeRemotes(() ->
                             deleteIn(globalOf(table).replicaIn(first.region()).orElseThrow()));
-            case DISASSOCIATE -> askPeers(() -> change(new ReplicaChange.Disassociate()));
+            case DISASSOCIATE -> describeRemotes(() -> change(new ReplicaChange.Disassociate()));
         }
     }
 
@@ -185,9 +186,9 @@ public final class GlobalChanges {
     }
 
     /** Names the table and a peer for a call from the table's region. */
-    public static RemoteCall.Target target(TableDescriptor table, Replica peer) {
+    public static RemoteCall.Target target(TableDescriptor table, Replica remote) {
         return new RemoteCall.Target(
-                table.accountId(), table.name(), ReplicaChanges.idOf(table), peer.id());
+                table.accountId(), table.name(), ReplicaChanges.idOf(table), remote.id());
     }
 
     /**
@@ -198,64 +199,64 @@ public final class GlobalChanges {
      */
     private void changeSetting(ReplicaChange.Decision decision, Runnable admission) {
         if (context.featureLevel() < FeatureLevel.FAILBACK
-                || !ReplicaDecisions.mayBeAlone(decision)
+                || !ReplicaDecisions.changesOnlyCapacity(decision)
                 || !globalOf(table).remotes().stream()
-                        .allMatch(peer ->
-                                peer.reachedGeneration() > 0
-                                        || peer.status() == GlobalTable.Status.CREATING)) {
+                        .allMatch(remote ->
+                                remote.reachedGeneration() > 0
+                                        || remote.status() == GlobalTable.Status.CREATING)) {
             admission.run();
         } else {
-            alone = new ReplicaChange.ChangeAlone(decision);
+            localFallback = new ReplicaChange.ChangeAlone(decision);
             context.after(
-                    ALONE_AFTER_NANOS,
+                    FALLBACK_AFTER_NANOS,
                     () -> {
-                        if (told.size() < globalOf(table).remotes().size()) {
-                            changeAlone();
+                        if (descriptions.size() < globalOf(table).remotes().size()) {
+                            fallBack();
                         }
                     });
         }
-        askPeers(() -> {
+        describeRemotes(() -> {
             admission.run();
             decide(decision);
         });
     }
 
-    private void changeAlone() {
-        if (!isAlone) {
-            isAlone = true;
-            change(Objects.requireNonNull(alone));
+    private void fallBack() {
+        if (!hasFallenBack) {
+            hasFallenBack = true;
+            change(Objects.requireNonNull(localFallback));
         }
     }
 
-    private void failUnlessAlone(ApiError cause, ApiError error) {
-        if (alone != null && cause instanceof ApiError.ServiceUnavailable) {
-            changeAlone();
-        } else if (!isAlone) {
+    private void failOrFallBack(ApiError cause, ApiError error) {
+        if (localFallback != null && cause instanceof ApiError.ServiceUnavailable) {
+            fallBack();
+        } else if (!hasFallenBack) {
             context.fail(error);
         }
     }
 
-    private void askPeers(Runnable then) {
-        List<Replica> peers =
+    private void describeRemotes(Runnable then) {
+        List<Replica> remotes =
                 table.settings().global() == null ? List.of() : globalOf(table).remotes();
         FanOut.run(
-                peers.size(),
+                remotes.size(),
                 (index, done) -> {
-                    Replica peer = peers.get(index);
-                    context.peers()
+                    Replica remote = remotes.get(index);
+                    context.remoteRegions()
                             .call(
-                                    peer.region(),
-                                    new RemoteCall.DescribeReplica(target(table, peer)),
+                                    remote.region(),
+                                    new RemoteCall.DescribeReplica(target(table, remote)),
                                     description -> {
-                                        told.put(peer.region(), description);
-                                        if (!isAlone) {
+                                        descriptions.put(remote.region(), description);
+                                        if (!hasFallenBack) {
                                             done.run();
                                         }
                                     },
                                     error ->
-                                            failUnlessAlone(
+                                            failOrFallBack(
                                                     error,
-                                                    ReplicaRules.unreachable(peer.region(), error)
+                                                    ReplicaRules.unreachable(remote.region(), error)
                                                             .error()));
                 },
                 then);
@@ -264,7 +265,7 @@ public final class GlobalChanges {
     private void create(ReplicaChange.Create create) {
         TableDescriptor preview =
                 ReplicaDecisions.added(table, context.region(), create, context.arrivedAtMillis());
-        askPeers(() ->
+        describeRemotes(() ->
                 check(
                         preview,
                         globalOf(preview).replicas().getLast(),
@@ -278,7 +279,7 @@ public final class GlobalChanges {
             Replica replica,
             Runnable accepted,
             Consumer<ApiError> refused) {
-        context.peers()
+        context.remoteRegions()
                 .call(
                         replica.region(),
                         new RemoteCall.CheckReplica(
@@ -303,8 +304,8 @@ public final class GlobalChanges {
         }
         // A first replica that is behind, as after a restore, refuses this generation.
         long generation = global.generation();
-        for (Replica peer : global.remotes()) {
-            generation = Math.max(generation, generationOf(peer));
+        for (Replica remote : global.remotes()) {
+            generation = Math.max(generation, generationOf(remote));
         }
         checkRounds(global);
         if (global.decides()) {
@@ -315,13 +316,13 @@ public final class GlobalChanges {
         ask(
                 first,
                 new RemoteCall.ChangeTable(target(table, first), generation, decision),
-                decided -> note(new ReplicaChange.Follow(decided)));
+                decided -> recordLocally(new ReplicaChange.Follow(decided)));
     }
 
     /** A region from old copies would seed a new replica with items that have been deleted. */
     private void checkRounds(GlobalTable global) {
         SortedMap<Long, String> regions = new TreeMap<>(Map.of(global.round(), global.region()));
-        told.forEach((region, description) -> {
+        descriptions.forEach((region, description) -> {
             if (description instanceof RemoteAnswer.Replica replica) {
                 regions.put(globalOf(replica.table()).round(), region);
             }
@@ -334,19 +335,19 @@ public final class GlobalChanges {
         }
     }
 
-    private long generationOf(Replica peer) {
-        RemoteAnswer.Description description = told.get(peer.region());
+    private long generationOf(Replica remote) {
+        RemoteAnswer.Description description = descriptions.get(remote.region());
         if (description instanceof RemoteAnswer.Replica replica) {
             return globalOf(SharedTables.checked(replica.table())).generation();
         }
         if (description instanceof RemoteAnswer.Missing
-                && peer.status() == GlobalTable.Status.CREATING) {
+                && remote.status() == GlobalTable.Status.CREATING) {
             return 0;
         }
         throw description instanceof RemoteAnswer.Missing
                 ? ApiException.validation(
                         "The global table cannot be changed while its replica in "
-                                + peer.region()
+                                + remote.region()
                                 + " is missing. Delete that replica with ReplicaUpdates")
                 : ReplicaRules.changing(table);
     }
@@ -357,9 +358,9 @@ public final class GlobalChanges {
      */
     private void deleteIn(Replica replica) {
         ReplicaChange removal = new ReplicaChange.Remove(replica.id());
-        RemoteAnswer.Description description = told.get(replica.region());
+        RemoteAnswer.Description description = descriptions.get(replica.region());
         if (description instanceof RemoteAnswer.Replica described) {
-            ReplicaDecisions.checkQuiet(table);
+            ReplicaDecisions.checkNotUpdating(table);
             GlobalTable theirs = globalOf(SharedTables.checked(described.table()));
             if (globalOf(table).isRefusedBy(theirs)) {
                 throw ReplicaRules.refused(context.region());
@@ -371,12 +372,12 @@ public final class GlobalChanges {
                             ? new RemoteCall.DeleteReplica(target)
                             : new RemoteCall.DeleteReplicaOnce(target, context.arrivedAtMillis()),
                     _ ->
-                            note(
+                            recordLocally(
                                     new ReplicaChange.SetStatus(
                                             replica.id(), GlobalTable.Status.DELETING)));
         } else if (!(description instanceof RemoteAnswer.Missing)
                 || (table.isBeingFilled()
-                        && told.values().stream()
+                        && descriptions.values().stream()
                                 .anyMatch(RemoteAnswer.Replica.class::isInstance))) {
             throw ReplicaRules.changing(table);
         } else if (replica.status() == GlobalTable.Status.CREATING) {
@@ -391,13 +392,13 @@ public final class GlobalChanges {
     }
 
     /** Asks a peer for a change, and goes on with its table. A failure leaves the outcome open. */
-    private void ask(Replica peer, RemoteCall.Control call, Consumer<TableDescriptor> then) {
+    private void ask(Replica remote, RemoteCall.Control call, Consumer<TableDescriptor> then) {
         if (context.featureLevel() < FeatureLevel.FAILBACK) {
-            send(peer, call, then);
+            send(remote, call, then);
             return;
         }
         long highest = 0;
-        for (RemoteAnswer.Description description : told.values()) {
+        for (RemoteAnswer.Description description : descriptions.values()) {
             if (description instanceof RemoteAnswer.Replica replica) {
                 highest =
                         Math.max(
@@ -409,13 +410,13 @@ public final class GlobalChanges {
         ControlPlane.call(
                 context,
                 request(new ReplicaChange.StoreIntent(highest + 1, LinkCodec.digestOf(call))),
-                _ -> send(peer, call, then));
+                _ -> send(remote, call, then));
     }
 
-    private void send(Replica peer, RemoteCall.Control call, Consumer<TableDescriptor> then) {
-        context.peers()
+    private void send(Replica remote, RemoteCall.Control call, Consumer<TableDescriptor> then) {
+        context.remoteRegions()
                 .call(
-                        peer.region(),
+                        remote.region(),
                         call,
                         description -> {
                             if (!(description instanceof RemoteAnswer.Replica replica)) {
@@ -423,7 +424,7 @@ public final class GlobalChanges {
                             }
                             then.accept(replica.table());
                         },
-                        error -> failUnlessAlone(error, error));
+                        error -> failOrFallBack(error, error));
     }
 
     private void change(ReplicaChange change) {
@@ -431,7 +432,7 @@ public final class GlobalChanges {
     }
 
     /** The change has been made in another region, so it succeeds also if it is noted later. */
-    private void note(ReplicaChange change) {
+    private void recordLocally(ReplicaChange change) {
         ControlPlane.ask(
                 context, request(change), answer, _ -> answer.accept(table, TableContents.NONE));
     }

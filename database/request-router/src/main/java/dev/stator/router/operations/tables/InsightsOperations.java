@@ -29,20 +29,20 @@ public final class InsightsOperations {
             DescribeContributorInsightsRequest request, OperationContext context) {
         find(
                 context,
-                bind(context, request.tableName(), request.indexName()),
+                authorize(context, request.tableName(), request.indexName()),
                 table -> context.answer(described(table, request.indexName())));
     }
 
-    private static TableReference bind(
+    private static TableReference authorize(
             OperationContext context, String given, Optional<String> indexName) {
         TableReference table = TableReference.parse(given);
-        context.bind(table.orIndex(indexName));
+        context.authorize(table.orIndex(indexName));
         return table;
     }
 
     private static void find(
             OperationContext context, TableReference table, Consumer<TableDescriptor> then) {
-        table.checkControl(context);
+        table.checkControlAccess(context);
         ControlPlane.find(context, table.name(), then, context::fail);
     }
 
@@ -83,7 +83,7 @@ public final class InsightsOperations {
     public static void update(UpdateContributorInsightsRequest request, OperationContext context) {
         find(
                 context,
-                bind(context, request.tableName(), request.indexName()),
+                authorize(context, request.tableName(), request.indexName()),
                 table -> {
                     ContributorInsightsResponse present = described(table, request.indexName());
                     if (request.mode().isEmpty() && present.mode().isEmpty()) {
@@ -110,7 +110,7 @@ public final class InsightsOperations {
     }
 
     public static void list(ListContributorInsightsRequest request, OperationContext context) {
-        context.bind(IamResource.Wildcard.ALL);
+        context.authorize(IamResource.Wildcard.ALL);
         String after = request.nextToken().orElse("");
         int limit = request.maxResults();
         if (request.tableName().isPresent()) {

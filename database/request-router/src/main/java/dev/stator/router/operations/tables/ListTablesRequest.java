@@ -41,7 +41,7 @@ public record ListTablesRequest(Optional<String> exclusiveStartTableName, int li
 
     @Override
     public void start(OperationContext context) {
-        context.bind(IamResource.Wildcard.TABLES);
+        context.authorize(IamResource.Wildcard.TABLES);
         context.callAdmin(
                 new AdminRequest.ListTables(context.accountId(), exclusiveStartTableName, limit),
                 response -> {

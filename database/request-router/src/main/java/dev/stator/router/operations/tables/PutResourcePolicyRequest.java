@@ -51,7 +51,7 @@ public record PutResourcePolicyRequest(
 
     @Override
     public void start(OperationContext context) {
-        ResourceArns.Resource resource = ResourcePolicies.resource(resourceArn, context);
+        ResourceArns.TableOrStream resource = ResourcePolicies.resource(resourceArn, context);
         String document = ResourcePolicies.checked(wanted(resource, context), context);
         if (document.length() > Math.max(GROWN_LENGTH_MAX, policy.text().length())) {
             throw Refusal.invalid(
@@ -71,7 +71,7 @@ public record PutResourcePolicyRequest(
                 });
     }
 
-    private PolicyDocument wanted(ResourceArns.Resource resource, OperationContext context) {
+    private PolicyDocument wanted(ResourceArns.TableOrStream resource, OperationContext context) {
         if (restoredFrom.isPresent()) {
             var to =
                     new RestoredPolicies.Name(
@@ -84,7 +84,8 @@ public record PutResourcePolicyRequest(
         return policy;
     }
 
-    private void put(ResourceArns.Resource resource, String document, OperationContext context) {
+    private void put(
+            ResourceArns.TableOrStream resource, String document, OperationContext context) {
         ResourcePolicies.call(
                 context,
                 ResourcePolicies.changing(resource, Optional.of(document), expectedRevisionId),

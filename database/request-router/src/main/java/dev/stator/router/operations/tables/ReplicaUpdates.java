@@ -65,12 +65,12 @@ public final class ReplicaUpdates {
     /**
      * Binds what an update needs besides UpdateTable (developer guide, "Global tables security").
      */
-    static void bind(ReplicaUpdate update, String name, OperationContext context) {
+    static void authorize(ReplicaUpdate update, String name, OperationContext context) {
         IamResource.Replica replica =
                 new IamResource.Replica(
                         update.region(), name, update.kind() == ReplicaUpdate.Kind.CREATE);
         Consumer<IamAction> inItsRegion =
-                action -> ControlPlane.bindReplica(context, action, replica);
+                action -> ControlPlane.authorizeReplica(context, action, replica);
         switch (update.kind()) {
             case CREATE -> {
                 inItsRegion.accept(Operation.CREATE_TABLE.action());
@@ -82,7 +82,8 @@ public final class ReplicaUpdates {
                 inItsRegion.accept(IamAction.DELETE_TABLE_REPLICA);
             }
             case DISASSOCIATE ->
-                    context.bind(IamAction.DISASSOCIATE_TABLE_REPLICA, TableReference.named(name));
+                    context.authorize(
+                            IamAction.DISASSOCIATE_TABLE_REPLICA, TableReference.named(name));
             case UPDATE -> {}
         }
     }
@@ -116,7 +117,7 @@ public final class ReplicaUpdates {
 
     /** Checks that the operator lets the caller's account have replicas in a region. */
     public static void checkConfigured(String region, OperationContext context) {
-        List<String> regions = context.peers().regionsOf(context.accountId());
+        List<String> regions = context.remoteRegions().regionsOf(context.accountId());
         if (regions.isEmpty()) {
             throw Refusal.invalid(
                     "ReplicaUpdates needs other regions, and "

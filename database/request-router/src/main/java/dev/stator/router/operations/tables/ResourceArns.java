@@ -22,19 +22,19 @@ final class ResourceArns {
     private ResourceArns() {}
 
     /** A table, or one of its streams. */
-    record Resource(TableReference table, Optional<StreamName> stream) {
-        void bind(OperationContext context, RequestKeys keys) {
-            context.bind(
+    record TableOrStream(TableReference table, Optional<StreamName> stream) {
+        void authorize(OperationContext context, RequestKeys keys) {
+            context.authorize(
                     context.operation().action(),
                     stream.isPresent()
-                            ? new IamResource.OfTable(
+                            ? new IamResource.SubResource(
                                     table, IamResource.Kind.STREAM, stream.get().label())
                             : table,
                     keys);
         }
     }
 
-    static Resource parse(String arn) {
+    static TableOrStream parse(String arn) {
         if (!arn.startsWith("arn:")) {
             throw Refusal.invalid("ARNs must start with 'arn:': " + arn);
         }
@@ -44,7 +44,7 @@ final class ResourceArns {
         }
         int below = arn.indexOf('/', table + TABLE.length());
         if (below < 0) {
-            return new Resource(table(arn, arn), Optional.empty());
+            return new TableOrStream(table(arn, arn), Optional.empty());
         }
         if (arn.startsWith("/index/", below)) {
             throw Refusal.invalid(
@@ -54,7 +54,7 @@ final class ResourceArns {
         }
         if (arn.startsWith(STREAM, below)) {
             TableReference owner = table(arn.substring(0, below), arn);
-            return new Resource(
+            return new TableOrStream(
                     owner,
                     Optional.of(
                             new StreamName(owner.name(), arn.substring(below + STREAM.length()))));

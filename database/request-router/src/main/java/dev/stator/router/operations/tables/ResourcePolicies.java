@@ -10,7 +10,7 @@ import dev.stator.router.operations.context.ControlPlane;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.RequestKeys;
 import dev.stator.router.operations.context.TableReference;
-import dev.stator.router.operations.tables.ResourceArns.Resource;
+import dev.stator.router.operations.tables.ResourceArns.TableOrStream;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -25,9 +25,9 @@ final class ResourcePolicies {
      * Binds and returns the table or stream that a request is about. Only its owner may know of the
      * policy.
      */
-    static Resource resource(String resourceArn, OperationContext context) {
-        Resource resource = ResourceArns.parse(resourceArn);
-        resource.bind(context, RequestKeys.NONE);
+    static TableOrStream resource(String resourceArn, OperationContext context) {
+        TableOrStream resource = ResourceArns.parse(resourceArn);
+        resource.authorize(context, RequestKeys.NONE);
         TableReference reference = resource.table();
         if (!reference.isOfRegion(context) || !reference.hasPartitionOfRegion()) {
             throw Refusal.invalid("Invalid resource Arn: " + resourceArn);
@@ -40,7 +40,7 @@ final class ResourcePolicies {
         return resource;
     }
 
-    static AdminRequest describing(Resource resource) {
+    static AdminRequest describing(TableOrStream resource) {
         String account = resource.table().accountId();
         return resource.stream()
                 .<AdminRequest>map(stream -> new AdminRequest.DescribeStreamPolicy(account, stream))
@@ -49,7 +49,7 @@ final class ResourcePolicies {
 
     /** Returns the request that sets a policy, or deletes the present one where none is given. */
     static AdminRequest changing(
-            Resource resource, Optional<String> policy, Optional<String> expectedRevisionId) {
+            TableOrStream resource, Optional<String> policy, Optional<String> expectedRevisionId) {
         String account = resource.table().accountId();
         return resource.stream()
                 .<AdminRequest>map(stream ->

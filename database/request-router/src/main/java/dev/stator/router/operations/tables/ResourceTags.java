@@ -9,7 +9,7 @@ import dev.stator.protocol.tables.TableChange;
 import dev.stator.router.operations.context.ControlPlane;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.RequestKeys;
-import dev.stator.router.operations.tables.ResourceArns.Resource;
+import dev.stator.router.operations.tables.ResourceArns.TableOrStream;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 
@@ -17,14 +17,14 @@ import java.util.function.Consumer;
 final class ResourceTags {
     private final OperationContext context;
     private final String arn;
-    private final Resource resource;
+    private final TableOrStream resource;
 
     /** Binds the resource, and refuses an ARN that names nothing within the caller's reach. */
     ResourceTags(OperationContext context, String arn, RequestKeys keys) {
         this.context = context;
         this.arn = arn;
         resource = ResourceArns.parse(arn);
-        resource.bind(context, keys);
+        resource.authorize(context, keys);
         resource.table().checkAccount(context);
         if (!resource.table().isOfRegion(context) || !resource.table().hasPartitionOfRegion()) {
             throw ResourceArns.malformed(arn);

@@ -68,14 +68,16 @@ public final class UpdateTableOperation {
     }
 
     /** What asks for nothing counts for nothing. */
-    private static ThroughputSettings withoutEmpty(ThroughputSettings asked) {
+    private static ThroughputSettings withoutEmpty(ThroughputSettings requested) {
         return new ThroughputSettings(
-                asked.provisioned(),
-                asked.onDemand()
+                requested.provisioned(),
+                requested
+                        .onDemand()
                         .filter(limits ->
                                 limits.maxReadRequestUnits().isPresent()
                                         || limits.maxWriteRequestUnits().isPresent()),
-                asked.warm()
+                requested
+                        .warm()
                         .filter(units ->
                                 units.readUnitsPerSecond().isPresent()
                                         || units.writeUnitsPerSecond().isPresent()));
@@ -88,7 +90,7 @@ public final class UpdateTableOperation {
         }
         UpdateTableOperation operation = new UpdateTableOperation(request, context);
         TableChange change = operation.change();
-        String name = ControlPlane.bindTable(context, request.tableName());
+        String name = ControlPlane.authorizeTable(context, request.tableName());
         Optional<Consumer<TableDescriptor>> check = operation.checkOfTable(change);
         if (check.isPresent()) {
             ControlPlane.call(
@@ -127,8 +129,9 @@ public final class UpdateTableOperation {
                     TableDescriptions descriptions = TableDescriptions.at(context);
                     context.answer(
                             new UpdateTableResponse(
-                                    change instanceof TableChange.WarmCapacity warmth
-                                            ? descriptions.describeWarming(table, contents, warmth)
+                                    change instanceof TableChange.WarmCapacity warmCapacity
+                                            ? descriptions.describeWarming(
+                                                    table, contents, warmCapacity)
                                             : descriptions.describe(table, contents)));
                 });
     }
@@ -139,7 +142,7 @@ public final class UpdateTableOperation {
     }
 
     private void changeReplicas() {
-        if (concerns() > 0
+        if (changeKinds() > 0
                 || request.globalSecondaryIndexUpdates().isPresent()
                 || request.vectorIndexUpdates().isPresent()) {
             throw Refusal.invalid(
@@ -147,8 +150,8 @@ public final class UpdateTableOperation {
         }
         List<ReplicaUpdate> updates = request.replicaUpdates();
         ReplicaUpdates.check(updates, request.otherMembers());
-        String name = ControlPlane.bindTable(context, request.tableName());
-        ReplicaUpdates.bind(updates.getFirst(), name, context);
+        String name = ControlPlane.authorizeTable(context, request.tableName());
+        ReplicaUpdates.authorize(updates.getFirst(), name, context);
         GlobalChanges.updateReplicas(
                 context,
                 name,
@@ -174,8 +177,8 @@ public final class UpdateTableOperation {
         if (options.stream().isPresent()) {
             return new TableChange.StreamSetting(options.stream().get().streamViewType());
         }
-        if (warms()) {
-            return warmth();
+        if (changesWarm()) {
+            return warmChange();
         }
         if (options.sse().isPresent()) {
             return EncryptionRules.change(options.sse().get(), context);
@@ -204,7 +207,7 @@ public final class UpdateTableOperation {
         if (options.stream().isPresent()) {
             throw streamAndIndex();
         }
-        if (concerns() > count(request.billingMode())) {
+        if (changeKinds() > count(request.billingMode())) {
             throw notAlone("VectorIndexUpdates");
         }
         checkBillingMode();
@@ -221,7 +224,7 @@ public final class UpdateTableOperation {
                 request.otherMembers().stream()
                         .filter(member -> !member.equals(UpdateTableRequest.RECOVERED))
                         .toList();
-        if (concerns() == 0
+        if (changeKinds() == 0
                 && request.vectorIndexUpdates().isEmpty()
                 && OF_REPLICAS.containsAll(others)) {
             throw nothingToChange();
@@ -244,7 +247,7 @@ public final class UpdateTableOperation {
     private void checkComposition() {
         request.globalSecondaryIndexUpdates()
                 .ifPresent(list -> IndexRules.checkNotEmpty(list, "GlobalSecondaryIndexUpdates"));
-        if (concerns() == 1) {
+        if (changeKinds() == 1) {
             return;
         }
         boolean createsIndex =
@@ -256,18 +259,18 @@ public final class UpdateTableOperation {
         } else if (!options.immediate().isEmpty()) {
             throw notAlone(options.immediate().keySet().iterator().next() + " modification");
         } else if (throughput.onDemand().isPresent()
-                && (warms() || options.stream().isPresent() || !indexUpdates.isEmpty())) {
+                && (changesWarm() || options.stream().isPresent() || !indexUpdates.isEmpty())) {
             throw Refusal.invalid(
                     "OnDemandThroughput can only be combined with BillingMode in an UpdateTable"
                             + " request");
         } else if (options.stream().isPresent() && isOnlineIndexChange()) {
             throw streamAndIndex();
-        } else if (warms() && isOnlineIndexChange()) {
+        } else if (changesWarm() && isOnlineIndexChange()) {
             throw Refusal.invalid(
                     (createsIndex ? "Create" : "Delete")
                             + " global secondary index cannot be specified when updating"
                             + " WarmThroughput");
-        } else if (warms()) {
+        } else if (changesWarm()) {
             throw notAlone("WarmThroughput");
         } else if (options.stream().isPresent()
                 && (!indexUpdates.isEmpty()
@@ -278,15 +281,15 @@ public final class UpdateTableOperation {
     }
 
     /** How many things are to be changed. */
-    private int concerns() {
+    private int changeKinds() {
         return count(options.sse())
                 + count(options.stream())
                 + count(options.tableClass())
                 + options.immediate().size()
                 + count(throughput.onDemand())
-                + (warms() ? 1 : 0)
+                + (changesWarm() ? 1 : 0)
                 + (changesIops() ? 1 : 0)
-                + (indexUpdates.stream().allMatch(UpdateTableOperation::warms) ? 0 : 1);
+                + (indexUpdates.stream().allMatch(UpdateTableOperation::changesWarm) ? 0 : 1);
     }
 
     private static int count(Optional<?> member) {
@@ -301,16 +304,16 @@ public final class UpdateTableOperation {
         return indexUpdates.stream().anyMatch(update -> update.update().isEmpty());
     }
 
-    private boolean warms() {
+    private boolean changesWarm() {
         return throughput.warm().isPresent()
-                || indexUpdates.stream().anyMatch(UpdateTableOperation::warms);
+                || indexUpdates.stream().anyMatch(UpdateTableOperation::changesWarm);
     }
 
-    private static boolean warms(GlobalSecondaryIndexUpdate update) {
+    private static boolean changesWarm(GlobalSecondaryIndexUpdate update) {
         return update.update().filter(index -> index.throughput().warm().isPresent()).isPresent();
     }
 
-    private TableChange warmth() {
+    private TableChange warmChange() {
         SequencedMap<String, ProvisionedThroughput> indexes = new LinkedHashMap<>();
         for (GlobalSecondaryIndexUpdate.Update update : throughputUpdates()) {
             indexes.put(
@@ -322,23 +325,23 @@ public final class UpdateTableOperation {
         return new TableChange.WarmCapacity(
                 throughput
                         .warm()
-                        .map(asked -> warm(asked, " for table"))
+                        .map(requested -> warm(requested, " for table"))
                         .orElse(ProvisionedThroughput.NONE),
                 indexes);
     }
 
-    private static ProvisionedThroughput warm(WarmThroughput asked, String of) {
+    private static ProvisionedThroughput warm(WarmThroughput requested, String of) {
         return new ProvisionedThroughput(
-                warm(asked.readUnitsPerSecond(), "ReadUnitsPerSecond" + of),
-                warm(asked.writeUnitsPerSecond(), "WriteUnitsPerSecond" + of));
+                warm(requested.readUnitsPerSecond(), "ReadUnitsPerSecond" + of),
+                warm(requested.writeUnitsPerSecond(), "WriteUnitsPerSecond" + of));
     }
 
     /** The units; 0 where none are asked for, as nothing that is warm has none. */
-    private static long warm(OptionalLong asked, String what) {
-        if (asked.isPresent() && asked.getAsLong() < 1) {
-            throw ThroughputRules.colder(what);
+    private static long warm(OptionalLong requested, String what) {
+        if (requested.isPresent() && requested.getAsLong() < 1) {
+            throw ThroughputRules.warmDecreased(what);
         }
-        return asked.orElse(0);
+        return requested.orElse(0);
     }
 
     private boolean changesIops() {
@@ -403,7 +406,7 @@ public final class UpdateTableOperation {
                         "Only one global secondary index action is allowed per"
                                 + " GlobalSecondaryIndexUpdate object");
             }
-            update.update().ifPresent(UpdateTableOperation::checkWarms);
+            update.update().ifPresent(UpdateTableOperation::checkWarmNotEmpty);
             if (!names.add(name)) {
                 throw Refusal.invalid(
                         "Only one global secondary index update per index is allowed"
@@ -437,15 +440,15 @@ public final class UpdateTableOperation {
                         .orElse(new TableChange.DropIndex(online.delete().orElse(""))));
     }
 
-    private static void checkWarms(GlobalSecondaryIndexUpdate.Update update) {
-        boolean warmsNothing =
+    private static void checkWarmNotEmpty(GlobalSecondaryIndexUpdate.Update update) {
+        boolean isEmpty =
                 update.throughput()
                         .warm()
-                        .filter(asked ->
-                                asked.readUnitsPerSecond().isEmpty()
-                                        && asked.writeUnitsPerSecond().isEmpty())
+                        .filter(requested ->
+                                requested.readUnitsPerSecond().isEmpty()
+                                        && requested.writeUnitsPerSecond().isEmpty())
                         .isPresent();
-        if (warmsNothing) {
+        if (isEmpty) {
             throw Refusal.invalid(
                     "WarmThroughput must have at least one of ReadUnitsPerSecond or"
                             + " WriteUnitsPerSecond specified for index: "
@@ -465,7 +468,7 @@ public final class UpdateTableOperation {
                     update.indexName(),
                     update.throughput()
                             .onDemand()
-                            .map(asked -> limits(asked, of))
+                            .map(requested -> limits(requested, of))
                             .orElse(ThroughputLimits.NONE));
         }
         return limits.isEmpty()
@@ -492,9 +495,9 @@ public final class UpdateTableOperation {
     private TableChange.IndexChange addIndex(GlobalSecondaryIndex index) {
         SequencedMap<String, ScalarType> types =
                 TableConversion.definitions(request.attributeDefinitions().orElseThrow());
-        Throughput asked = ThroughputRules.ofAddedIndex(index.indexName(), index.throughput());
+        Throughput requested = ThroughputRules.ofAddedIndex(index.indexName(), index.throughput());
         return new TableChange.AddIndex(
-                TableConversion.globalIndex(index, types, SecondaryIndex.State.ACTIVE, asked),
+                TableConversion.globalIndex(index, types, SecondaryIndex.State.ACTIVE, requested),
                 types);
     }
 
@@ -518,7 +521,7 @@ public final class UpdateTableOperation {
         return new TableChange.Capacity(
                 request.billingMode(),
                 throughput.provisioned(),
-                throughput.onDemand().map(asked -> limits(asked, ThroughputRules.OF_TABLE)),
+                throughput.onDemand().map(requested -> limits(requested, ThroughputRules.OF_TABLE)),
                 indexThroughputs());
     }
 
@@ -535,17 +538,17 @@ public final class UpdateTableOperation {
         return indexes;
     }
 
-    private static ThroughputLimits limits(OnDemandThroughput asked, String of) {
+    private static ThroughputLimits limits(OnDemandThroughput requested, String of) {
         return new ThroughputLimits(
-                limit(asked.maxReadRequestUnits(), "MaxReadRequestUnits", of),
-                limit(asked.maxWriteRequestUnits(), "MaxWriteRequestUnits", of));
+                limit(requested.maxReadRequestUnits(), "MaxReadRequestUnits", of),
+                limit(requested.maxWriteRequestUnits(), "MaxWriteRequestUnits", of));
     }
 
-    private static @Nullable Long limit(OptionalLong asked, String member, String of) {
-        if (asked.isEmpty()) {
+    private static @Nullable Long limit(OptionalLong requested, String member, String of) {
+        if (requested.isEmpty()) {
             return null;
         }
-        long limit = asked.getAsLong();
+        long limit = requested.getAsLong();
         if (limit < 1 && limit != TableChanges.NO_LIMIT) {
             throw ThroughputRules.limitOutOfRange(member, of);
         }

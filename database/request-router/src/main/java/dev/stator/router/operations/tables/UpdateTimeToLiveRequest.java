@@ -24,7 +24,7 @@ public record UpdateTimeToLiveRequest(String tableName, boolean enabled, String 
 
     @Override
     public void start(OperationContext context) {
-        String name = ControlPlane.bindTable(context, tableName);
+        String name = ControlPlane.authorizeTable(context, tableName);
         GlobalChanges.update(
                 context,
                 name,

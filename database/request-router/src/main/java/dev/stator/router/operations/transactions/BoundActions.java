@@ -27,7 +27,7 @@ public final class BoundActions<A> {
     private final List<CancellationReason> reasons = new ArrayList<>();
     private final Map<TableId, Set<PlacementKey>> keysByTable = new HashMap<>();
     private boolean isCanceled;
-    private boolean repeatsItem;
+    private boolean hasDuplicateItem;
 
     /**
      * Adds the next one.
@@ -48,15 +48,15 @@ public final class BoundActions<A> {
         }
         reasons.add(CancellationReason.NONE);
         actions.add(action);
-        repeatsItem |=
+        hasDuplicateItem |=
                 !keysByTable
                         .computeIfAbsent(table.id(), id -> new HashSet<>())
                         .add(keyOf.apply(action));
     }
 
     /** To be asked when all were added. */
-    void refuseIfAny() {
-        if (repeatsItem) {
+    void check() {
+        if (hasDuplicateItem) {
             throw ApiException.validation(Messages.ONE_OPERATION_PER_ITEM);
         }
         if (isCanceled) {
@@ -65,11 +65,11 @@ public final class BoundActions<A> {
     }
 
     /** The same for statements, where it counts more that an action is not allowed. */
-    public void refuseCanceledFirst() {
+    public void checkCanceledFirst() {
         if (isCanceled) {
             throw new ApiException(Cancellation.of(reasons));
         }
-        refuseIfAny();
+        check();
     }
 
     /** The actions in their order. */

@@ -12,18 +12,18 @@ import java.util.Optional;
  * One action of a write transaction, bound to its table: the table was found, and key, item and
  * expressions are such that the action can be tried.
  *
- * @param keyed the key attributes, perhaps among others
+ * @param keyOrItem the key attributes, perhaps among others
  * @param change empty for an action that only checks its condition
  * @param itemOnFailure whether the item is wanted back when the condition does not hold
  */
 public record BoundWrite(
         TableReference reference,
         TableDescriptor table,
-        Item keyed,
+        Item keyOrItem,
         Optional<Change> change,
         Optional<Condition> condition,
         boolean itemOnFailure) {
     public PlacementKey key() {
-        return table.key().placementKey(keyed);
+        return table.key().placementKey(keyOrItem);
     }
 }

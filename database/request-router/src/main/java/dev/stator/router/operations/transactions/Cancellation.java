@@ -36,18 +36,18 @@ public final class Cancellation {
      * @param reasons one for each action, in their order
      */
     public static ApiError of(List<CancellationReason> reasons) {
-        List<CancellationReason> told = told(reasons);
+        List<CancellationReason> reported = reportedReasons(reasons);
         String codes =
-                told.stream()
+                reported.stream()
                         .map(reason -> reason.code().word())
                         .collect(Collectors.joining(", ", "[", "]"));
         return new ApiError.TransactionCanceled(
                 "Transaction cancelled, please refer cancellation reasons for specific reasons "
                         + codes,
-                told);
+                reported);
     }
 
-    private static List<CancellationReason> told(List<CancellationReason> reasons) {
+    private static List<CancellationReason> reportedReasons(List<CancellationReason> reasons) {
         for (int i = 0; i < reasons.size(); i++) {
             if (reasons.get(i).code() == Code.VALIDATION_ERROR) {
                 List<CancellationReason> first = new ArrayList<>();

@@ -51,7 +51,7 @@ public final class TransactGetItemsOperation {
             operation.elements.add(operation.check(item));
         }
         for (Element element : operation.elements) {
-            context.bind(Operation.GET_ITEM.action(), element.reference(), element);
+            context.authorize(Operation.GET_ITEM.action(), element.reference(), element);
         }
         TransactedTables.find(
                 context,
@@ -83,7 +83,7 @@ public final class TransactGetItemsOperation {
             TableDescriptor table = tables.get(i);
             bound.add(table, () -> bind(element, table), BoundRead::placementKey);
         }
-        bound.refuseIfAny();
+        bound.check();
         TransactedReads.run(
                 context,
                 bound.actions(),

@@ -65,7 +65,7 @@ public final class TransactWriteItemsOperation {
 
         @Override
         public ItemAccess access() {
-            return new ItemAccess(List.of(keyed()), capacity)
+            return new ItemAccess(List.of(keyOrItem()), capacity)
                     .updating(update.orElse(UpdateExpression.EMPTY))
                     .where(condition)
                     .returning(ReturnValue.NONE);
@@ -81,7 +81,7 @@ public final class TransactWriteItemsOperation {
         }
 
         /** Holds the key attributes, perhaps among others. */
-        Item keyed() {
+        Item keyOrItem() {
             return switch (action.change()) {
                 case TransactedChange.ConditionCheck(Item key) -> key;
                 case TransactedChange.Put(Item item) -> item;
@@ -97,7 +97,7 @@ public final class TransactWriteItemsOperation {
             operation.elements.add(operation.check(item));
         }
         for (Element element : operation.elements) {
-            ItemAccess.bindWrite(
+            ItemAccess.authorizeWrite(
                     context,
                     element.iamAction(),
                     element.reference(),
@@ -120,9 +120,9 @@ public final class TransactWriteItemsOperation {
                         : Optional.empty();
         ExpressionForm form = new ExpressionForm();
         if (updateExpression.isPresent()) {
-            form.valued("UpdateExpression", updateExpression);
+            form.expressionWithValues("UpdateExpression", updateExpression);
         }
-        form.valued("ConditionExpression", action.condition().expression())
+        form.expressionWithValues("ConditionExpression", action.condition().expression())
                 .check(action.expressionAttributes());
         ExpressionContext placeholders =
                 Placeholders.of(action.expressionAttributes()).reportingSizes();
@@ -143,7 +143,7 @@ public final class TransactWriteItemsOperation {
 
     /** What counts is what was sent, not what is there. */
     private static long payloadBytes(Element element) {
-        return ItemSize.of(element.keyed())
+        return ItemSize.of(element.keyOrItem())
                 + element.update().map(PayloadSize::of).orElse(0L)
                 + element.condition().map(PayloadSize::of).orElse(0L);
     }
@@ -162,10 +162,10 @@ public final class TransactWriteItemsOperation {
             TableDescriptor table = tables.get(i);
             bound.add(table, () -> bind(element, table), BoundWrite::key);
         }
-        bound.refuseIfAny();
+        bound.check();
         TransactedWrites.run(
                 context,
-                new TransactedWrites.Asked(
+                new TransactedWrites.Input(
                         bound.actions(),
                         request.clientRequestToken(),
                         request.returnConsumedCapacity(),
@@ -178,7 +178,7 @@ public final class TransactWriteItemsOperation {
 
     /** These are refused before the transaction begins, all others cancel it. */
     private static void refuseEmptyKeys(Element element, TableDescriptor table) {
-        table.key().refuseEmpty(element.keyed());
+        table.key().refuseEmpty(element.keyOrItem());
         if (element.action().change() instanceof TransactedChange.Put(Item item)) {
             IndexKeyRules.refuseEmpty(table, item);
         }
@@ -191,7 +191,7 @@ public final class TransactWriteItemsOperation {
         return new BoundWrite(
                 element.reference(),
                 table,
-                element.keyed(),
+                element.keyOrItem(),
                 change,
                 element.condition(),
                 element.action().condition().returnValuesOnFailure()

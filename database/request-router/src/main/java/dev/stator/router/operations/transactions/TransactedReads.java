@@ -45,11 +45,11 @@ public final class TransactedReads {
      *
      * @param items in the order of the reads; empty where there is none
      */
-    public record Done(List<Optional<Item>> items, List<ConsumedCapacity> consumedCapacity) {}
+    public record Result(List<Optional<Item>> items, List<ConsumedCapacity> consumedCapacity) {}
 
     /** Goes on when all was read. */
     public interface Continuation {
-        void accept(Done done);
+        void accept(Result done);
     }
 
     /**
@@ -64,17 +64,17 @@ public final class TransactedReads {
             Continuation then) {
         TransactedReads transaction =
                 new TransactedReads(context, reads, returnConsumedCapacity, then);
-        List<ReadTransaction.Read> asked = new ArrayList<>();
+        List<ReadTransaction.Read> requested = new ArrayList<>();
         for (BoundRead read : reads) {
-            asked.add(
+            requested.add(
                     new ReadTransaction.Read(read.table(), read.placementKey(), read.projection()));
         }
-        context.read(new ReadTransaction(asked), transaction::ended);
+        context.read(new ReadTransaction(requested), transaction::ended);
     }
 
     private void ended(ReadOutcome outcome) {
         switch (outcome) {
-            case ReadOutcome.Read(List<ReadOutcome.Got> items) -> answer(items);
+            case ReadOutcome.Succeeded(List<ReadOutcome.ItemResult> items) -> answer(items);
             case ReadOutcome.Canceled(List<Boolean> conflicts) ->
                     context.fail(
                             Cancellation.of(
@@ -97,12 +97,12 @@ public final class TransactedReads {
                 .orElse(CancellationReason.NONE);
     }
 
-    private void answer(List<ReadOutcome.Got> got) {
+    private void answer(List<ReadOutcome.ItemResult> got) {
         List<Optional<Item>> items = new ArrayList<>();
         CapacityByTable consumed = new CapacityByTable();
         long bytes = 0;
         for (int i = 0; i < got.size(); i++) {
-            ReadOutcome.Got read = got.get(i);
+            ReadOutcome.ItemResult read = got.get(i);
             items.add(read.item());
             bytes += read.sizeBytes();
             consumed.add(
@@ -112,7 +112,7 @@ public final class TransactedReads {
         if (bytes > MAX_BYTES) {
             context.fail(new ApiError.Validation(Messages.TRANSACTED_READS_TOO_LARGE));
         } else {
-            then.accept(new Done(items, consumed.report(returnConsumedCapacity)));
+            then.accept(new Result(items, consumed.report(returnConsumedCapacity)));
         }
     }
 }

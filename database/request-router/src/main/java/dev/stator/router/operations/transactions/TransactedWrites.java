@@ -18,7 +18,7 @@ import dev.stator.router.operations.capacity.CollectionMetrics;
 import dev.stator.router.operations.capacity.WriteCost;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.transactions.WriteOutcome;
-import dev.stator.router.transactions.WriteOutcome.Answer;
+import dev.stator.router.transactions.WriteOutcome.Vote;
 import dev.stator.router.transactions.WriteTransaction;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,15 +33,15 @@ import java.util.SequencedMap;
  */
 public final class TransactedWrites {
     private final OperationContext context;
-    private final Asked asked;
+    private final Input input;
     private final Continuation then;
 
     /** One for each write. */
     private final List<WriteCost> costs = new ArrayList<>();
 
-    private TransactedWrites(OperationContext context, Asked asked, Continuation then) {
+    private TransactedWrites(OperationContext context, Input input, Continuation then) {
         this.context = context;
-        this.asked = asked;
+        this.input = input;
         this.then = then;
     }
 
@@ -51,32 +51,32 @@ public final class TransactedWrites {
      * @param writes of distinct items
      * @param token names the request, so that it is not done twice
      */
-    public record Asked(
+    public record Input(
             List<BoundWrite> writes,
             Optional<String> token,
             ReturnConsumedCapacity returnConsumedCapacity,
             ReturnItemCollectionMetrics returnItemCollectionMetrics) {}
 
     /** What the response says, by the names that the request gave to tables. */
-    public record Done(
+    public record Result(
             List<ConsumedCapacity> consumedCapacity,
             SequencedMap<String, List<ItemCollectionMetrics>> itemCollectionMetrics) {}
 
     /** Goes on when all was done. */
     public interface Continuation {
-        void accept(Done done);
+        void accept(Result done);
     }
 
     /** Writes; errors, a cancellation among them, end the operation. */
-    public static void run(OperationContext context, Asked asked, Continuation then) {
-        TransactedWrites transaction = new TransactedWrites(context, asked, then);
+    public static void run(OperationContext context, Input input, Continuation then) {
+        TransactedWrites transaction = new TransactedWrites(context, input, then);
         context.write(transaction.request(), transaction::ended);
     }
 
     private WriteTransaction request() {
         List<WriteTransaction.Write> writes = new ArrayList<>();
-        for (BoundWrite write : asked.writes()) {
-            WriteCost cost = WriteCost.of(context, write.table(), asked.returnConsumedCapacity());
+        for (BoundWrite write : input.writes()) {
+            WriteCost cost = WriteCost.of(context, write.table(), input.returnConsumedCapacity());
             costs.add(cost);
             writes.add(
                     new WriteTransaction.Write(
@@ -89,16 +89,16 @@ public final class TransactedWrites {
         }
         return new WriteTransaction(
                 writes,
-                asked.token().map(text -> new WriteTransaction.Token(context.accountId(), text)));
+                input.token().map(text -> new WriteTransaction.Token(context.accountId(), text)));
     }
 
     private void ended(WriteOutcome outcome) {
         switch (outcome) {
             case WriteOutcome.Committed(List<PartitionResponse.Written> written) ->
-                    then.accept(new Done(consumed(written), measured(written)));
-            case WriteOutcome.Repeated(List<WriteOutcome.Sizes> sizes) ->
-                    then.accept(new Done(consumedByRepeating(sizes), new LinkedHashMap<>()));
-            case WriteOutcome.Canceled(List<Answer> answers) ->
+                    then.accept(new Result(consumed(written), collectionMetrics(written)));
+            case WriteOutcome.AlreadyCommitted(List<WriteOutcome.ItemSizes> sizes) ->
+                    then.accept(new Result(consumedByRetry(sizes), new LinkedHashMap<>()));
+            case WriteOutcome.Canceled(List<Vote> answers) ->
                     context.fail(
                             Cancellation.of(
                                     answers.stream().map(TransactedWrites::reason).toList()));
@@ -116,16 +116,16 @@ public final class TransactedWrites {
         }
     }
 
-    private static CancellationReason reason(Answer answer) {
+    private static CancellationReason reason(Vote answer) {
         return switch (answer) {
-            case Answer.Fine() -> CancellationReason.NONE;
-            case Answer.ConditionFailed(var item) ->
+            case Vote.Accepted() -> CancellationReason.NONE;
+            case Vote.ConditionFailed(var item) ->
                     new CancellationReason(
                             Code.CONDITIONAL_CHECK_FAILED,
                             Optional.of(Messages.CONDITION_FAILED),
                             item);
-            case Answer.Conflict() -> Cancellation.CONFLICT;
-            case Answer.Refused(ApiError error) ->
+            case Vote.Conflict() -> Cancellation.CONFLICT;
+            case Vote.Refused(ApiError error) ->
                     CancellationReason.of(Cancellation.codeOf(error), error.message());
         };
     }
@@ -135,52 +135,55 @@ public final class TransactedWrites {
     private List<ConsumedCapacity> consumed(List<PartitionResponse.Written> written) {
         CapacityByTable consumed = new CapacityByTable();
         for (int i = 0; i < written.size(); i++) {
-            BoundWrite write = asked.writes().get(i);
-            ConsumedUnits charge =
+            BoundWrite write = input.writes().get(i);
+            ConsumedUnits consumedUnits =
                     costs.get(i)
-                            .charge(
+                            .consumedUnits(
                                     write.table(),
                                     write.change(),
                                     written.get(i),
                                     WriteKind.TRANSACTIONAL);
-            consumed.add(CapacityReport.of(write.reference(), charge));
+            consumed.add(CapacityReport.of(write.reference(), consumedUnits));
         }
-        return consumed.report(asked.returnConsumedCapacity());
+        return consumed.report(input.returnConsumedCapacity());
     }
 
     /** That it was done before is found by reading. */
-    private List<ConsumedCapacity> consumedByRepeating(List<WriteOutcome.Sizes> sizes) {
+    private List<ConsumedCapacity> consumedByRetry(List<WriteOutcome.ItemSizes> sizes) {
         CapacityByTable consumed = new CapacityByTable();
         for (int i = 0; i < sizes.size(); i++) {
-            ConsumedUnits charge =
+            ConsumedUnits consumedUnits =
                     ConsumedUnits.ofRetry(sizes.get(i).beforeBytes(), sizes.get(i).afterBytes());
-            consumed.add(CapacityReport.of(asked.writes().get(i).reference(), charge));
+            consumed.add(CapacityReport.of(input.writes().get(i).reference(), consumedUnits));
         }
-        return consumed.report(asked.returnConsumedCapacity());
+        return consumed.report(input.returnConsumedCapacity());
     }
 
     /** Tells of the item collections that were written to, each once, as its last write left it. */
-    private SequencedMap<String, List<ItemCollectionMetrics>> measured(
+    private SequencedMap<String, List<ItemCollectionMetrics>> collectionMetrics(
             List<PartitionResponse.Written> written) {
         SequencedMap<List<Object>, ItemCollectionMetrics> collections = new LinkedHashMap<>();
         for (int i = 0; i < written.size(); i++) {
-            BoundWrite write = asked.writes().get(i);
+            BoundWrite write = input.writes().get(i);
             if (write.change().isPresent() && !write.table().schema().localIndexes().isEmpty()) {
                 String name = write.table().key().partitionKey().name();
-                AttributeValue value = Objects.requireNonNull(write.keyed().get(name), name);
+                AttributeValue value = Objects.requireNonNull(write.keyOrItem().get(name), name);
                 collections.put(
                         List.of(write.reference().given(), value),
                         CollectionMetrics.of(
-                                write.table(), write.keyed(), written.get(i).collectionBytes()));
+                                write.table(),
+                                write.keyOrItem(),
+                                written.get(i).collectionBytes()));
             }
         }
-        SequencedMap<String, List<ItemCollectionMetrics>> measured = new LinkedHashMap<>();
-        if (asked.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE) {
+        SequencedMap<String, List<ItemCollectionMetrics>> collectionMetrics = new LinkedHashMap<>();
+        if (input.returnItemCollectionMetrics() == ReturnItemCollectionMetrics.SIZE) {
             collections.forEach((collection, metrics) ->
-                    measured.computeIfAbsent(
+                    collectionMetrics
+                            .computeIfAbsent(
                                     (String) collection.getFirst(), given -> new ArrayList<>())
                             .add(metrics));
         }
-        return measured;
+        return collectionMetrics;
     }
 }

@@ -64,7 +64,7 @@ class RemovedKeysTest {
                 new RemovedPage(
                         List.of(), List.of(), Optional.empty(), theirRound, keeping.contains("b"));
 
-        assertThat(new RemovedKeys(removal, page).judge(of(theirs), of(ours)))
+        assertThat(new RemovedKeys(removal, page).evaluate(of(theirs), of(ours)))
                 .isEqualTo(Optional.ofNullable(expected));
     }
 }

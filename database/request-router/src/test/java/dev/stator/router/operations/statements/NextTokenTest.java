@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class NextTokenTest {
     private static final long BINDING =
-            NextToken.binding("SELECT * FROM t", List.of(value("x"), value(1)));
+            NextToken.statementHash("SELECT * FROM t", List.of(value("x"), value(1)));
     private static final NextToken TOKEN = new NextToken(3, Optional.of(item("a", "k", "b", 7)));
     private static final String GOLDEN = "AXiALW9pqUUeAwECAWEBAWsBYgIO";
 
@@ -37,6 +37,7 @@ class NextTokenTest {
         }
         assertThatThrownBy(() -> NextToken.decode(TOKEN.encode(BINDING), BINDING + 1))
                 .hasMessage("NextToken does not match request");
-        assertThat(BINDING).isNotEqualTo(NextToken.binding("SELECT * FROM t", List.of(value("x"))));
+        assertThat(BINDING)
+                .isNotEqualTo(NextToken.statementHash("SELECT * FROM t", List.of(value("x"))));
     }
 }

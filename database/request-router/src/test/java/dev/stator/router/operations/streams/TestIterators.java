@@ -10,7 +10,7 @@ public final class TestIterators {
     public static String at(StreamName stream, StreamShardName shard, long lsn) {
         return new StreamShardIterator(
                         stream,
-                        new StreamShardIterator.Place(shard.groupId(), lsn, Long.MAX_VALUE),
+                        new StreamShardIterator.Position(shard.groupId(), lsn, Long.MAX_VALUE),
                         new SequenceNumbers(shard, SequenceNumbers.ALWAYS),
                         StreamShardIterator.EXACT,
                         0)

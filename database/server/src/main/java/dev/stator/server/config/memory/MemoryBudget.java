@@ -2,7 +2,7 @@ package dev.stator.server.config.memory;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.stator.replication.Limits;
-import dev.stator.server.config.Variable;
+import dev.stator.server.config.EnvironmentVariable;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +22,14 @@ import org.jspecify.annotations.Nullable;
  * @param heapBytes the most that the heap grows to
  * @param nodes of the process, which divide the shares of a node among them
  * @param hasFunctions whether the process delivers records to functions
- * @param hasPeers whether the process replicates tables to other regions
+ * @param hasRemoteRegions whether the process replicates tables to other regions
  */
 public record MemoryBudget(
-        long totalBytes, long heapBytes, int nodes, boolean hasFunctions, boolean hasPeers) {
+        long totalBytes,
+        long heapBytes,
+        int nodes,
+        boolean hasFunctions,
+        boolean hasRemoteRegions) {
     private static final long MIB = 1L << 20;
     private static final int PARTS = 64;
     private static final int NODES_OF_A_CLUSTER = 3;
@@ -46,7 +50,7 @@ public record MemoryBudget(
     private static final int CACHE_USED_PARTS = 56;
 
     /** A memtable grows beyond its least size up to this part of the memory of its store. */
-    private static final int MEMTABLE_PART = 10;
+    private static final int MEMTABLE_DIVISOR = 10;
 
     private static final long BLOCK_CACHE_BYTES_MIN = 8 * MIB;
 
@@ -55,10 +59,10 @@ public record MemoryBudget(
     }
 
     public MemoryBudget withFunctions(boolean has) {
-        return new MemoryBudget(totalBytes, heapBytes, nodes, has, hasPeers);
+        return new MemoryBudget(totalBytes, heapBytes, nodes, has, hasRemoteRegions);
     }
 
-    public MemoryBudget withPeers(boolean has) {
+    public MemoryBudget withRemoteRegions(boolean has) {
         return new MemoryBudget(totalBytes, heapBytes, nodes, hasFunctions, has);
     }
 
@@ -76,7 +80,7 @@ public record MemoryBudget(
         long machineBytes =
                 ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
                         .getTotalMemorySize();
-        String setting = System.getenv(Variable.STATOR_MEMORY.name());
+        String setting = System.getenv(EnvironmentVariable.STATOR_MEMORY.name());
         return of(setting, Runtime.getRuntime().maxMemory(), machineBytes, nodes);
     }
 
@@ -95,7 +99,8 @@ public record MemoryBudget(
 
     /** For the requests of clients that are not answered yet, and for their answers. */
     public long requestBytes() {
-        return share(heapBytes, 12 - (hasFunctions ? 4 : 0) - (hasPeers ? 3 : 0), 512 * MIB);
+        return share(
+                heapBytes, 12 - (hasFunctions ? 4 : 0) - (hasRemoteRegions ? 3 : 0), 512 * MIB);
     }
 
     /**
@@ -108,7 +113,7 @@ public record MemoryBudget(
 
     /** For the writes on their way to other regions. It is taken from the share of requests too. */
     public long replicationBytes() {
-        return hasPeers ? share(clusterHeapBytes(), 3, 256 * MIB) : 2 * MIB;
+        return hasRemoteRegions ? share(clusterHeapBytes(), 3, 256 * MIB) : 2 * MIB;
     }
 
     /** For the messages that wait to be sent to other processes. */
@@ -117,7 +122,7 @@ public record MemoryBudget(
     }
 
     /** For what the archivist sorts and merges. One node of a cluster runs it. */
-    public long archivistBytes() {
+    public long archiverBytes() {
         return share(clusterHeapBytes(), 4, 64 * MIB);
     }
 
@@ -165,7 +170,7 @@ public record MemoryBudget(
     }
 
     /** For what the scrub reads of the archive at a time. */
-    public long witnessBytes() {
+    public long scrubArchiveBytes() {
         return share(heapBytes / nodes, 1, 8 * MIB);
     }
 
@@ -242,8 +247,8 @@ public record MemoryBudget(
      * flushes, unless that leaves too little for the block cache.
      */
     public long memtableBytes() {
-        long roomBytes = (totalBytes - bytesBesideStores()) / nodes / MEMTABLE_PART;
-        return Math.clamp(roomBytes, unflushedBytes() * 2 / 3, unflushedBytes() / 4 * 5);
+        long availableBytes = (totalBytes - bytesBesideStores()) / nodes / MEMTABLE_DIVISOR;
+        return Math.clamp(availableBytes, unflushedBytes() * 2 / 3, unflushedBytes() / 4 * 5);
     }
 
     /** Of each store. */
@@ -277,6 +282,6 @@ public record MemoryBudget(
                                         heapBytes / MIB,
                                         neededBytes() / MIB,
                                         totalBytes / MIB,
-                                        Variable.STATOR_MEMORY));
+                                        EnvironmentVariable.STATOR_MEMORY));
     }
 }

@@ -1,6 +1,6 @@
 package dev.stator.server.config.memory;
 
-import dev.stator.server.config.Variable;
+import dev.stator.server.config.EnvironmentVariable;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,6 +50,7 @@ final class MemorySetting {
     }
 
     private static IllegalArgumentException refused(String value, String reason) {
-        return new IllegalArgumentException(Variable.STATOR_MEMORY + "=" + value + " " + reason);
+        return new IllegalArgumentException(
+                EnvironmentVariable.STATOR_MEMORY + "=" + value + " " + reason);
     }
 }

@@ -94,8 +94,8 @@ public enum FileConversion {
             throw ApiException.validation(options.fileName() + ": is compressed; unpack it first");
         }
         ItemFile file = new ItemFile(Path.of(options.fileName()), options.file(), content);
-        Messages notes = new Messages();
-        Messages badRows = new Messages();
+        WarningSample notes = new WarningSample();
+        WarningSample badRows = new WarningSample();
         try (RecordReader reader = file.open(notes, _ -> {});
                 JsonGenerator out = JsonWriter.to(answer)) {
             out.writeStartObject();
@@ -111,7 +111,7 @@ public enum FileConversion {
     }
 
     private static Optional<Change> checked(
-            ItemRecord row, ReadingOptions options, Messages badRows) {
+            ItemRecord row, ReadingOptions options, WarningSample badRows) {
         try {
             Change change = row.change();
             change.check(options.key());
@@ -157,7 +157,7 @@ public enum FileConversion {
     }
 
     /** Keeps the first messages, and counts all. */
-    private static final class Messages implements WarningSink {
+    private static final class WarningSample implements WarningSink {
         private final List<String> first = new ArrayList<>();
         private long count;
 

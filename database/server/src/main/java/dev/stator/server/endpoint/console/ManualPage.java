@@ -125,17 +125,17 @@ final class ManualPage extends AbstractVisitor {
             String anchor = target.getRawFragment() == null ? "" : "#" + target.getRawFragment();
             link.setDestination(ROOT + name + anchor);
         } else {
-            nameInstead(link, path.substring(1));
+            replaceWithPath(link, path.substring(1));
         }
     }
 
     /** The server has no other files of the repository, so the text says where they are. */
-    private static void nameInstead(Link link, String path) {
-        boolean saysPath = textOf(link).equals(path);
+    private static void replaceWithPath(Link link, String path) {
+        boolean isTextPath = textOf(link).equals(path);
         while (link.getFirstChild() != null) {
             link.insertBefore(link.getFirstChild());
         }
-        link.insertBefore(new Text(" (" + (saysPath ? "" : path + " ") + "in the source code)"));
+        link.insertBefore(new Text(" (" + (isTextPath ? "" : path + " ") + "in the source code)"));
         link.unlink();
     }
 

@@ -42,8 +42,8 @@ record ReadingOptions(String fileName, KeySchema key, ItemFile.Options file) {
     }
 
     private static ReadingOptions of(JsonNode json) {
-        Map<String, CellType> asked = types(json.path("Types"));
-        Map<String, CellType> types = new TreeMap<>(asked);
+        Map<String, CellType> requested = types(json.path("Types"));
+        Map<String, CellType> types = new TreeMap<>(requested);
         types.putAll(types(json.path("KeyTypes")));
         List<KeyAttribute> keys =
                 json.path("Keys").values().stream()
@@ -67,7 +67,8 @@ record ReadingOptions(String fileName, KeySchema key, ItemFile.Options file) {
                         null,
                         encoding.isEmpty() ? null : Charset.forName(encoding),
                         new CsvOptions(null, List.of(), types, key.names(), decimalComma),
-                        new TypeOverrides(named(asked, CellType.S), named(asked, CellType.N)),
+                        new TypeOverrides(
+                                named(requested, CellType.S), named(requested, CellType.N)),
                         json.path("Table").asString("")));
     }
 

@@ -34,7 +34,7 @@ public class ApiCall implements Router.Requester {
         this.caller = caller;
         this.exchange = exchange;
         this.isProbe = isProbe;
-        exchange.audit().begins(request, caller);
+        exchange.audit().onBegin(request, caller);
     }
 
     /** A further call within the same HTTP request. */
@@ -50,7 +50,7 @@ public class ApiCall implements Router.Requester {
     }
 
     /** Returns this call with a change of its answer. It must be no dry run. */
-    public ApiCall changingAnswer(UnaryOperator<ApiResponse> change) {
+    public ApiCall mapAnswer(UnaryOperator<ApiResponse> change) {
         return new ApiCall(this, request, caller) {
             @Override
             public void answer(ApiResponse response) {
@@ -81,8 +81,8 @@ public class ApiCall implements Router.Requester {
     }
 
     /** Of the regions behind one port, it counts for that of this index rather than the first. */
-    public void countsForRegion(int index) {
-        exchange.accounting().countsForRegion(index);
+    public void setRegion(int index) {
+        exchange.accounting().setRegion(index);
     }
 
     /** As the client is told it: 52 letters and digits. */
@@ -106,28 +106,28 @@ public class ApiCall implements Router.Requester {
 
     @Override
     public void uses(String tableName, @Nullable TableDescriptor found) {
-        exchange.accounting().measured().uses(tableName);
-        exchange.audit().uses(request, tableName, found);
+        exchange.accounting().measured().addTable(tableName);
+        exchange.audit().onTableUse(request, tableName, found);
     }
 
     @Override
     public boolean reserve(long bytes) {
-        return exchange.reservation().tryTake(bytes);
+        return exchange.reservation().tryReserve(bytes);
     }
 
     @Override
     public boolean hasLeft() {
-        return exchange.isGivenUp();
+        return exchange.isAbandoned();
     }
 
     @Override
     public boolean meetsOverload() {
-        return loop().turns().isOverloaded();
+        return loop().scheduler().isOverloaded();
     }
 
     @Override
     public void decided(AccessRequest part, Decision decision, boolean isEnforced) {
-        exchange.audit().decided(request, part, decision, isEnforced);
+        exchange.audit().onDecision(request, part, decision, isEnforced);
     }
 
     @Override

@@ -3,7 +3,7 @@ package dev.stator.server.endpoint.http;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.config.HostNames;
-import dev.stator.server.endpoint.http.BodyDecompression.Body;
+import dev.stator.server.endpoint.http.BodyDecompression.RequestBody;
 import dev.stator.server.endpoint.http.BodyDecompression.TooLargeException;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
@@ -31,7 +31,7 @@ final class ApiFrontDoor {
     /** Returns the first protocol that takes a request. */
     ClientProtocol protocolOf(RequestHead head) {
         for (int i = 0; i < protocols.size(); i++) {
-            if (protocols.get(i).takes(head)) {
+            if (protocols.get(i).accepts(head)) {
                 return protocols.get(i);
             }
         }
@@ -53,7 +53,7 @@ final class ApiFrontDoor {
      * Verifies the first request of a connection ahead of its turn, so that it joins its account's
      * queue.
      */
-    void identify(Exchange exchange, Body body) {
+    void identify(Exchange exchange, RequestBody body) {
         try {
             checks.authenticate(
                     exchange, body, exchange.protocol().signingService(exchange.head()));
@@ -63,10 +63,10 @@ final class ApiFrontDoor {
     }
 
     /** Takes a request; its body is not touched after this call, unless it is parsed apart. */
-    void handle(Exchange exchange, Body body) {
+    void handle(Exchange exchange, RequestBody body) {
         RequestHead head = exchange.head();
         ClientProtocol protocol = exchange.protocol().confirm(head, body);
-        exchange.respondsIn(protocol.format());
+        exchange.setFormat(protocol.format());
         boolean mayComeFromPage = head.origin() != null || protocol.needsAllowedHost(head);
         if (mayComeFromPage && !exchange.namesAllowedHost()) {
             refuseHost(exchange, protocol);

@@ -12,7 +12,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.streams.GetRecordsRequest;
 import dev.stator.router.operations.streams.GetShardIteratorRequest;
-import dev.stator.server.endpoint.http.BodyDecompression.Body;
+import dev.stator.server.endpoint.http.BodyDecompression.RequestBody;
 import dev.stator.server.security.audit.AuditLog;
 import dev.stator.server.security.audit.AuditedCall;
 import dev.stator.server.security.audit.DataMembers;
@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 final class AuditedRequest {
     private final AuditLog log;
     private final RequestHead head;
-    private final Sender sender;
+    private final RequestSender sender;
     private final MeasuredRequest measured;
     private @Nullable CallerIdentity caller;
     private @Nullable AuditedCall audited;
 
-    AuditedRequest(AuditLog log, RequestHead head, Sender sender, MeasuredRequest measured) {
+    AuditedRequest(AuditLog log, RequestHead head, RequestSender sender, MeasuredRequest measured) {
         this.log = log;
         this.head = head;
         this.sender = sender;
@@ -47,58 +47,58 @@ final class AuditedRequest {
             audited = new AuditedCall(log, origin());
             Operation operation = head.operation();
             if (operation != null) {
-                audited.isOf(operation, measured.writes(operation));
+                audited.setOperation(operation, measured.writes(operation));
             }
             if (caller != null) {
-                audited.isSignedBy(caller);
+                audited.setSigner(caller);
             }
         }
         return audited;
     }
 
-    private AuditedCall.Origin origin() {
-        return new AuditedCall.Origin(
+    private AuditedCall.RequestOrigin origin() {
+        return new AuditedCall.RequestOrigin(
                 head.requestId().toString(),
                 head.source().sourceIp(),
                 head.headers().get(HttpHeaderNames.USER_AGENT),
                 sender.knownKeyOf(head.request()));
     }
 
-    CallerIdentity isSignedBy(CallerIdentity signer) {
+    CallerIdentity setSigner(CallerIdentity signer) {
         caller = signer;
         if (audited != null) {
-            audited.isSignedBy(signer);
+            audited.setSigner(signer);
         }
         return signer;
     }
 
     private boolean isAlwaysRecorded() {
         Operation operation = head.operation();
-        return operation != null && !AuditedCall.isOfData(operation) && log.isOn();
+        return operation != null && !AuditedCall.isDataEvent(operation) && log.isOn();
     }
 
     /** The signature of this body is verified. */
-    void sends(Body body, List<Json.Member> ofRoute) {
+    void recordBody(RequestBody body, List<Json.Member> routeMembers) {
         if (isAlwaysRecorded()) {
-            record().sends(body.bytes(), body.offset(), body.length(), ofRoute);
+            record().recordBody(body.bytes(), body.offset(), body.length(), routeMembers);
         }
     }
 
     /** Of the calls of other regions, those that replicate items are not recorded. */
-    void begins(ApiRequest request, CallerIdentity from) {
+    void onBegin(ApiRequest request, CallerIdentity from) {
         caller = from;
         Operation operation = head.operation();
         if (operation == null
                 ? request.operation() == Operation.CONTROL_REPLICA && log.isOn()
                 : isAlwaysRecorded()) {
-            record().begins(request);
+            record().onBegin(request);
         } else if (operation != null && operation.has(Trait.READS_STREAM_SHARD)) {
-            readsStream(request, from);
+            onStreamRead(request, from);
         }
     }
 
     /** A stream can be read after its table is deleted, so the router may find no table. */
-    private void readsStream(ApiRequest request, CallerIdentity from) {
+    private void onStreamRead(ApiRequest request, CallerIdentity from) {
         try {
             if (log.recordsAnyData()) {
                 String table =
@@ -107,7 +107,7 @@ final class AuditedRequest {
                                 : DataMembers.tableIn(
                                         ((GetShardIteratorRequest) request).streamArn());
                 if (log.recordsDataOf(from.accountId(), table)) {
-                    record().uses(request, table, null);
+                    record().onTableUse(request, table, null);
                 }
             }
         } catch (ApiException _) {
@@ -115,17 +115,17 @@ final class AuditedRequest {
         }
     }
 
-    void uses(ApiRequest request, String table, @Nullable TableDescriptor found) {
+    void onTableUse(ApiRequest request, String table, @Nullable TableDescriptor found) {
         if (log.recordsAnyData()
                 && log.recordsDataOf(measured.account(), table)
-                && AuditedCall.isOfData(request.operation())) {
-            record().uses(request, table, found);
+                && AuditedCall.isDataEvent(request.operation())) {
+            record().onTableUse(request, table, found);
         }
     }
 
-    void decided(ApiRequest request, AccessRequest part, Decision decision, boolean isEnforced) {
+    void onDecision(ApiRequest request, AccessRequest part, Decision decision, boolean isEnforced) {
         if (audited != null || !decision.allows()) {
-            record().decided(request, part, decision, isEnforced);
+            record().onDecision(request, part, decision, isEnforced);
         }
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Undoes the Content-Encoding of request bodies. */
 final class BodyDecompression {
-    private static final int FIRST_BYTES = 8 << 10;
+    private static final int INITIAL_BYTES = 8 << 10;
 
     private BodyDecompression() {}
 
@@ -32,7 +32,8 @@ final class BodyDecompression {
      *
      * @throws ApiException if the body is not what the encoding says, or there is no memory for it
      */
-    static Body decode(@Nullable String encoding, Body body, int maxBytes, ParseMemory memory)
+    static RequestBody decode(
+            @Nullable String encoding, RequestBody body, int maxBytes, ParseMemory memory)
             throws TooLargeException {
         if (encoding == null) {
             return body;
@@ -53,25 +54,25 @@ final class BodyDecompression {
         }
     }
 
-    private static Body readAll(InputStream in, int maxBytes, ParseMemory memory)
+    private static RequestBody readAll(InputStream in, int maxBytes, ParseMemory memory)
             throws IOException, TooLargeException {
         try (in) {
             byte[] bytes = new byte[0];
             int length = 0;
             while (length == bytes.length && length < maxBytes) {
-                int capacity = Math.min(Math.max(2 * length, FIRST_BYTES), maxBytes);
-                memory.take(capacity - length);
+                int capacity = Math.min(Math.max(2 * length, INITIAL_BYTES), maxBytes);
+                memory.reserve(capacity - length);
                 bytes = Arrays.copyOf(bytes, capacity);
                 length += in.readNBytes(bytes, length, capacity - length);
             }
             if (length == maxBytes && in.read() >= 0) {
                 throw new TooLargeException();
             }
-            return new Body(bytes, 0, length);
+            return new RequestBody(bytes, 0, length);
         }
     }
 
     /** Bytes of a body, in an array that is not to be changed or kept. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Body(byte[] bytes, int offset, int length) {}
+    record RequestBody(byte[] bytes, int offset, int length) {}
 }

@@ -32,14 +32,16 @@ public record BrowserAccess(WebOrigins origins, Predicate<String> hosts) {
                         : "";
 
         if (origin != null
-                && !(relation == null ? isOf(target, origin) : relation.equals("same-origin"))) {
+                && !(relation == null
+                        ? isSameOrigin(target, origin)
+                        : relation.equals("same-origin"))) {
             throw new ApiException(
                     new ApiError.AccessDenied(
                             "A web page of another origin may not make this call" + cause));
         }
     }
 
-    private static boolean isOf(RequestTarget target, String origin) {
+    private static boolean isSameOrigin(RequestTarget target, String origin) {
         return origin.equalsIgnoreCase("http://" + target.host())
                 || origin.equalsIgnoreCase("https://" + target.host());
     }

@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.LongAdder;
  * have some room beyond the bound, so large ones cannot keep them out.
  */
 final class BufferBudget {
-    private static final int SPARE_PART = 6;
+    private static final int SPARE_DIVISOR = 6;
 
     /** Small holdings always have this part of the bound. */
-    private static final int SMALL_PART = 16;
+    private static final int SMALL_DIVISOR = 16;
 
     private static final int SMALL_BYTES_MAX = 64 << 10;
 
@@ -27,26 +27,26 @@ final class BufferBudget {
     private final AtomicLong largeBytes = new AtomicLong();
 
     /** Guarded by this. */
-    private final TrackedAccounts<Part> parts =
-            new TrackedAccounts<>(_ -> new Part(), part -> part.heldBytes.sum() == 0);
+    private final TrackedAccounts<AccountShare> accounts =
+            new TrackedAccounts<>(_ -> new AccountShare(), share -> share.heldBytes.sum() == 0);
 
     BufferBudget(long maxBytes) {
         this.shares = new FairShares(maxBytes);
     }
 
     /** What one account holds of the budget. */
-    final class Part {
+    final class AccountShare {
         private final LongAdder heldBytes = new LongAdder();
 
         /** Adds bytes to a holding, if they are there for this account. */
-        boolean tryTake(long holdingBytes, long bytes) {
-            long grownBytes = holdingBytes + bytes;
-            if (resize(holdingBytes, grownBytes) <= shares.bound()
+        boolean tryReserve(long allocationBytes, long bytes) {
+            long grownBytes = allocationBytes + bytes;
+            if (resize(allocationBytes, grownBytes) <= shares.bound()
                     || fitsAsSmall(grownBytes)
                     || reserveAllows(this)) {
                 return true;
             }
-            resize(grownBytes, holdingBytes);
+            resize(grownBytes, allocationBytes);
             return false;
         }
 
@@ -69,19 +69,19 @@ final class BufferBudget {
          * Whether this account's bodies leave too little for parsing them. A longer body has to
          * leave more, so that it gives way to short ones.
          */
-        boolean isTight(long bodyBytes) {
-            long spareBytes = shares.bound() / SPARE_PART;
+        boolean starvesParsing(long bodyBytes) {
+            long spareBytes = shares.bound() / SPARE_DIVISOR;
             return usedBytes.get() + spareBytes + bodyBytes > shares.bound()
                     && heldBytes.sum() - bodyBytes > spareBytes
                     && !fitsAsSmall(bodyBytes);
         }
 
         /** Takes the bytes in any case: for answers, which exist already. */
-        void take(long bytes) {
+        void forceReserve(long bytes) {
             resize(0, bytes);
         }
 
-        void giveBack(long bytes) {
+        void release(long bytes) {
             if (bytes != 0) {
                 resize(bytes, 0);
             }
@@ -93,37 +93,37 @@ final class BufferBudget {
         }
     }
 
-    private static long ifLarge(long holdingBytes) {
-        return holdingBytes > SMALL_BYTES_MAX ? holdingBytes : 0;
+    private static long ifLarge(long allocationBytes) {
+        return allocationBytes > SMALL_BYTES_MAX ? allocationBytes : 0;
     }
 
     /** A small request can have a large answer, so answers that nobody reads stop these too. */
-    private boolean fitsAsSmall(long holdingBytes) {
+    private boolean fitsAsSmall(long allocationBytes) {
         long large = largeBytes.get();
         long used = usedBytes.get();
-        return holdingBytes <= SMALL_BYTES_MAX
-                && used - Math.max(large, largeBytes.get()) <= shares.bound() / SMALL_PART
+        return allocationBytes <= SMALL_BYTES_MAX
+                && used - Math.max(large, largeBytes.get()) <= shares.bound() / SMALL_DIVISOR
                 && used <= shares.bound() + shares.bound() / 2;
     }
 
-    synchronized Part of(long account) {
-        return parts.of(account);
+    synchronized AccountShare of(long account) {
+        return accounts.of(account);
     }
 
     /**
      * Answers may have taken a large account far beyond the bound. That must not use the reserve
      * up, so only what accounts below their share hold counts against it.
      */
-    private synchronized boolean reserveAllows(Part asking) {
+    private synchronized boolean reserveAllows(AccountShare requester) {
         int holders = 0;
-        for (Part part : parts.all()) {
-            holders += part.heldBytes.sum() > 0 ? 1 : 0;
+        for (AccountShare share : accounts.all()) {
+            holders += share.heldBytes.sum() > 0 ? 1 : 0;
         }
-        long ownBytes = asking.heldBytes.sum();
+        long ownBytes = requester.heldBytes.sum();
         long smallBytes = ownBytes;
-        for (Part part : parts.all()) {
-            long bytes = part.heldBytes.sum();
-            smallBytes += !part.equals(asking) && bytes * holders < shares.bound() ? bytes : 0;
+        for (AccountShare share : accounts.all()) {
+            long bytes = share.heldBytes.sum();
+            smallBytes += !share.equals(requester) && bytes * holders < shares.bound() ? bytes : 0;
         }
         long total = Math.min(usedBytes.get(), shares.bound() + smallBytes);
         return shares.allow(total, ownBytes, Math.max(holders, 1));

@@ -1,7 +1,7 @@
 package dev.stator.server.endpoint.http;
 
 import dev.stator.api.catalogue.Operation;
-import dev.stator.server.endpoint.http.BodyDecompression.Body;
+import dev.stator.server.endpoint.http.BodyDecompression.RequestBody;
 import dev.stator.server.endpoint.http.BodyDecompression.TooLargeException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 interface ClientProtocol {
     /** Returns whether a request belongs to this protocol, given that no earlier one took it. */
-    boolean takes(RequestHead head);
+    boolean accepts(RequestHead head);
 
     /** Returns the format of the response, also for a request that is refused before its turn. */
     ResponseFormat format();
@@ -23,7 +23,7 @@ interface ClientProtocol {
      *
      * @throws dev.stator.model.error.ApiException to refuse a {@linkplain #isCall call}
      */
-    void handle(Exchange exchange, Body body) throws TooLargeException;
+    void handle(Exchange exchange, RequestBody body) throws TooLargeException;
 
     /** Returns the operation for which a request is queued and counted, if its head names one. */
     default Optional<Operation> operationOf(RequestHead head) {
@@ -33,7 +33,7 @@ interface ClientProtocol {
     /**
      * Returns the protocol that handles a request: this one, unless the body disproves the head.
      */
-    default ClientProtocol confirm(RequestHead head, Body body) {
+    default ClientProtocol confirm(RequestHead head, RequestBody body) {
         return this;
     }
 

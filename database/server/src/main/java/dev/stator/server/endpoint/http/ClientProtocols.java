@@ -12,14 +12,14 @@ final class ClientProtocols {
     static List<ClientProtocol> all(
             HttpServerConfig config, ApiJson json, RequestChecks checks, ApiHandler handler) {
         JsonFormat format = new JsonFormat(json);
-        DynamoDbDoor dynamoDb = new DynamoDbDoor(json, format, checks, handler);
+        DynamoDbProtocol dynamoDb = new DynamoDbProtocol(json, format, checks, handler);
         List<ClientProtocol> all = new ArrayList<>();
-        all.add(new StsDoor(config.sessions(), checks, dynamoDb));
-        all.add(new LambdaDoor(json, format, checks, handler));
-        all.add(new LinkDoor(config.peers(), format, handler));
-        config.console().ifPresent(site -> all.add(new ConsoleDoor(site, format, checks)));
-        all.add(new PreflightDoor(format));
-        all.add(new HealthDoor(config.region(), config.peers(), format, handler));
+        all.add(new StsProtocol(config.sessions(), checks, dynamoDb));
+        all.add(new LambdaProtocol(json, format, checks, handler));
+        all.add(new LinkProtocol(config.remoteRegions(), format, handler));
+        config.console().ifPresent(site -> all.add(new ConsoleProtocol(site, format, checks)));
+        all.add(new PreflightProtocol(format));
+        all.add(new HealthProtocol(config.region(), config.remoteRegions(), format, handler));
         all.add(dynamoDb);
         return List.copyOf(all);
     }

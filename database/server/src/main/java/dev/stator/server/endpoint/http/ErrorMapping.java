@@ -28,8 +28,9 @@ record ErrorMapping(HttpResponseStatus status, String type, String messageMember
             case ApiError.Validation _ -> client("com.amazon.coral.validate#ValidationException");
             case ApiError.Throttling _ ->
                     client("com.amazon.coral.availability#ThrottlingException");
-            case ApiError.Serialization _ -> capital(FRAMEWORK + "SerializationException");
-            case ApiError.AccessDenied _ -> capital(FRAMEWORK + "AccessDeniedException");
+            case ApiError.Serialization _ ->
+                    clientCapitalized(FRAMEWORK + "SerializationException");
+            case ApiError.AccessDenied _ -> clientCapitalized(FRAMEWORK + "AccessDeniedException");
             case ApiError.UnknownOperation _ -> client(FRAMEWORK + "UnknownOperationException");
             case ApiError.MissingAuthenticationToken _ ->
                     client(FRAMEWORK + "MissingAuthenticationTokenException");
@@ -39,11 +40,11 @@ record ErrorMapping(HttpResponseStatus status, String type, String messageMember
             case ApiError.UnrecognizedClient _ -> client(FRAMEWORK + "UnrecognizedClientException");
             case ApiError.ExpiredToken _ -> client(FRAMEWORK + "ExpiredTokenException");
             case ApiError.TransactionCanceled _ ->
-                    capital(SERVICE + "TransactionCanceledException");
+                    clientCapitalized(SERVICE + "TransactionCanceledException");
             case ApiError.TransactionInProgress _ ->
-                    capital(SERVICE + "TransactionInProgressException");
+                    clientCapitalized(SERVICE + "TransactionInProgressException");
             case ApiError.IdempotentParameterMismatch _ ->
-                    capital(SERVICE + "IdempotentParameterMismatchException");
+                    clientCapitalized(SERVICE + "IdempotentParameterMismatchException");
             case ApiError.RequestLimitExceeded _ -> client(SERVICE + "RequestLimitExceeded");
             case ApiError.ResourceNotFound _ -> client(SERVICE + "ResourceNotFoundException");
             case ApiError.ResourceInUse _ -> client(SERVICE + "ResourceInUseException");
@@ -109,7 +110,7 @@ record ErrorMapping(HttpResponseStatus status, String type, String messageMember
                     ApiError.UnrecognizedClient _,
                     ApiError.ExpiredToken _ ->
                     new ErrorMapping(HttpResponseStatus.FORBIDDEN, type, plain.messageMember);
-            default -> capital(type);
+            default -> clientCapitalized(type);
         };
     }
 
@@ -143,7 +144,7 @@ record ErrorMapping(HttpResponseStatus status, String type, String messageMember
         return new ErrorMapping(HttpResponseStatus.BAD_REQUEST, type, "message");
     }
 
-    private static ErrorMapping capital(String type) {
+    private static ErrorMapping clientCapitalized(String type) {
         return new ErrorMapping(HttpResponseStatus.BAD_REQUEST, type, "Message");
     }
 }

@@ -35,7 +35,7 @@ final class Exchange {
     private final ClientProtocol protocol;
     private final RequestAccounting accounting;
     private final AuditedRequest audit;
-    private final BufferBudget.Part memory;
+    private final BufferBudget.AccountShare memory;
     private final Reservation reservation;
     private final AtomicBoolean answered = new AtomicBoolean();
     private volatile boolean isDiscarded;
@@ -82,7 +82,7 @@ final class Exchange {
     }
 
     /** Changes the format of the response, before the request is handed on. */
-    void respondsIn(ResponseFormat chosen) {
+    void setFormat(ResponseFormat chosen) {
         format = chosen;
     }
 
@@ -91,12 +91,12 @@ final class Exchange {
     }
 
     /** Returns the sender of the connection's latest request. */
-    Sender sender() {
+    RequestSender sender() {
         return connection.sender();
     }
 
     /** Returns the part of the budget that holds the request and its response. */
-    BufferBudget.Part memory() {
+    BufferBudget.AccountShare memory() {
         return memory;
     }
 
@@ -105,10 +105,10 @@ final class Exchange {
     }
 
     /** A client that has closed only its side may still read an answer that comes soon. */
-    boolean isGivenUp() {
+    boolean isAbandoned() {
         return isDiscarded
                 || (connection.hasInputEnded()
-                        && MeasuredRequest.wasGivenUp(accounting.elapsedNanos()));
+                        && MeasuredRequest.isClientTimeout(accounting.elapsedNanos()));
     }
 
     /** Whether it has an answer, or its client has gone. */
@@ -132,41 +132,41 @@ final class Exchange {
     /**
      * The request may be given up while it waits for the parser, as while it waits for its turn.
      */
-    void parseApart(Supplier<ApiRequest> parser, Consumer<ApiRequest> taker) {
-        connection.parseApart(
+    void parseOffLoop(Supplier<ApiRequest> parser, Consumer<ApiRequest> consumer) {
+        connection.parseOffLoop(
                 this,
                 () -> {
                     refuseIfLate();
                     return parser.get();
                 },
-                read -> {
+                request -> {
                     refuseIfLate();
-                    taker.accept(read);
+                    consumer.accept(request);
                 });
     }
 
     private void refuseIfLate() {
-        if (isGivenUp() || accounting.elapsedNanos() > WaitingRequests.WAIT_NANOS_MAX) {
+        if (isAbandoned() || accounting.elapsedNanos() > WaitingRequests.WAIT_NANOS_MAX) {
             throw new ApiException(Overload.ROUTER.error());
         }
     }
 
     void answer(ApiResponse answer) {
         if (LargeBodies.isLarge(answer)) {
-            connection.writeApart(this, answer);
+            connection.writeOffLoop(this, answer);
         } else {
             answerInLoop(answer);
         }
     }
 
     /** In the event loop: sends an answer that another thread has written. */
-    void answered(ApiResponse answer, Response written) {
+    void sendSerialized(ApiResponse answer, Response serialized) {
         audit.recordEnd(answer);
         if (claim(RequestOutcome.SUCCESS)) {
             accounting.count(RequestOutcome.SUCCESS);
-            connection.respond(this, written);
+            connection.respond(this, serialized);
         } else {
-            written.discard();
+            serialized.discard();
         }
     }
 
@@ -178,7 +178,7 @@ final class Exchange {
         if (connection.isInLoop()) {
             connection.respond(this, answer);
         } else {
-            connection.toLoop(() -> connection.respond(this, answer));
+            connection.runInLoop(() -> connection.respond(this, answer));
         }
     }
 
@@ -190,7 +190,7 @@ final class Exchange {
         if (connection.isInLoop()) {
             connection.respond(this, error);
         } else {
-            connection.toLoop(() -> connection.respond(this, error));
+            connection.runInLoop(() -> connection.respond(this, error));
         }
     }
 
@@ -205,13 +205,13 @@ final class Exchange {
     }
 
     /** Has the event loop make a response and send it. Any thread may call. */
-    void respondInLoop(Supplier<Response> made) {
-        connection.toLoop(() -> respond(made.get()));
+    void respondInLoop(Supplier<Response> builder) {
+        connection.runInLoop(() -> respond(builder.get()));
     }
 
     /** Any thread may call. */
-    void toLoop(Runnable task) {
-        connection.toLoop(task);
+    void runInLoop(Runnable task) {
+        connection.runInLoop(task);
     }
 
     /** The client has gone: frees the response, and lets no other come. */
@@ -221,7 +221,7 @@ final class Exchange {
             accounting.countUnanswered();
         }
         if (response != null) {
-            memory.giveBack(response.bodyBytes());
+            memory.release(response.bodyBytes());
             response.discard();
             response = null;
         }
@@ -232,7 +232,7 @@ final class Exchange {
         reservation.release();
         boolean isFirst = answered.compareAndSet(false, true);
         if (!isFirst) {
-            connection.toLoop(() -> accounting.endTurn(outcome, System.nanoTime()));
+            connection.runInLoop(() -> accounting.releasePermit(outcome, System.nanoTime()));
         }
         return isFirst;
     }

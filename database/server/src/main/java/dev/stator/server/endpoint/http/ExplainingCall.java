@@ -15,7 +15,7 @@ import dev.stator.router.operations.admin.OperatorResponse;
 import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
 import dev.stator.server.endpoint.json.ApiJson;
-import dev.stator.server.security.explain.Decisions;
+import dev.stator.server.security.explain.DryRunDecisions;
 import dev.stator.server.security.explain.ExplainedCall;
 import dev.stator.server.security.signature.CallerIdentity;
 import dev.stator.server.security.signature.SigV4Verifier;
@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExplainingCall extends ApiCall {
     /** Stands before a handler, and passes every other call on as it is. */
-    record Door(
+    record Interceptor(
             ApiJson json, SigV4Verifier verifier, Supplier<Sessions> sessions, ApiHandler handler)
             implements ApiHandler {
         @Override
         public void handle(ApiCall call) {
             handler.handle(
-                    call.request() instanceof OperatorRequest(_, ExplainAccess asked)
-                            ? new ExplainingCall(call, asked, this)
+                    call.request() instanceof OperatorRequest(_, ExplainAccess query)
+                            ? new ExplainingCall(call, query, this)
                             : call);
         }
 
@@ -52,13 +52,13 @@ final class ExplainingCall extends ApiCall {
         }
     }
 
-    private final ExplainAccess asked;
-    private final Door door;
+    private final ExplainAccess query;
+    private final Interceptor interceptor;
 
-    private ExplainingCall(ApiCall call, ExplainAccess asked, Door door) {
+    private ExplainingCall(ApiCall call, ExplainAccess query, Interceptor interceptor) {
         super(call, call.request(), call.caller());
-        this.asked = asked;
-        this.door = door;
+        this.query = query;
+        this.interceptor = interceptor;
     }
 
     /** The caller may ask. The router must not be entered again from within this call. */
@@ -67,19 +67,21 @@ final class ExplainingCall extends ApiCall {
         eventLoop()
                 .execute(() -> {
                     try {
-                        ExplainedCall call = new ExplainedCall(asked);
+                        ExplainedCall call = new ExplainedCall(query);
                         Principal principal =
-                                call.principal(door.sessions.get(), door.verifier::principalsNamed);
+                                call.principal(
+                                        interceptor.sessions.get(),
+                                        interceptor.verifier::principalsNamed);
                         CallerIdentity signer =
                                 new CallerIdentity(
                                         principal.accountId(),
-                                        asked.principal(),
+                                        query.principal(),
                                         caller().region(),
                                         principal.isOperator(),
                                         principal);
-                        door.handler.handle(
+                        interceptor.handler.handle(
                                 new DryRun(
-                                        call.request(door.json, this::parseMemory),
+                                        call.request(interceptor.json, this::parseMemory),
                                         signer,
                                         principal,
                                         call.connection(connection())));
@@ -92,12 +94,12 @@ final class ExplainingCall extends ApiCall {
     }
 
     private void finish(AccessExplanation explanation) {
-        super.answer(new OperatorResponse<>(asked, explanation));
+        super.answer(new OperatorResponse<>(query, explanation));
     }
 
     /** Collects the router's decisions. It counts for no table, and its denials are no refusals. */
     private final class DryRun extends ApiCall {
-        private final Decisions decisions;
+        private final DryRunDecisions decisions;
         private final Caller.Connection source;
 
         DryRun(
@@ -106,7 +108,7 @@ final class ExplainingCall extends ApiCall {
                 Principal principal,
                 Caller.Connection source) {
             super(ExplainingCall.this, request, signer);
-            this.decisions = new Decisions(principal);
+            this.decisions = new DryRunDecisions(principal);
             this.source = source;
         }
 

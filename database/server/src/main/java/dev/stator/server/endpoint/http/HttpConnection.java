@@ -6,7 +6,7 @@ import dev.stator.router.admission.RequestKind;
 import dev.stator.router.metering.RequestOutcome;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.routing.Overload;
-import dev.stator.server.endpoint.http.Response.Connection;
+import dev.stator.server.endpoint.http.Response.ConnectionHeader;
 import dev.stator.server.security.audit.AuditLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -50,53 +50,54 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by its event loop.
  */
-final class HttpConnection extends ChannelInboundHandlerAdapter implements AccountTurns.Taker {
+final class HttpConnection extends ChannelInboundHandlerAdapter
+        implements RequestScheduler.QueuedConnection {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
     private static final byte[] CONTINUE = ResponseHead.ascii("HTTP/1.1 100 Continue\r\n\r\n");
 
     /** The client has had the time to read the last answer of a connection that is idle so long. */
-    private static final long UNUSED_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long EVICTABLE_IDLE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private enum State {
         OPEN,
-        LAST,
+        DRAINING,
         LINGERING
     }
 
     private final ServerContext server;
     private final LoopContext loop;
     private final SocketChannel channel;
-    private final Sender sender;
+    private final RequestSender sender;
     private final ClientAddress client;
     private @Nullable String acceptedHost;
     private final RequestAssembly assembly;
     private final Queue<Exchange> pending = new ArrayDeque<>();
 
     /** Parts that were read but not looked at, as what came with them filled the room. */
-    private final Queue<HttpObject> waiting = new ArrayDeque<>();
+    private final Queue<HttpObject> bufferedParts = new ArrayDeque<>();
 
     private State state = State.OPEN;
     private boolean reading = true;
 
     /** A part is being looked at, and the next one must wait for that. */
-    private boolean taking;
+    private boolean isProcessingPart;
 
     /**
      * The request in the assembly, while it waits for its turn or is parsed apart. Further parts
      * wait with it.
      */
-    private @Nullable Exchange awaitingTurn;
+    private @Nullable Exchange blocked;
 
     /** Another thread reads the body in the assembly, so it must not be freed. */
     private boolean isParsing;
 
     /** The client waits to be told to send the body, and earlier requests are answered first. */
-    private boolean continueWanted;
+    private boolean isContinuePending;
 
     private volatile boolean inputEnded;
     private boolean flushScheduled;
-    private boolean gone;
+    private boolean isClosed;
     private boolean hasAnswered;
     private long idleSinceNanos = System.nanoTime();
     private long headSinceNanos;
@@ -113,7 +114,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     private long lingerSinceNanos;
 
     /** Since when the client has not been taking what is written; has a meaning only while so. */
-    private long stuckSinceNanos;
+    private long unwritableSinceNanos;
 
     HttpConnection(ServerContext server, LoopContext loop, SocketChannel channel) {
         this.server = server;
@@ -125,7 +126,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
                         server.tls().isPresent(),
                         server.config().proxies());
         sender =
-                new Sender(
+                new RequestSender(
                         server.frontDoor()::accountOf,
                         server.budget(),
                         account -> server.openConnections().usedBy(this, account));
@@ -133,7 +134,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
                 new RequestAssembly(server.config().limits().bodyBytes(), sender, channel.alloc());
     }
 
-    Sender sender() {
+    RequestSender sender() {
         return sender;
     }
 
@@ -176,7 +177,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     }
 
     /** Runs something in the event loop, later; not at all if the loop has ended. */
-    void toLoop(Runnable task) {
+    void runInLoop(Runnable task) {
         try {
             loop.eventLoop().execute(task);
         } catch (RejectedExecutionException closed) {
@@ -192,8 +193,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        gone = true;
-        noteHangUp();
+        isClosed = true;
+        onInputEnded();
         loop.remove(this);
         dropParts();
         for (Exchange exchange : pending) {
@@ -209,12 +210,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (state == State.OPEN && message instanceof HttpObject part) {
-            if (part instanceof HttpRequest && waiting.isEmpty()) {
+            if (part instanceof HttpRequest && bufferedParts.isEmpty()) {
                 headReadAtNanos = System.nanoTime();
             }
-            waiting.add(part);
-            takeParts();
-            if (awaitingTurn != null) {
+            bufferedParts.add(part);
+            processParts();
+            if (blocked != null) {
                 updateReading();
             }
         } else {
@@ -223,24 +224,24 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     }
 
     /** Takes the parts that are there, one after the other, until they make it stop reading. */
-    private void takeParts() {
-        while (reading && !taking && awaitingTurn == null && !waiting.isEmpty()) {
-            HttpObject part = waiting.remove();
-            taking = true;
+    private void processParts() {
+        while (reading && !isProcessingPart && blocked == null && !bufferedParts.isEmpty()) {
+            HttpObject part = bufferedParts.remove();
+            isProcessingPart = true;
             try {
                 if (state == State.OPEN) {
                     onPart(part);
                 }
             } finally {
-                taking = false;
+                isProcessingPart = false;
                 ReferenceCountUtil.release(part);
             }
         }
     }
 
     private void dropParts() {
-        waiting.forEach(ReferenceCountUtil::release);
-        waiting.clear();
+        bufferedParts.forEach(ReferenceCountUtil::release);
+        bufferedParts.clear();
     }
 
     private void onPart(HttpObject part) {
@@ -255,7 +256,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
                 refuse(HttpResponseStatus.BAD_REQUEST);
                 return;
             }
-            assembly.append(content.content(), loop.turns().hasBacklog()).ifPresent(this::refuse);
+            assembly.append(content.content(), loop.scheduler().hasBacklog())
+                    .ifPresent(this::refuse);
             if (content instanceof LastHttpContent && state == State.OPEN) {
                 onComplete();
             }
@@ -267,27 +269,27 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         if (request == null) {
             return;
         }
-        continueWanted = false;
+        isContinuePending = false;
         Exchange exchange = newExchange(request);
         pending.add(exchange);
         if (!exchange.keepAlive()) {
-            state = State.LAST;
+            state = State.DRAINING;
         }
         RequestHead head = exchange.head();
         // The request counts for its operation even if its body is never parsed.
-        exchange.protocol().operationOf(head).ifPresent(head::isOf);
+        exchange.protocol().operationOf(head).ifPresent(head::setOperation);
         if (assembly.refusal() == null) {
-            if (!sender.isVerified() && head.operation() != null && loop.turns().hasBacklog()) {
+            if (!sender.isVerified() && head.operation() != null && loop.scheduler().hasBacklog()) {
                 server.frontDoor().identify(exchange, assembly.body());
             }
             RequestKind kind =
                     RequestKind.of(head.operation(), assembly.body().length(), assembly::tableHash);
-            var turn =
-                    loop.turns()
+            var permit =
+                    loop.scheduler()
                             .arrive(this, sender, kind, exchange.accounting().receivedAtNanos());
-            exchange.accounting().setTurn(turn);
-            if (!loop.turns().beginsAtOnce(turn)) {
-                awaitingTurn = exchange;
+            exchange.accounting().setPermit(permit);
+            if (!loop.scheduler().beginOrQueue(permit)) {
+                blocked = exchange;
                 return;
             }
         }
@@ -295,16 +297,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     }
 
     @Override
-    public void loseTurn() {
+    public void onRefused() {
         isAbandoned = inputEnded;
         assembly.drop(Overload.ROUTER);
-        takeTurn();
+        onAdmitted();
     }
 
     /** Begins the request that has waited, and goes on with the parts behind it. */
     @Override
-    public void takeTurn() {
-        Exchange exchange = Objects.requireNonNull(awaitingTurn);
+    public void onAdmitted() {
+        Exchange exchange = Objects.requireNonNull(blocked);
         HttpRequest request = assembly.head();
         try {
             if (request == null || exchange.isOver()) {
@@ -314,17 +316,17 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
                 begin(exchange);
             }
             if (!isParsing) {
-                goOn();
+                resume();
             }
         } catch (RuntimeException bug) {
             fail(bug);
         }
     }
 
-    private void goOn() {
-        awaitingTurn = null;
+    private void resume() {
+        blocked = null;
         updateReading();
-        takeParts();
+        processParts();
         if (inputEnded) {
             endInput();
         }
@@ -339,25 +341,26 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     /**
      * Has another thread parse the request that is being begun. The event loop takes the result.
      */
-    void parseApart(Exchange exchange, Supplier<ApiRequest> parser, Consumer<ApiRequest> taker) {
+    void parseOffLoop(
+            Exchange exchange, Supplier<ApiRequest> parser, Consumer<ApiRequest> consumer) {
         isParsing = true;
-        awaitingTurn = exchange;
+        blocked = exchange;
         var _ =
                 CompletableFuture.supplyAsync(parser, server.largeBodies().parsers())
-                        .thenAcceptAsync(taker, loop::afterSockets)
+                        .thenAcceptAsync(consumer, loop::runAfterIo)
                         .whenCompleteAsync(
-                                (_, failure) -> endParsing(exchange, failure), this::toLoop);
+                                (_, failure) -> endParsing(exchange, failure), this::runInLoop);
     }
 
     private void endParsing(Exchange exchange, @Nullable Throwable failure) {
         try {
             isParsing = false;
-            isAbandoned |= exchange.isGivenUp();
+            isAbandoned |= exchange.isAbandoned();
             if (failure != null) {
                 ApiFrontDoor.fail(exchange, Objects.requireNonNull(failure.getCause()));
             }
             assembly.clear();
-            goOn();
+            resume();
         } catch (RuntimeException bug) {
             fail(bug);
         }
@@ -366,8 +369,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     private void begin(Exchange exchange) {
         try {
             Overload refusal =
-                    isAbandoned || exchange.isGivenUp() ? Overload.ROUTER : assembly.refusal();
-            isAbandoned |= exchange.isGivenUp();
+                    isAbandoned || exchange.isAbandoned() ? Overload.ROUTER : assembly.refusal();
+            isAbandoned |= exchange.isAbandoned();
             if (refusal == null) {
                 server.frontDoor().handle(exchange, assembly.body());
             } else {
@@ -376,7 +379,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         } finally {
             clearUnlessParsing();
         }
-        loop.turns().see(sender, exchange.accounting().receivedAtNanos());
+        loop.scheduler().recordUse(sender, exchange.accounting().receivedAtNanos());
         updateReading();
     }
 
@@ -400,7 +403,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     /** Answers with a bare status, and takes no more: where the next request begins is unknown. */
     private void refuse(HttpResponseStatus status) {
         HttpRequest request = assembly.head();
-        state = State.LAST;
+        state = State.DRAINING;
         if (request == null) {
             finishIfDone();
             return;
@@ -414,14 +417,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
 
     private void continueIfExpected(HttpRequest request) {
         if (HttpUtil.is100ContinueExpected(request)) {
-            continueWanted = true;
+            isContinuePending = true;
             sendContinueIfWanted();
         }
     }
 
     private void sendContinueIfWanted() {
-        if (continueWanted && pending.isEmpty()) {
-            continueWanted = false;
+        if (isContinuePending && pending.isEmpty()) {
+            isContinuePending = false;
             var _ = channel.write(Unpooled.wrappedBuffer(CONTINUE));
             scheduleFlush();
         }
@@ -429,13 +432,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
 
     /** Does not read while there is enough to do, or while the client does not read either. */
     private void updateReading() {
-        boolean room =
+        boolean hasCapacity =
                 pending.size() < server.config().limits().pipelined() && channel.isWritable();
-        boolean isBackedUp = awaitingTurn != null && !waiting.isEmpty();
-        boolean read = state != State.OPEN || (room && !isBackedUp);
-        if (!gone && reading != read) {
+        boolean isBackedUp = blocked != null && !bufferedParts.isEmpty();
+        boolean read = state != State.OPEN || (hasCapacity && !isBackedUp);
+        if (!isClosed && reading != read) {
             reading = read;
-            takeParts();
+            processParts();
             // Parts that had to wait may have filled the room again.
             channel.config().setAutoRead(reading);
         }
@@ -443,7 +446,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        stuckSinceNanos = System.nanoTime();
+        unwritableSinceNanos = System.nanoTime();
         updateReading();
         ctx.fireChannelWritabilityChanged();
     }
@@ -466,23 +469,23 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     }
 
     /** By any thread. The exchange is claimed only once its answer is written. */
-    void writeApart(Exchange exchange, ApiResponse answer) {
+    void writeOffLoop(Exchange exchange, ApiResponse answer) {
         server.largeBodies().write(() -> writeLarge(exchange, answer));
     }
 
     private void writeLarge(Exchange exchange, ApiResponse answer) {
-        if (exchange.isOver() || exchange.isGivenUp()) {
+        if (exchange.isOver() || exchange.isAbandoned()) {
             exchange.fail(Overload.ROUTER.error());
             return;
         }
-        if (!exchange.reservation().tryTake(0)) {
+        if (!exchange.reservation().tryReserve(0)) {
             // Answers take their memory in any case, and the earlier ones have overdrawn it.
             exchange.fail(Overload.MEMORY.error());
             return;
         }
         try {
             Response written = exchange.format().success(exchange.head(), answer, channel.alloc());
-            toLoop(() -> exchange.answered(answer, written));
+            runInLoop(() -> exchange.sendSerialized(answer, written));
         } catch (RuntimeException bug) {
             LOG.error(
                     "The answer to request {} cannot be written", exchange.head().requestId(), bug);
@@ -499,11 +502,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     /** In the event loop, by whoever has claimed the exchange. */
     void respond(Exchange exchange, Response response) {
         exchange.accounting().leaveWindow();
-        if (gone) {
+        if (isClosed) {
             response.discard();
             return;
         }
-        exchange.memory().take(response.bodyBytes());
+        exchange.memory().forceReserve(response.bodyBytes());
         exchange.setResponse(response);
         writeReady();
     }
@@ -527,17 +530,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
 
     private void write(Exchange exchange, Response response) {
         hasAnswered = true;
-        boolean last = !exchange.keepAlive() || (state == State.LAST && pending.isEmpty());
-        Connection connection =
-                exchange.head().isHttp10() ? Connection.KEEP_ALIVE : Connection.OPEN;
+        boolean last = !exchange.keepAlive() || (state == State.DRAINING && pending.isEmpty());
+        ConnectionHeader connection =
+                exchange.head().isHttp10() ? ConnectionHeader.KEEP_ALIVE : ConnectionHeader.OPEN;
         ByteBuf bytes =
-                response.encode(loop.head(), loop.date(), last ? Connection.CLOSE : connection);
+                response.encode(
+                        loop.head(), loop.date(), last ? ConnectionHeader.CLOSE : connection);
         int bodyBytes = response.bodyBytes();
-        BufferBudget.Part budget = exchange.memory();
+        BufferBudget.AccountShare budget = exchange.memory();
         var _ =
                 channel.write(bytes)
                         .addListener(written -> {
-                            budget.giveBack(bodyBytes);
+                            budget.release(bodyBytes);
                             if (!written.isSuccess()) {
                                 close();
                             }
@@ -548,11 +552,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     private void scheduleFlush() {
         if (!flushScheduled) {
             flushScheduled = true;
-            loop.wrote(this);
+            loop.scheduleFlush(this);
         }
     }
 
-    /** Sends what was written; see {@link LoopContext#wrote}. */
+    /** Sends what was written; see {@link LoopContext#scheduleFlush}. */
     void flush() {
         flushScheduled = false;
         channel.flush();
@@ -563,7 +567,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     /** Makes room for another connection. One that is not in use is closed without lingering. */
     void evict() {
         if (pending.isEmpty()
-                && (!hasAnswered || System.nanoTime() - idleSinceNanos >= UNUSED_NANOS)) {
+                && (!hasAnswered || System.nanoTime() - idleSinceNanos >= EVICTABLE_IDLE_NANOS)) {
             close();
         } else {
             closeWhenDone();
@@ -573,8 +577,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     /** Lets the requests in work be answered, and takes no more. */
     void closeWhenDone() {
         if (state == State.OPEN) {
-            state = State.LAST;
-            if (awaitingTurn == null) {
+            state = State.DRAINING;
+            if (blocked == null) {
                 assembly.clear();
             }
             finishIfDone();
@@ -583,7 +587,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     }
 
     private void finishIfDone() {
-        if (state == State.LAST && pending.isEmpty()) {
+        if (state == State.DRAINING && pending.isEmpty()) {
             state = State.LINGERING;
             lingerSinceNanos = System.nanoTime();
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> shutDownOutput());
@@ -598,7 +602,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
             var _ = channel.shutdownOutput();
         } else {
             // Says that nothing was cut off, before the connection itself is shut down.
-            tls.closeOutbound().addListener(said -> channel.shutdownOutput());
+            tls.closeOutbound().addListener(closed -> channel.shutdownOutput());
         }
     }
 
@@ -606,7 +610,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent
                 || event.equals(SslCloseCompletionEvent.SUCCESS)) {
-            noteHangUp();
+            onInputEnded();
             if (state == State.LINGERING) {
                 close();
             }
@@ -615,17 +619,17 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         ctx.fireUserEventTriggered(event);
     }
 
-    private void noteHangUp() {
+    private void onInputEnded() {
         if (!inputEnded) {
             inputEnded = true;
             long now = System.nanoTime();
-            List.copyOf(pending).forEach(exchange -> exchange.accounting().clientHungUp(now));
+            List.copyOf(pending).forEach(exchange -> exchange.accounting().onDisconnect(now));
         }
     }
 
     /** Requests that were read behind one that waits for its turn are still answered. */
     private void endInput() {
-        if (awaitingTurn == null) {
+        if (blocked == null) {
             closeWhenDone();
         }
     }
@@ -654,21 +658,21 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     void checkTimeouts(long nowNanos) {
         HttpServerConfig.Timeouts timeouts = server.config().timeouts();
         if (state == State.LINGERING) {
-            if (isOver(lingerSinceNanos, timeouts.linger(), nowNanos)) {
+            if (hasExpired(lingerSinceNanos, timeouts.linger(), nowNanos)) {
                 close();
             }
             return;
         }
-        if (!channel.isWritable() && isOver(stuckSinceNanos, timeouts.write(), nowNanos)) {
+        if (!channel.isWritable() && hasExpired(unwritableSinceNanos, timeouts.write(), nowNanos)) {
             close();
             return;
         }
         failOverdue(nowNanos);
         if (assembly.head() != null) {
-            if (awaitingTurn == null && isOver(headSinceNanos, timeouts.body(), nowNanos)) {
+            if (blocked == null && hasExpired(headSinceNanos, timeouts.body(), nowNanos)) {
                 refuse(HttpResponseStatus.REQUEST_TIMEOUT);
             }
-        } else if (pending.isEmpty() && isOver(idleSinceNanos, timeouts.idle(), nowNanos)) {
+        } else if (pending.isEmpty() && hasExpired(idleSinceNanos, timeouts.idle(), nowNanos)) {
             closeWhenDone();
         }
     }
@@ -677,7 +681,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
     private void failOverdue(long nowNanos) {
         Exchange first = pending.peek();
         while (first != null
-                && first != awaitingTurn
+                && first != blocked
                 && nowNanos - first.accounting().deadlineNanos() >= 0) {
             first.fail(HttpResponses.INTERNAL_ERROR);
             Exchange next = pending.peek();
@@ -686,7 +690,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Accou
         }
     }
 
-    private static boolean isOver(long sinceNanos, Duration timeout, long nowNanos) {
+    private static boolean hasExpired(long sinceNanos, Duration timeout, long nowNanos) {
         return nowNanos - sinceNanos >= timeout.toNanos();
     }
 }

@@ -24,8 +24,8 @@ final class HttpResponses {
     private static final byte[] RETRY_AFTER_MILLIS = ascii("x-amz-retry-after: ");
     private static final byte[] RETRY_AFTER_SECONDS = ascii("retry-after: ");
     private static final byte[] ONE = ascii("1");
-    private static final int PAUSE_MILLIS_MIN = 500;
-    private static final int PAUSE_MILLIS_MAX = 1_500;
+    private static final int RETRY_MILLIS_MIN = 500;
+    private static final int RETRY_MILLIS_MAX = 1_500;
     private static final byte[] UNKNOWN_OPERATION = ascii("<UnknownOperationException/>\n");
     private static final byte[] NO_BODY = {};
 
@@ -47,7 +47,7 @@ final class HttpResponses {
 
     /** A bare status, for what is not even a request of the API. */
     static Response bare(HttpResponseStatus status, RequestHead head) {
-        return pausing(status, new Response(status, head.requestId(), text(NO_BODY)));
+        return withRetryAfter(status, new Response(status, head.requestId(), text(NO_BODY)));
     }
 
     /**
@@ -55,11 +55,11 @@ final class HttpResponses {
      * themselves they wait 25 ms. Current SDKs know the first header, older ones the second. They
      * take the number as it is, so it differs, or all would come back at once.
      */
-    static Response pausing(HttpResponseStatus status, Response response) {
+    static Response withRetryAfter(HttpResponseStatus status, Response response) {
         if (!status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE)) {
             return response;
         }
-        int millis = ThreadLocalRandom.current().nextInt(PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
+        int millis = ThreadLocalRandom.current().nextInt(RETRY_MILLIS_MIN, RETRY_MILLIS_MAX);
         return response.with(RETRY_AFTER_MILLIS, ascii(Integer.toString(millis)))
                 .with(RETRY_AFTER_SECONDS, ONE);
     }
@@ -76,12 +76,12 @@ final class HttpResponses {
     }
 
     static ByteBuf text(byte[] text) {
-        return roomFor(text.length, ByteBufAllocator.DEFAULT).writeBytes(text);
+        return bodyBuffer(text.length, ByteBufAllocator.DEFAULT).writeBytes(text);
     }
 
     /** An empty buffer for a body, with room for the head before it. */
-    static ByteBuf roomFor(int bodyBytes, ByteBufAllocator allocator) {
-        int room = ResponseHead.ROOM_BYTES;
-        return allocator.buffer(room + bodyBytes).setIndex(room, room);
+    static ByteBuf bodyBuffer(int bodyBytes, ByteBufAllocator allocator) {
+        int headBytes = ResponseHead.RESERVED_BYTES;
+        return allocator.buffer(headBytes + bodyBytes).setIndex(headBytes, headBytes);
     }
 }

@@ -2,7 +2,7 @@ package dev.stator.server.endpoint.http;
 
 import dev.stator.router.admission.WaitingRequests;
 import dev.stator.server.endpoint.json.ApiJson;
-import dev.stator.server.monitoring.availability.Measures;
+import dev.stator.server.monitoring.availability.Measurements;
 import dev.stator.server.monitoring.metrics.RequestMeter;
 import dev.stator.server.network.transport.SocketThreads;
 import dev.stator.server.network.transport.SocketTransport;
@@ -34,7 +34,7 @@ public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final int BACKLOG = 1024;
     private static final int CHUNK_BYTES_MAX = 64 * 1024;
-    private static final long THREADS_END_SECONDS = 5;
+    private static final long SHUTDOWN_SECONDS = 5;
 
     private final ServerContext context;
     private final Optional<MultiThreadIoEventLoopGroup> ownThreads;
@@ -91,7 +91,8 @@ public final class HttpServer implements AutoCloseable {
             throws IOException {
         ApiJson json = new ApiJson();
         RequestChecks checks = new RequestChecks(verifier, config);
-        ApiHandler explaining = new ExplainingCall.Door(json, verifier, config.sessions(), handler);
+        ApiHandler explaining =
+                new ExplainingCall.Interceptor(json, verifier, config.sessions(), handler);
         ServerContext context =
                 new ServerContext(
                         config,
@@ -116,7 +117,7 @@ public final class HttpServer implements AutoCloseable {
         try {
             return new HttpServer(context, own, loops, listen(context, group, loops));
         } catch (IOException failed) {
-            own.ifPresent(HttpServer::end);
+            own.ifPresent(HttpServer::shutDown);
             throw failed;
         }
     }
@@ -150,16 +151,16 @@ public final class HttpServer implements AutoCloseable {
             ServerContext context,
             IdentityHashMap<EventLoop, LoopContext> loops,
             SocketChannel channel) {
-        OpenConnections count = context.openConnections();
+        OpenConnections connections = context.openConnections();
         LoopContext loop = loops.get(channel.eventLoop());
         HttpConnection connection =
                 loop == null ? null : new HttpConnection(context, loop, channel);
-        if (connection == null || !count.tryOpen(connection)) {
-            LOG.debug("A connection was not taken: there are {}", count);
+        if (connection == null || !connections.tryOpen(connection)) {
+            LOG.debug("A connection was not taken: there are {}", connections);
             var _ = channel.close();
             return;
         }
-        var _ = channel.closeFuture().addListener(closed -> count.close(connection));
+        var _ = channel.closeFuture().addListener(closed -> connections.close(connection));
         HttpServerConfig.Limits limits = context.config().limits();
         HttpDecoderConfig decoding =
                 new HttpDecoderConfig()
@@ -196,15 +197,15 @@ public final class HttpServer implements AutoCloseable {
     /**
      * Returns the queues of the event loops that answer within a second. Called by none of them.
      */
-    public List<WaitingRequests.Status> queues() {
-        var asked =
+    public List<WaitingRequests.QueueStatus> queues() {
+        var queries =
                 loops.values().stream()
                         .map(loop ->
                                 CompletableFuture.supplyAsync(
-                                                loop.turns()::status, loop.eventLoop())
+                                                loop.scheduler()::status, loop.eventLoop())
                                         .completeOnTimeout(List.of(), 1, TimeUnit.SECONDS))
                         .toList();
-        return asked.stream().flatMap(answer -> answer.join().stream()).toList();
+        return queries.stream().flatMap(answer -> answer.join().stream()).toList();
     }
 
     public long bufferedBytesMax() {
@@ -212,13 +213,13 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /** Has each event loop pass its requests and its freezes to the measures. */
-    public void countInto(Measures measures) {
-        countInto(0, measures);
+    public void countInto(Measurements measurements) {
+        countInto(0, measurements);
     }
 
-    /** The same for the requests of {@linkplain ApiCall#countsForRegion one region} of several. */
-    public void countInto(int region, Measures measures) {
-        loops.values().forEach(loop -> loop.countInto(region, measures));
+    /** The same for the requests of {@linkplain ApiCall#setRegion one region} of several. */
+    public void countInto(int region, Measurements measurements) {
+        loops.values().forEach(loop -> loop.countInto(region, measurements));
     }
 
     /** How many connections are open. */
@@ -247,7 +248,7 @@ public final class HttpServer implements AutoCloseable {
         listeners.close();
         for (LoopContext loop : loops.values()) {
             loop.eventLoop().execute(() -> loop.forEach(HttpConnection::closeWhenDone));
-            loop.turns().finish();
+            loop.scheduler().finish();
         }
         try {
             long waitNanos = context.config().timeouts().close().toNanos();
@@ -266,11 +267,11 @@ public final class HttpServer implements AutoCloseable {
     @Override
     public void close() {
         finish();
-        ownThreads.ifPresent(HttpServer::end);
+        ownThreads.ifPresent(HttpServer::shutDown);
     }
 
-    private static void end(MultiThreadIoEventLoopGroup threads) {
-        threads.shutdownGracefully(0, THREADS_END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
+    private static void shutDown(MultiThreadIoEventLoopGroup threads) {
+        threads.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
     LargeBodies largeBodies() {

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * @param eventLoops threads
  * @param region named in the answer to health checks
  * @param console empty to serve none
- * @param peers the other regions that may call
+ * @param remoteRegions the other regions that may call
  */
 public record HttpServerConfig(
         String host,
@@ -29,7 +29,7 @@ public record HttpServerConfig(
         Optional<ConsoleSite> console,
         BrowserAccess browsers,
         TrustedProxies proxies,
-        List<PeerAccess> peers,
+        List<RemoteAccess> remoteRegions,
         Supplier<Sessions> sessions,
         AuditLog audit) {
     public HttpServerConfig(

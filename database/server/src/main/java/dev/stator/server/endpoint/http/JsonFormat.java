@@ -40,15 +40,15 @@ final class JsonFormat implements ResponseFormat {
             ApiResponse answer,
             ByteBufAllocator allocator,
             HttpResponseStatus status) {
-        ByteBuf body = HttpResponses.roomFor(INITIAL_BYTES, allocator);
+        ByteBuf body = HttpResponses.bodyBuffer(INITIAL_BYTES, allocator);
         if (LargeBodies.isLarge(answer)) {
             // It grows by pieces. A buffer that grows by copying takes twice its size meanwhile.
-            int room = body.writerIndex();
+            int headBytes = body.writerIndex();
             body =
                     allocator
                             .compositeBuffer(Integer.MAX_VALUE)
                             .addComponent(body.setIndex(0, body.capacity()))
-                            .setIndex(room, room);
+                            .setIndex(headBytes, headBytes);
         }
         try {
             json.write(answer, new ByteBufOutputStream(body));
@@ -71,7 +71,7 @@ final class JsonFormat implements ResponseFormat {
                 operation != null && operation.isForOperators()
                         ? Optional.of(ErrorReasons.of(error))
                         : Optional.empty();
-        ByteBuf body = HttpResponses.roomFor(INITIAL_BYTES, allocator);
+        ByteBuf body = HttpResponses.bodyBuffer(INITIAL_BYTES, allocator);
         try {
             json.writeError(
                     error,
@@ -79,7 +79,8 @@ final class JsonFormat implements ResponseFormat {
                     mapping.messageMember(),
                     reason,
                     new ByteBufOutputStream(body));
-            return HttpResponses.pausing(mapping.status(), json(mapping.status(), head, body));
+            return HttpResponses.withRetryAfter(
+                    mapping.status(), json(mapping.status(), head, body));
         } catch (RuntimeException bug) {
             body.release();
             throw bug;
@@ -101,7 +102,7 @@ final class JsonFormat implements ResponseFormat {
 
     /** The compressed form of a body, which is released. */
     private static ByteBuf compressed(ByteBuf plain, ContentCoding coding) {
-        ByteBuf compressed = HttpResponses.roomFor(plain.readableBytes() / 2, plain.alloc());
+        ByteBuf compressed = HttpResponses.bodyBuffer(plain.readableBytes() / 2, plain.alloc());
         try {
             coding.compress(plain, compressed);
             return compressed;

@@ -49,7 +49,7 @@ final class LargeBodies {
         return parsers;
     }
 
-    void write(Runnable writing) {
-        writers.execute(writing);
+    void write(Runnable task) {
+        writers.execute(task);
     }
 }

@@ -16,7 +16,7 @@ final class Listeners {
     private static final String IPV6 = "::1";
 
     /** A port of the system's choice is free for IPv4; for IPv6 somebody may have it. */
-    private static final int TRIES_MAX = 20;
+    private static final int ATTEMPTS_MAX = 20;
 
     private final List<Channel> channels;
 
@@ -26,11 +26,11 @@ final class Listeners {
 
     static Listeners open(ServerBootstrap bootstrap, String host, int port) throws IOException {
         if (!host.equalsIgnoreCase("localhost")) {
-            return new Listeners(List.of(bound(bootstrap, host, port)));
+            return new Listeners(List.of(bind(bootstrap, host, port)));
         }
         IOException taken = new IOException("no port is free on both " + IPV4 + " and " + IPV6);
-        for (int i = 0; i < (port == 0 ? TRIES_MAX : 1); i++) {
-            Channel first = bound(bootstrap, IPV4, port);
+        for (int i = 0; i < (port == 0 ? ATTEMPTS_MAX : 1); i++) {
+            Channel first = bind(bootstrap, IPV4, port);
             int chosen = ((InetSocketAddress) first.localAddress()).getPort();
             ChannelFuture second = bootstrap.bind(IPV6, chosen).awaitUninterruptibly();
             if (second.isSuccess()) {
@@ -40,16 +40,16 @@ final class Listeners {
                 return new Listeners(List.of(first)); // This machine has no IPv6.
             }
             first.close().awaitUninterruptibly();
-            taken = refusal(IPV6, chosen, second.cause());
+            taken = bindFailure(IPV6, chosen, second.cause());
         }
         throw taken;
     }
 
-    private static Channel bound(ServerBootstrap bootstrap, String host, int port)
+    private static Channel bind(ServerBootstrap bootstrap, String host, int port)
             throws IOException {
         ChannelFuture bound = bootstrap.bind(host, port).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            throw refusal(host, port, bound.cause());
+            throw bindFailure(host, port, bound.cause());
         }
         return bound.channel();
     }
@@ -58,7 +58,7 @@ final class Listeners {
         return String.valueOf(cause.getMessage()).contains("in use");
     }
 
-    private static IOException refusal(String host, int port, Throwable cause) {
+    private static IOException bindFailure(String host, int port, Throwable cause) {
         return new IOException(
                 "cannot listen on " + host + ":" + port + ": " + cause.getMessage(), cause);
     }

@@ -2,7 +2,7 @@ package dev.stator.server.endpoint.http;
 
 import dev.stator.server.monitoring.availability.ApplicationReports;
 import dev.stator.server.monitoring.availability.LoopCounts;
-import dev.stator.server.monitoring.availability.Measures;
+import dev.stator.server.monitoring.availability.Measurements;
 import dev.stator.server.monitoring.metrics.RequestMeter;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 final class LoopContext {
     private final int index;
     private final EventLoop eventLoop;
-    private final AccountTurns turns;
+    private final RequestScheduler scheduler;
     private final LoopPauses pauses;
     private final HttpDate date = new HttpDate();
     private final ResponseHead head = new ResponseHead();
@@ -36,14 +36,14 @@ final class LoopContext {
     private boolean flushScheduled;
     private final List<Runnable> lastTicks = new CopyOnWriteArrayList<>();
     private final Map<Integer, ApplicationReports> reports = new ConcurrentHashMap<>();
-    private final Map<Integer, LoopCounts> ofFurtherRegions = new HashMap<>();
+    private final Map<Integer, LoopCounts> otherRegionCounts = new HashMap<>();
     private final Set<HttpConnection> connections = new LinkedHashSet<>();
 
     LoopContext(int index, EventLoop eventLoop, int backlog, long roundTripNanos) {
         this.pauses = new LoopPauses(backlog, System.nanoTime());
         this.index = index;
         this.eventLoop = eventLoop;
-        this.turns = new AccountTurns(eventLoop, roundTripNanos);
+        this.scheduler = new RequestScheduler(eventLoop, roundTripNanos);
     }
 
     int index() {
@@ -55,12 +55,12 @@ final class LoopContext {
     }
 
     /** Runs a task once the loop has read its sockets. Any thread may call it. */
-    void afterSockets(Runnable task) {
+    void runAfterIo(Runnable task) {
         var _ = eventLoop.schedule(task, 0, TimeUnit.NANOSECONDS);
     }
 
-    AccountTurns turns() {
-        return turns;
+    RequestScheduler scheduler() {
+        return scheduler;
     }
 
     LoopPauses pauses() {
@@ -79,13 +79,13 @@ final class LoopContext {
     LoopCounts counts(int region) {
         return region == 0
                 ? counts
-                : ofFurtherRegions.computeIfAbsent(region, _ -> new LoopCounts());
+                : otherRegionCounts.computeIfAbsent(region, _ -> new LoopCounts());
     }
 
     /** Hands the counts over at each tick, from now on. Any thread may call it. */
-    void countInto(int region, Measures measures) {
-        reports.put(region, new ApplicationReports(measures));
-        Runnable tick = () -> counts(region).tick(measures, System.currentTimeMillis());
+    void countInto(int region, Measurements measurements) {
+        reports.put(region, new ApplicationReports(measurements));
+        Runnable tick = () -> counts(region).tick(measurements, System.currentTimeMillis());
         lastTicks.add(tick);
         var _ =
                 eventLoop.scheduleWithFixedDelay(
@@ -94,9 +94,9 @@ final class LoopContext {
 
     /** Takes what an application reports. Before counting has begun, nobody would see it. */
     void report(int region, String account, String header) {
-        ApplicationReports taker = reports.get(region);
-        if (taker != null) {
-            taker.take(account, header);
+        ApplicationReports regionReports = reports.get(region);
+        if (regionReports != null) {
+            regionReports.accept(account, header);
         }
     }
 
@@ -117,7 +117,7 @@ final class LoopContext {
      * The connection has written. It is told to flush at the end of this turn of the event loop,
      * once for all that it has written by then.
      */
-    void wrote(HttpConnection connection) {
+    void scheduleFlush(HttpConnection connection) {
         unflushed.add(connection);
         if (!flushScheduled) {
             flushScheduled = true;
@@ -143,7 +143,7 @@ final class LoopContext {
 
     /** Looks at the timeouts of all connections, from now on until the loop ends. */
     void startTicking(long tickMillis) {
-        eventLoop.execute(this::watchForPauses);
+        eventLoop.execute(this::detectPauses);
         var _ =
                 eventLoop.scheduleAtFixedRate(
                         () -> forEach(connection -> connection.checkTimeouts(System.nanoTime())),
@@ -152,12 +152,10 @@ final class LoopContext {
                         TimeUnit.MILLISECONDS);
     }
 
-    private void watchForPauses() {
+    private void detectPauses() {
         var _ =
                 eventLoop.schedule(
-                        this::watchForPauses,
-                        pauses.onTick(System.nanoTime()),
-                        TimeUnit.NANOSECONDS);
+                        this::detectPauses, pauses.onTick(System.nanoTime()), TimeUnit.NANOSECONDS);
     }
 
     /** Does something to every connection, which may end it. */

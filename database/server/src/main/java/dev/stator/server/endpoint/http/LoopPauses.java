@@ -16,15 +16,15 @@ final class LoopPauses {
             TimeUnit.MILLISECONDS.toNanos(
                     Math.max(1_000, JavaProperty.ROUTER_PAUSE_MILLIS.number()));
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final int LOOKS = 20;
-    private static final int LOOKS_AFTER_A_CONNECTION = 3;
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final int POLLS = 20;
+    private static final int POLLS_AFTER_CONNECTION = 3;
 
     private final int backlog;
     private long tickedAtNanos;
     private long resumedAtNanos;
     private long endedAtNanos;
-    private int looksLeft;
+    private int pollsLeft;
     private int connectionsLeft;
 
     /**
@@ -39,17 +39,17 @@ final class LoopPauses {
 
     /** Returns the time until the next tick. The loop reads its sockets between two ticks. */
     long onTick(long nowNanos) {
-        notice(nowNanos);
+        detectPause(nowNanos);
         tickedAtNanos = nowNanos;
-        if (looksLeft > 0 && --looksLeft == 0) {
+        if (pollsLeft > 0 && --pollsLeft == 0) {
             endedAtNanos = nowNanos;
         }
-        return looksLeft > 0 ? LOOK_NANOS : TICK_NANOS;
+        return pollsLeft > 0 ? POLL_NANOS : TICK_NANOS;
     }
 
     void onConnection() {
-        if (looksLeft > 0 && connectionsLeft-- > 0) {
-            looksLeft = Math.max(looksLeft, LOOKS_AFTER_A_CONNECTION);
+        if (pollsLeft > 0 && connectionsLeft-- > 0) {
+            pollsLeft = Math.max(pollsLeft, POLLS_AFTER_CONNECTION);
         }
     }
 
@@ -59,17 +59,17 @@ final class LoopPauses {
      * @param readAtNanos when its head was read
      * @param notBeforeNanos when its client got the answer before it, if it has waited for that
      */
-    boolean mayHaveHeld(long readAtNanos, OptionalLong notBeforeNanos, long nowNanos) {
-        notice(nowNanos);
-        return (looksLeft > 0 || readAtNanos - endedAtNanos < 0)
+    boolean mayHaveDelayed(long readAtNanos, OptionalLong notBeforeNanos, long nowNanos) {
+        detectPause(nowNanos);
+        return (pollsLeft > 0 || readAtNanos - endedAtNanos < 0)
                 && notBeforeNanos.orElse(resumedAtNanos) - resumedAtNanos <= 0;
     }
 
-    private void notice(long nowNanos) {
+    private void detectPause(long nowNanos) {
         if (nowNanos - tickedAtNanos >= PAUSE_NANOS) {
             tickedAtNanos = nowNanos;
             resumedAtNanos = nowNanos;
-            looksLeft = LOOKS;
+            pollsLeft = POLLS;
             connectionsLeft = backlog;
         }
     }

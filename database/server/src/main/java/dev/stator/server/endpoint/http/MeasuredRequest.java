@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** How one request counts for availability. The event loop owns it. */
 final class MeasuredRequest {
     /** A client that hangs up after waiting this long has given up on the service. */
-    private static final long GIVEN_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long CLIENT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final String SELECT = "SELECT";
     private static final String TABLE_IN_ARN = ":table/";
@@ -49,9 +49,9 @@ final class MeasuredRequest {
         this.claimedAccount = connection.sender().account();
     }
 
-    void isFrom(String accountId, ApiRequest read) {
+    void onParsed(String accountId, ApiRequest parsed) {
         account = accountId;
-        request = read;
+        request = parsed;
     }
 
     /**
@@ -61,7 +61,7 @@ final class MeasuredRequest {
         return account;
     }
 
-    boolean isOfCanary() {
+    boolean isCanary() {
         return account.equals(CanaryAccount.ID);
     }
 
@@ -71,7 +71,7 @@ final class MeasuredRequest {
     }
 
     /** The router has looked this table up for the request. */
-    void uses(String tableName) {
+    void addTable(String tableName) {
         if (table == null) {
             table = tableName;
         } else if (!table.equals(tableName)) {
@@ -83,56 +83,56 @@ final class MeasuredRequest {
     }
 
     /** Returns whether a client that has hung up after this time has seen a failure. */
-    static boolean wasGivenUp(long nanos) {
-        return nanos >= GIVEN_UP_NANOS;
+    static boolean isClientTimeout(long nanos) {
+        return nanos >= CLIENT_TIMEOUT_NANOS;
     }
 
     /**
      * A request that could not be authenticated or parsed counts only if the server is at fault.
      *
-     * @param isOfAccount whether the failure counts for the alarm of its account alone
+     * @param isAccountFault whether the failure counts for the alarm of its account alone
      */
     void measure(
             Operation operation,
             RequestOutcome outcome,
             long nanos,
-            boolean isOfAccount,
+            boolean isAccountFault,
             byte region) {
-        ApiRequest read = request;
+        ApiRequest parsed = request;
         request = null;
-        if ((read == null && outcome != RequestOutcome.FAILED)
+        if ((parsed == null && outcome != RequestOutcome.FAILED)
                 || operation.isForOperators()
                 || (account.isEmpty() && claimedAccount == Tenant.PROBES)
-                || isOfCanary()) {
+                || isCanary()) {
             return;
         }
-        boolean reads = operation.isReadOnly() || selects(read);
-        if (account.isEmpty() && claimedAccount != Sender.UNKNOWN) {
+        boolean reads = operation.isReadOnly() || selects(parsed);
+        if (account.isEmpty() && claimedAccount != RequestSender.UNKNOWN) {
             account = String.format(Locale.ROOT, "%012d", claimedAccount);
         }
-        boolean isOfTables = operation.metering().consumesCapacity() && !account.isEmpty();
-        if (isOfTables && table == null && outcome == RequestOutcome.FAILED) {
+        boolean countsForTables = operation.metering().consumesCapacity() && !account.isEmpty();
+        if (countsForTables && table == null && outcome == RequestOutcome.FAILED) {
             // It was refused before any look-up.
-            Collection<String> named = read == null ? List.of() : read.namedTables();
+            Collection<String> named = parsed == null ? List.of() : parsed.namedTables();
             if (!named.isEmpty()) {
-                named.forEach(given -> uses(nameIn(given)));
+                named.forEach(given -> addTable(nameIn(given)));
             } else {
                 BodyExcerpt excerpt = connection.excerptOf(head.request());
-                excerpt.tables().forEach(this::uses);
+                excerpt.tables().forEach(this::addTable);
                 reads |= excerpt.selects();
             }
         }
         Access access = reads ? Access.READ : Access.WRITE;
-        LoopCounts ofRegion = connection.loop().counts(region);
-        LoopCounts counts = isOfAccount ? ofRegion.ofAccounts() : ofRegion;
+        LoopCounts regionCounts = connection.loop().counts(region);
+        LoopCounts counts = isAccountFault ? regionCounts.accountFailures() : regionCounts;
         counts.countForService(access, outcome, nanos);
-        if (isOfAccount) {
+        if (isAccountFault) {
             counts.countForTable(account, Subject.WHOLE_ACCOUNT, access, outcome, nanos);
         }
-        if (isOfTables && table != null) {
+        if (countsForTables && table != null) {
             counts.countForTable(account, table, access, outcome, nanos);
         }
-        if (isOfTables && moreTables != null) {
+        if (countsForTables && moreTables != null) {
             moreTables.forEach(each -> counts.countForTable(account, each, access, outcome, nanos));
         }
     }
@@ -143,14 +143,14 @@ final class MeasuredRequest {
     }
 
     /** All statements of one request read, or all write, so the first one tells. */
-    private static boolean selects(@Nullable ApiRequest read) {
-        if (read instanceof ExecuteStatementRequest one) {
+    private static boolean selects(@Nullable ApiRequest parsed) {
+        if (parsed instanceof ExecuteStatementRequest one) {
             return selects(one.statement());
         }
         List<StatementText> all = List.of();
-        if (read instanceof BatchExecuteStatementRequest batch) {
+        if (parsed instanceof BatchExecuteStatementRequest batch) {
             all = batch.statements();
-        } else if (read instanceof ExecuteTransactionRequest transaction) {
+        } else if (parsed instanceof ExecuteTransactionRequest transaction) {
             all = transaction.transactStatements();
         }
         return !all.isEmpty() && selects(all.getFirst());

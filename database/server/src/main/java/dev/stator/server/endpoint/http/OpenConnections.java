@@ -29,7 +29,7 @@ final class OpenConnections {
     private final Map<HttpConnection, Long> accounts = new HashMap<>();
 
     /** The evicted connections that are still open and were not cut off, the earliest first. */
-    private final SequencedSet<HttpConnection> finishing = new LinkedHashSet<>();
+    private final SequencedSet<HttpConnection> draining = new LinkedHashSet<>();
 
     private int open;
 
@@ -46,33 +46,33 @@ final class OpenConnections {
             HttpConnection evicted =
                     Collections.max(byAccount.values(), Comparator.comparingInt(SequencedSet::size))
                             .getFirst();
-            unlist(evicted);
-            finishing.add(evicted);
-            evicted.toLoop(evicted::evict);
-            if (finishing.size() * 2L > shares.withReserve() - shares.bound()) {
-                HttpConnection slow = finishing.removeFirst();
-                slow.toLoop(slow::close);
+            untrack(evicted);
+            draining.add(evicted);
+            evicted.runInLoop(evicted::evict);
+            if (draining.size() * 2L > shares.withReserve() - shares.bound()) {
+                HttpConnection slow = draining.removeFirst();
+                slow.runInLoop(slow::close);
             }
         }
         open++;
-        list(connection, Sender.UNKNOWN);
+        track(connection, RequestSender.UNKNOWN);
         return true;
     }
 
     /** A request with a verified signature of this account came over the connection. */
     synchronized void usedBy(HttpConnection connection, long account) {
-        if (unlist(connection)) {
-            list(connection, account);
+        if (untrack(connection)) {
+            track(connection, account);
         }
     }
 
-    private void list(HttpConnection connection, long account) {
+    private void track(HttpConnection connection, long account) {
         accounts.put(connection, account);
         byAccount.computeIfAbsent(account, _ -> new LinkedHashSet<>()).add(connection);
     }
 
     /** Returns false if the connection was evicted before. */
-    private boolean unlist(HttpConnection connection) {
+    private boolean untrack(HttpConnection connection) {
         Long account = accounts.remove(connection);
         if (account != null) {
             byAccount.computeIfPresent(
@@ -86,8 +86,8 @@ final class OpenConnections {
     }
 
     synchronized void close(HttpConnection connection) {
-        unlist(connection);
-        finishing.remove(connection);
+        untrack(connection);
+        draining.remove(connection);
         open--;
         if (open == 0) {
             notifyAll();

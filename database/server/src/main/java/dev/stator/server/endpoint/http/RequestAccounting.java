@@ -22,7 +22,7 @@ final class RequestAccounting {
     private static final AsciiString REPORT = AsciiString.cached("x-stator-report");
 
     /** A client that closes its side sooner has only sent all, and may still read the answer. */
-    private static final long PATIENCE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long ABANDON_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final HttpConnection connection;
     private final RequestHead head;
@@ -30,15 +30,15 @@ final class RequestAccounting {
     private final MeasuredRequest measured;
     private @Nullable String report;
     private byte region;
-    private WaitingRequests<AccountTurns.Taker>.@Nullable Turn turn;
+    private WaitingRequests<RequestScheduler.QueuedConnection>.@Nullable Permit permit;
 
     /** Whether a failure comes from the account's own load, or from its short timeout. */
-    private boolean isOfAccount;
+    private boolean isAccountFault;
 
     /**
      * Times of System.nanoTime.
      *
-     * @param notBeforeNanos see {@link LoopPauses#mayHaveHeld}
+     * @param notBeforeNanos see {@link LoopPauses#mayHaveDelayed}
      * @param receivedAtNanos when the request was complete
      */
     record Times(
@@ -55,37 +55,37 @@ final class RequestAccounting {
     }
 
     /** The request is authenticated and parsed, so its application's report has an account. */
-    void parsed(String accountId, ApiRequest read) {
-        measured.isFrom(accountId, read);
+    void onParsed(String accountId, ApiRequest request) {
+        measured.onParsed(accountId, request);
         report = head.headers().get(REPORT);
     }
 
-    void countsForRegion(int index) {
+    void setRegion(int index) {
         region = (byte) index;
     }
 
-    void setTurn(WaitingRequests<AccountTurns.Taker>.Turn own) {
-        turn = own;
+    void setPermit(WaitingRequests<RequestScheduler.QueuedConnection>.Permit own) {
+        permit = own;
     }
 
     void charge(long costNanos) {
-        if (turn != null) {
-            turn.charge(costNanos);
+        if (permit != null) {
+            permit.charge(costNanos);
         }
     }
 
     /** Ends the turn early, so that another request may begin. */
     void leaveWindow() {
-        if (turn != null) {
-            endTurn(RequestOutcome.REFUSED, System.nanoTime());
+        if (permit != null) {
+            releasePermit(RequestOutcome.REFUSED, System.nanoTime());
         }
     }
 
-    void endTurn(RequestOutcome outcome, long nowNanos) {
-        if (turn != null) {
-            turn.end(outcome, nowNanos);
-            turn = null;
-            loop().turns().wake();
+    void releasePermit(RequestOutcome outcome, long nowNanos) {
+        if (permit != null) {
+            permit.end(outcome, nowNanos);
+            permit = null;
+            loop().scheduler().wake();
         }
     }
 
@@ -95,18 +95,19 @@ final class RequestAccounting {
      */
     void count(RequestOutcome outcome) {
         long now = System.nanoTime();
-        endTurn(outcome, now);
+        releasePermit(outcome, now);
         Operation operation = head.operation();
-        if (operation != null && !measured.isOfCanary()) {
+        if (operation != null && !measured.isCanary()) {
             if (report != null && outcome == RequestOutcome.SUCCESS) {
                 loop().report(region, measured.account(), report);
             }
             long nanos = now - receivedAtNanos();
             loop().meter().record(operation, outcome, nanos);
             if (connection.hasInputEnded() && outcome != RequestOutcome.FAILED) {
-                measureLeft(operation, nanos);
+                measureAbandoned(operation, nanos);
             } else {
-                measured.measure(operation, outcome, nanos, isOfAccount && !followsPause(), region);
+                measured.measure(
+                        operation, outcome, nanos, isAccountFault && !followsPause(), region);
             }
         }
     }
@@ -116,10 +117,11 @@ final class RequestAccounting {
         if (error instanceof ApiError.ConditionalCheckFailed
                 || (error instanceof ApiError.TransactionCanceled
                         && outcome == RequestOutcome.REFUSED)) {
-            endTurn(RequestOutcome.SUCCESS, System.nanoTime()); // The cluster has done its work.
+            releasePermit(
+                    RequestOutcome.SUCCESS, System.nanoTime()); // The cluster has done its work.
         }
         Overload cause = Overload.of(error).orElse(null);
-        isOfAccount |= cause != null || (turn != null && turn.hasMetBacklog());
+        isAccountFault |= cause != null || (permit != null && permit.hasMetBacklog());
         if (cause != null && (cause != Overload.ROUTER || !connection.hasInputEnded())) {
             loop().meter().refused(cause);
         }
@@ -127,12 +129,12 @@ final class RequestAccounting {
     }
 
     /** The client has closed the connection, or its side of it. */
-    void clientHungUp(long nowNanos) {
-        isOfAccount |=
-                !MeasuredRequest.wasGivenUp(nowNanos - receivedAtNanos())
-                        || (turn != null && turn.hasMetBacklog());
-        if (turn != null && nowNanos - receivedAtNanos() >= PATIENCE_NANOS_MIN) {
-            turn.giveUp(nowNanos);
+    void onDisconnect(long nowNanos) {
+        isAccountFault |=
+                !MeasuredRequest.isClientTimeout(nowNanos - receivedAtNanos())
+                        || (permit != null && permit.hasMetBacklog());
+        if (permit != null && nowNanos - receivedAtNanos() >= ABANDON_NANOS_MIN) {
+            permit.giveUp(nowNanos);
         }
     }
 
@@ -140,29 +142,33 @@ final class RequestAccounting {
     void countUnanswered() {
         Operation operation = head.operation();
         if (operation != null) {
-            measureLeft(operation, elapsedNanos());
+            measureAbandoned(operation, elapsedNanos());
         }
     }
 
     /** A request whose client has left is no success. It has failed if the client has waited. */
-    private void measureLeft(Operation asked, long nanos) {
+    private void measureAbandoned(Operation operation, long nanos) {
         boolean followsPause = followsPause();
-        if (followsPause || nanos >= PATIENCE_NANOS_MIN) {
+        if (followsPause || nanos >= ABANDON_NANOS_MIN) {
             measured.measure(
-                    asked, RequestOutcome.FAILED, nanos, isOfAccount && !followsPause, region);
+                    operation,
+                    RequestOutcome.FAILED,
+                    nanos,
+                    isAccountFault && !followsPause,
+                    region);
         }
     }
 
     /** Returns whether the request may have waited unread while the event loop was frozen. */
     boolean followsPause() {
         return loop().pauses()
-                .mayHaveHeld(times.headAtNanos, times.notBeforeNanos, System.nanoTime());
+                .mayHaveDelayed(times.headAtNanos, times.notBeforeNanos, System.nanoTime());
     }
 
     /** Returns whether a request on a new connection would have followed a pause. */
     boolean arrivedInPause() {
         return loop().pauses()
-                .mayHaveHeld(times.headAtNanos, OptionalLong.empty(), System.nanoTime());
+                .mayHaveDelayed(times.headAtNanos, OptionalLong.empty(), System.nanoTime());
     }
 
     MeasuredRequest measured() {

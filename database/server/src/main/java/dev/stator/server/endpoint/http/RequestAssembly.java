@@ -1,7 +1,7 @@
 package dev.stator.server.endpoint.http;
 
 import dev.stator.router.routing.Overload;
-import dev.stator.server.endpoint.http.BodyDecompression.Body;
+import dev.stator.server.endpoint.http.BodyDecompression.RequestBody;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -19,8 +19,8 @@ final class RequestAssembly {
     private static final int BODY_BYTES_INITIAL_MAX = 64 * 1024;
 
     private final int bodyBytesMax;
-    private final Sender sender;
-    private BufferBudget.Part budget;
+    private final RequestSender sender;
+    private BufferBudget.AccountShare budget;
     private final ByteBufAllocator allocator;
     private @Nullable HttpRequest head;
     private ByteBuf body = Unpooled.EMPTY_BUFFER;
@@ -29,7 +29,7 @@ final class RequestAssembly {
     private @Nullable Overload refusal;
     private BodyExcerpt dropped = BodyExcerpt.NONE;
 
-    RequestAssembly(int bodyBytesMax, Sender sender, ByteBufAllocator allocator) {
+    RequestAssembly(int bodyBytesMax, RequestSender sender, ByteBufAllocator allocator) {
         this.bodyBytesMax = bodyBytesMax;
         this.sender = sender;
         this.budget = sender.memory();
@@ -74,8 +74,8 @@ final class RequestAssembly {
             return Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
         }
         if (refusal == null
-                && ((othersWait && budget.isTight(receivedBytes))
-                        || !budget.tryTake(budgetedBytes, bytes))) {
+                && ((othersWait && budget.starvesParsing(receivedBytes))
+                        || !budget.tryReserve(budgetedBytes, bytes))) {
             drop(Overload.MEMORY);
         }
         if (refusal != null) {
@@ -109,8 +109,8 @@ final class RequestAssembly {
     }
 
     /** The body as it is, valid until {@link #clear}. */
-    Body body() {
-        return new Body(
+    RequestBody body() {
+        return new RequestBody(
                 body.array(), body.arrayOffset() + body.readerIndex(), body.readableBytes());
     }
 
@@ -135,7 +135,7 @@ final class RequestAssembly {
     private void freeBody() {
         body.release();
         body = Unpooled.EMPTY_BUFFER;
-        budget.giveBack(budgetedBytes);
+        budget.release(budgetedBytes);
         budgetedBytes = 0;
     }
 }

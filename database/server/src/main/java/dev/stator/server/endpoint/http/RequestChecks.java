@@ -4,7 +4,7 @@ import dev.stator.api.catalogue.Operation;
 import dev.stator.model.error.ApiException;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.routing.Overload;
-import dev.stator.server.endpoint.http.BodyDecompression.Body;
+import dev.stator.server.endpoint.http.BodyDecompression.RequestBody;
 import dev.stator.server.endpoint.http.BodyDecompression.TooLargeException;
 import dev.stator.server.security.signature.CallerIdentity;
 import dev.stator.server.security.signature.SigV4Verifier;
@@ -41,7 +41,7 @@ final class RequestChecks {
     }
 
     /** Returns the body to parse. The signature covers the body as it was sent. */
-    Body decompress(Exchange exchange, Body sent) throws TooLargeException {
+    RequestBody decompress(Exchange exchange, RequestBody sent) throws TooLargeException {
         return BodyDecompression.decode(
                 exchange.head().headers().get(HttpHeaderNames.CONTENT_ENCODING),
                 sent,
@@ -68,7 +68,7 @@ final class RequestChecks {
      *
      * @param service the one that the signature must name; null for DynamoDB
      */
-    CallerIdentity verify(Exchange exchange, Body sent, @Nullable String service) {
+    CallerIdentity verify(Exchange exchange, RequestBody sent, @Nullable String service) {
         RequestHead head = exchange.head();
         SignedMessage message =
                 new SignedMessage(
@@ -78,21 +78,21 @@ final class RequestChecks {
                         sent.bytes(),
                         sent.offset(),
                         sent.length());
-        return exchange.audit().isSignedBy(verifier.verify(message, service));
+        return exchange.audit().setSigner(verifier.verify(message, service));
     }
 
     /** Verifies the signature, and lets the connection use its account's queue and memory. */
-    CallerIdentity authenticate(Exchange exchange, Body sent, @Nullable String service) {
+    CallerIdentity authenticate(Exchange exchange, RequestBody sent, @Nullable String service) {
         CallerIdentity caller = verify(exchange, sent, service);
-        exchange.sender().verified(caller.accountId());
+        exchange.sender().setVerified(caller.accountId());
         return caller;
     }
 
     /** Refuses a write that may have waited unread while the event loop was frozen. */
     static void admit(
-            Exchange exchange, Operation operation, CallerIdentity caller, ApiRequest read) {
+            Exchange exchange, Operation operation, CallerIdentity caller, ApiRequest request) {
         RequestAccounting accounting = exchange.accounting();
-        accounting.parsed(caller.accountId(), read);
+        accounting.onParsed(caller.accountId(), request);
         if (accounting.measured().writes(operation) && accounting.followsPause()) {
             throw new ApiException(Overload.PAUSE.error());
         }

@@ -83,8 +83,8 @@ final class RequestHead {
     }
 
     /** The request is of this operation, whatever comes of it. */
-    void isOf(Operation asked) {
-        operation = asked;
+    void setOperation(Operation requested) {
+        operation = requested;
     }
 
     @Nullable Operation operation() {

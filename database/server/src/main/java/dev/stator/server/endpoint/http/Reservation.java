@@ -11,18 +11,18 @@ import dev.stator.server.endpoint.json.ParseMemory;
  */
 final class Reservation {
 
-    private final BufferBudget.Part budget;
+    private final BufferBudget.AccountShare budget;
 
     private long heldBytes;
     private boolean isReleased;
 
-    Reservation(BufferBudget.Part budget) {
+    Reservation(BufferBudget.AccountShare budget) {
         this.budget = budget;
     }
 
     /** False where the bytes are not there, or the request has ended. */
-    synchronized boolean tryTake(long bytes) {
-        if (isReleased || !budget.tryTake(heldBytes, bytes)) {
+    synchronized boolean tryReserve(long bytes) {
+        if (isReleased || !budget.tryReserve(heldBytes, bytes)) {
             return false;
         }
         heldBytes += bytes;
@@ -35,10 +35,10 @@ final class Reservation {
      * @param bodyBytes that the connection has taken for its body meanwhile
      */
     ParseMemory forParsing(long bodyBytes) {
-        return bytes -> take(bodyBytes, bytes);
+        return bytes -> reserve(bodyBytes, bytes);
     }
 
-    private synchronized void take(long bodyBytes, long bytes) {
+    private synchronized void reserve(long bodyBytes, long bytes) {
         if (bodyBytes + heldBytes + bytes > budget.maxBytes()) {
             throw ApiException.validation(
                     ("The request has more values than fit into the %d MiB that this server"
@@ -46,14 +46,14 @@ final class Reservation {
                                     + " STATOR_MEMORY.")
                             .formatted(budget.maxBytes() >> 20));
         }
-        if (!tryTake(bytes)) {
+        if (!tryReserve(bytes)) {
             throw new ApiException(Overload.MEMORY.error());
         }
     }
 
     synchronized void release() {
         isReleased = true;
-        budget.giveBack(heldBytes);
+        budget.release(heldBytes);
         heldBytes = 0;
     }
 }

@@ -33,7 +33,7 @@ final class ReservedOutput extends ByteArrayOutputStream {
                     "The converted file has more than %d MiB. Use stator import or stator export."
                             .formatted(BYTES_MAX >> 20));
         }
-        memory.take(bytes);
+        memory.reserve(bytes);
     }
 
     /** Returns what was written, without copying it. */

@@ -24,7 +24,7 @@ final class Response {
     private static final byte[] CONNECTION = ascii("connection: ");
 
     /** What the head says of the connection. */
-    enum Connection {
+    enum ConnectionHeader {
         /** Nothing: it stays open, as is usual. */
         OPEN(""),
         KEEP_ALIVE("keep-alive"),
@@ -33,7 +33,7 @@ final class Response {
         @SuppressWarnings("ImmutableEnumChecker") // Never changed.
         private final byte[] value;
 
-        Connection(String value) {
+        ConnectionHeader(String value) {
             this.value = ascii(value);
         }
     }
@@ -50,7 +50,7 @@ final class Response {
     private boolean withoutBody;
 
     /**
-     * @param body with {@link ResponseHead#ROOM_BYTES} before it; belongs to the response
+     * @param body with {@link ResponseHead#RESERVED_BYTES} before it; belongs to the response
      */
     Response(HttpResponseStatus status, RequestId requestId, ByteBuf body) {
         this.status = status;
@@ -91,7 +91,7 @@ final class Response {
     }
 
     /** All of it, for the wire; it is the receiver's to release. */
-    ByteBuf encode(ResponseHead head, HttpDate date, Connection connection) {
+    ByteBuf encode(ResponseHead head, HttpDate date, ConnectionHeader connection) {
         head.begin(status);
         head.header(SERVER, SERVER_NAME);
         head.header(REQUEST_ID, requestId.ascii());
@@ -103,7 +103,7 @@ final class Response {
         if (withChecksum) {
             head.header(CRC32_HEADER, checksum());
         }
-        if (connection != Connection.OPEN) {
+        if (connection != ConnectionHeader.OPEN) {
             head.header(CONNECTION, connection.value);
         }
         return head.inFrontOf(withoutBody ? body.writerIndex(body.readerIndex()) : body);
@@ -112,8 +112,8 @@ final class Response {
     private long checksum() {
         CRC32 crc = new CRC32();
         if (body.nioBufferCount() > 1) {
-            for (ByteBuffer piece : body.nioBuffers()) {
-                crc.update(piece);
+            for (ByteBuffer chunk : body.nioBuffers()) {
+                crc.update(chunk);
             }
         } else if (body.isReadable()) {
             crc.update(body.nioBuffer());

@@ -14,13 +14,13 @@ import java.util.Arrays;
  */
 final class ResponseHead {
     /** What a body leaves free before it; nearly all heads need less. */
-    static final int ROOM_BYTES = 512;
+    static final int RESERVED_BYTES = 512;
 
     private static final byte[] OK = statusLine(HttpResponseStatus.OK);
     private static final byte[] LINE_END = ascii("\r\n");
     private static final int DIGITS_MAX = 20;
 
-    private byte[] bytes = new byte[ROOM_BYTES];
+    private byte[] bytes = new byte[RESERVED_BYTES];
     private int length;
 
     /** Text that is written often, as bytes. */
@@ -47,7 +47,7 @@ final class ResponseHead {
     /** A header whose value is a number that is not negative. */
     void header(byte[] name, long value) {
         append(name);
-        ensure(DIGITS_MAX);
+        ensureCapacity(DIGITS_MAX);
         int digits = 1;
         for (long rest = value / 10; rest > 0; rest /= 10) {
             digits++;
@@ -74,12 +74,12 @@ final class ResponseHead {
     }
 
     private void append(byte[] text) {
-        ensure(text.length);
+        ensureCapacity(text.length);
         System.arraycopy(text, 0, bytes, length, text.length);
         length += text.length;
     }
 
-    private void ensure(int more) {
+    private void ensureCapacity(int more) {
         if (length + more > bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + more));
         }

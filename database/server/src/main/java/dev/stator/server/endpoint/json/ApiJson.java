@@ -96,18 +96,21 @@ public final class ApiJson {
     /**
      * Reads a request of Lambda's API.
      *
-     * @param ofRoute the members in its path and query
+     * @param routeMembers the members in its path and query
      * @throws ApiException as {@link #read} does
      */
     public ApiRequest readLambda(
-            Operation operation, List<Json.Member> ofRoute, ByteBuffer body, ParseMemory memory) {
+            Operation operation,
+            List<Json.Member> routeMembers,
+            ByteBuffer body,
+            ParseMemory memory) {
         byte[] text = body.array();
         int offset = body.arrayOffset() + body.position();
         try (JsonParser parser = parser(text, offset, body.remaining())) {
             return MappingReader.read(
                     operation,
                     new RequestReader(parser, text, offset, body.remaining(), memory),
-                    ofRoute);
+                    routeMembers);
         } catch (JacksonException notJson) {
             throw RequestReader.malformed();
         }

@@ -9,7 +9,7 @@ import dev.stator.model.error.Messages;
 import dev.stator.model.table.VectorSchema;
 import dev.stator.model.validation.ValueRules;
 import dev.stator.server.endpoint.json.RequestReader.Position;
-import dev.stator.server.endpoint.json.SizeLimit.Part;
+import dev.stator.server.endpoint.json.SizeLimit.RequestPart;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,7 +60,7 @@ final class AttributeValueReader {
     }
 
     private Item attributes() {
-        in.size().begin(Part.ITEM);
+        in.size().begin(RequestPart.ITEM);
         AttributesBuilder attributes = new AttributesBuilder();
         String name;
         while ((name = in.nextKey()) != null) {
@@ -82,7 +82,7 @@ final class AttributeValueReader {
 
     /** A value as a member of a structure. */
     AttributeValue member() {
-        in.size().begin(Part.VALUES);
+        in.size().begin(RequestPart.VALUES);
         return in.size().end(value(Position.MEMBER, 1));
     }
 
@@ -91,7 +91,7 @@ final class AttributeValueReader {
      */
     SequencedMap<String, AttributeValue> expressionValues() {
         in.beginMap();
-        in.size().begin(Part.EXPRESSION_VALUES);
+        in.size().begin(RequestPart.EXPRESSION_VALUES);
         SequencedMap<String, AttributeValue> values = new LinkedHashMap<>();
         String name;
         while ((name = in.nextKey()) != null) {
@@ -105,13 +105,13 @@ final class AttributeValueReader {
 
     /** The parameters of a statement, which may be a level deeper than an item can hold. */
     List<AttributeValue> parameters() {
-        in.size().begin(Part.VALUES);
+        in.size().begin(RequestPart.VALUES);
         return in.size().end(elements(0));
     }
 
     /** The values of an AttributeValueList. */
     List<AttributeValue> list() {
-        in.size().begin(Part.VALUES);
+        in.size().begin(RequestPart.VALUES);
         return in.size().end(elements(1));
     }
 

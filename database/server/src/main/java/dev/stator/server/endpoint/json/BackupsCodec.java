@@ -53,7 +53,7 @@ final class BackupsCodec {
         in.endRequest();
         String table = TableNames.required(tableName);
         Violations violations = new Violations();
-        TableNames.checkOfTable(table, violations);
+        TableNames.checkControlPlane(table, violations);
         if (name == null) {
             violations.addNull(NAME.name());
         }
@@ -105,7 +105,7 @@ final class BackupsCodec {
         in.endRequest();
         Violations violations = new Violations();
         if (tableName != null) {
-            TableNames.checkOfTable(tableName, violations);
+            TableNames.checkControlPlane(tableName, violations);
         }
         LIMIT.check(limit, violations);
         START.check(startArn, violations);

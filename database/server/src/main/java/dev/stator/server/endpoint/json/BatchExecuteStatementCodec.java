@@ -14,7 +14,8 @@ final class BatchExecuteStatementCodec {
 
     static BatchExecuteStatementRequest read(RequestReader in) {
         StatementListReader statements =
-                new StatementListReader(STATEMENTS, STATEMENTS_MAX, StatementReader::shownInBatch);
+                new StatementListReader(
+                        STATEMENTS, STATEMENTS_MAX, StatementReader::describeInBatch);
         String returnConsumedCapacity = null;
         in.beginRequest();
         String member;
@@ -37,7 +38,7 @@ final class BatchExecuteStatementCodec {
 
     static void write(BatchExecuteStatementResponse response, JsonGenerator out) {
         out.writeArrayPropertyStart("Responses");
-        for (BatchExecuteStatementResponse.Of one : response.responses()) {
+        for (BatchExecuteStatementResponse.StatementResponse one : response.responses()) {
             out.writeStartObject();
             one.error().ifPresent(error -> write(error, out));
             StringsWriter.writeOptional("TableName", one.tableName(), out);

@@ -66,9 +66,9 @@ final class BatchGetItemCodec {
             if (in.isNull()) {
                 in.valueErrors().addUntyped(KEYS + "is required: " + tableName + " has empty list");
             } else {
-                KeysAndAttributes asked = keysAndAttributes(in, tableName, violations);
-                RequestReader.putOnce(requestItems, tableName, asked);
-                count += Math.max(asked.keys().size(), 1);
+                KeysAndAttributes requested = keysAndAttributes(in, tableName, violations);
+                RequestReader.putOnce(requestItems, tableName, requested);
+                count += Math.max(requested.keys().size(), 1);
             }
         }
         if (requestItems.isEmpty() && in.valueErrors().isEmpty()) {

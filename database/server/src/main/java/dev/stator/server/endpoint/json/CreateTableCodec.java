@@ -28,14 +28,14 @@ final class CreateTableCodec {
     private CreateTableCodec() {}
 
     static CreateTableRequest read(RequestReader in) {
-        Parts parts = new Parts();
+        Members members = new Members();
         in.beginRequest();
         String member;
         while ((member = in.nextMember()) != null) {
-            parts.read(member, in);
+            members.read(member, in);
         }
         in.endRequest();
-        return parts.toRequest();
+        return members.toRequest();
     }
 
     static void write(CreateTableResponse response, JsonGenerator out) {
@@ -43,7 +43,7 @@ final class CreateTableCodec {
     }
 
     /** What was read; the violations of each member wait for their turn in the message. */
-    private static final class Parts {
+    private static final class Members {
         private @Nullable String tableName;
         private @Nullable List<AttributeDefinition> attributeDefinitions;
         private @Nullable List<KeySchemaElement> keySchema;
@@ -57,32 +57,35 @@ final class CreateTableCodec {
         private final ThroughputReader throughput = new ThroughputReader();
         private final TableOptionsReader options = new TableOptionsReader();
         private final List<String> otherMembers = new ArrayList<>();
-        private final Violations ofDefinitions = new Violations();
-        private final Violations ofThroughput = new Violations();
-        private final Violations ofKeySchema = new Violations();
-        private final Violations ofGlobalIndexes = new Violations();
-        private final Violations ofLocalIndexes = new Violations();
-        private final Violations ofOptions = new Violations();
+        private final Violations definitionViolations = new Violations();
+        private final Violations throughputViolations = new Violations();
+        private final Violations keySchemaViolations = new Violations();
+        private final Violations globalIndexViolations = new Violations();
+        private final Violations localIndexViolations = new Violations();
+        private final Violations optionViolations = new Violations();
 
         void read(String member, RequestReader in) {
             switch (member) {
                 case "TableName" -> tableName = in.string();
                 case "AttributeDefinitions" ->
                         attributeDefinitions =
-                                KeySchemaReader.attributeDefinitions(in, "", ofDefinitions);
+                                KeySchemaReader.attributeDefinitions(in, "", definitionViolations);
                 case "KeySchema" ->
                         keySchema =
                                 KeySchemaReader.keySchema(
-                                        in, "keySchema", KEY_LENGTH_MAX, ofKeySchema);
+                                        in, "keySchema", KEY_LENGTH_MAX, keySchemaViolations);
                 case "LocalSecondaryIndexes" ->
                         localIndexes =
-                                IndexReader.local(in, IndexReader.Place.TABLE, ofLocalIndexes);
+                                IndexReader.local(
+                                        in, IndexReader.IndexParent.TABLE, localIndexViolations);
                 case "GlobalSecondaryIndexes" ->
                         globalIndexes =
-                                IndexReader.global(in, IndexReader.Place.TABLE, ofGlobalIndexes);
+                                IndexReader.global(
+                                        in, IndexReader.IndexParent.TABLE, globalIndexViolations);
                 case "VectorIndexes" ->
                         vectorIndexes =
-                                VectorIndexCodec.indexes(in, "vectorIndexes", ofGlobalIndexes);
+                                VectorIndexCodec.indexes(
+                                        in, "vectorIndexes", globalIndexViolations);
                 case "Tags" -> tags = TableOptionsReader.tags(in);
                 case "ResourcePolicy" -> resourcePolicy = in.string();
                 case "OnlyForCaller" -> isOnlyForCaller = in.bool();
@@ -93,8 +96,8 @@ final class CreateTableCodec {
         private void readSettingOrSkip(String member, RequestReader in) {
             boolean read =
                     billing.read(member, in)
-                            || throughput.read(member, "", in, ofThroughput)
-                            || options.read(member, in, ofOptions);
+                            || throughput.read(member, "", in, throughputViolations)
+                            || options.read(member, in, optionViolations);
             if (!read) {
                 if (OTHER_MEMBERS.contains(member)) {
                     otherMembers.add(member);
@@ -111,16 +114,16 @@ final class CreateTableCodec {
             if (attributeDefinitions == null && !replica) {
                 violations.addNull("attributeDefinitions");
             }
-            violations.addAll(ofDefinitions);
-            TableNames.checkOfTable(name, violations);
-            violations.addAll(ofThroughput);
+            violations.addAll(definitionViolations);
+            TableNames.checkControlPlane(name, violations);
+            violations.addAll(throughputViolations);
             if (keySchema == null && !replica) {
                 violations.addNull("keySchema");
             }
-            violations.addAll(ofKeySchema);
-            violations.addAll(ofGlobalIndexes);
-            violations.addAll(ofLocalIndexes);
-            violations.addAll(ofOptions);
+            violations.addAll(keySchemaViolations);
+            violations.addAll(globalIndexViolations);
+            violations.addAll(localIndexViolations);
+            violations.addAll(optionViolations);
             TableOptions knownOptions = options.options(violations);
             violations.throwIfAny();
             options.checkTableClass();

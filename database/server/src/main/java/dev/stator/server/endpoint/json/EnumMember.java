@@ -1,6 +1,6 @@
 package dev.stator.server.endpoint.json;
 
-import dev.stator.api.shapes.Choice;
+import dev.stator.api.shapes.EnumChoice;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -55,15 +55,16 @@ final class EnumMember<E extends Enum<E>> {
     }
 
     /** The value as an operation gets it that refuses unknown names itself. */
-    Optional<Choice<E>> choice(@Nullable String value) {
+    Optional<EnumChoice<E>> choice(@Nullable String value) {
         if (value == null) {
             return Optional.empty();
         }
         return Optional.of(
                 find(value)
-                        .map(Choice::of)
+                        .map(EnumChoice::of)
                         .orElseGet(() ->
-                                new Choice.Unknown<>(Violations.text(value, name, constraint))));
+                                new EnumChoice.Unknown<>(
+                                        Violations.text(value, name, constraint))));
     }
 
     private Optional<E> checkAt(String path, @Nullable String value, Violations violations) {

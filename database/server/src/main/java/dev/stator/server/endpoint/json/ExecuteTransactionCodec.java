@@ -17,7 +17,9 @@ final class ExecuteTransactionCodec {
     static ExecuteTransactionRequest read(RequestReader in) {
         StatementListReader statements =
                 new StatementListReader(
-                        "transactStatements", STATEMENTS_MAX, StatementReader::shownInTransaction);
+                        "transactStatements",
+                        STATEMENTS_MAX,
+                        StatementReader::describeInTransaction);
         String token = null;
         String returnConsumedCapacity = null;
         in.beginRequest();

@@ -1,6 +1,6 @@
 package dev.stator.server.endpoint.json;
 
-import dev.stator.api.shapes.TransferResponse;
+import dev.stator.api.shapes.ImportExportResponse;
 import dev.stator.interchange.files.ExportLayout;
 import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
@@ -37,18 +37,18 @@ final class ExportCodec {
     private ExportCodec() {}
 
     static ExportTableToPointInTimeRequest read(RequestReader in) {
-        Parts parts = new Parts();
-        ImportCodec.readMembers(in, true, member -> parts.read(member, in));
+        Members members = new Members();
+        ImportCodec.readMembers(in, true, member -> members.read(member, in));
         in.endRequest();
-        ExportTableToPointInTimeRequest request = parts.toRequest();
+        ExportTableToPointInTimeRequest request = members.toRequest();
         in.valueErrors().throwIfAny();
         return request;
     }
 
     /** The members that were read. */
-    private static final class Parts {
-        private final Violations ofMembers = new Violations();
-        private final TransferMembers bucket = new TransferMembers("", "S3Prefix");
+    private static final class Members {
+        private final Violations memberViolations = new Violations();
+        private final ImportExportMembers bucket = new ImportExportMembers("", "S3Prefix");
         private @Nullable String tableArn;
         private @Nullable String token;
         private @Nullable String keyId;
@@ -65,15 +65,15 @@ final class ExportCodec {
         void read(String member, RequestReader in) {
             switch (member) {
                 case "TableArn" -> tableArn = in.string();
-                case "ClientToken" -> token = TransferMembers.token(in, ofMembers);
+                case "ClientToken" -> token = ImportExportMembers.token(in, memberViolations);
                 case "ExportTime" -> atMillis = in.timeMillisRoundedDown();
-                case "ExportFormat" -> format = FORMAT.check(in.string(), format, ofMembers);
-                case "ExportType" -> type = TYPE.check(in.string(), ofMembers);
-                case "S3SseAlgorithm" -> sse = SSE.check(in.string(), ofMembers);
+                case "ExportFormat" -> format = FORMAT.check(in.string(), format, memberViolations);
+                case "ExportType" -> type = TYPE.check(in.string(), memberViolations);
+                case "S3SseAlgorithm" -> sse = SSE.check(in.string(), memberViolations);
                 case "S3SseKmsKeyId" -> keyId = in.string();
                 case "IncrementalExportSpecification" -> readIncrement(in);
                 case "FilterSpecification" -> filter = readFilter(in);
-                default -> bucket.readOrSkip(member, in, ofMembers);
+                default -> bucket.readOrSkip(member, in, memberViolations);
             }
         }
 
@@ -85,7 +85,7 @@ final class ExportCodec {
                 switch (member) {
                     case "ExportFromTime" -> fromMillis = in.timeMillisRoundedDown();
                     case "ExportToTime" -> toMillis = in.timeMillisRoundedDown();
-                    case "ExportViewType" -> view = VIEW.check(in.string(), view, ofMembers);
+                    case "ExportViewType" -> view = VIEW.check(in.string(), view, memberViolations);
                     default -> in.skip();
                 }
             }
@@ -97,13 +97,13 @@ final class ExportCodec {
                 violations.addNull("tableArn");
             }
             BucketPath path = bucket.path(violations);
-            violations.addAll(ofMembers);
+            violations.addAll(memberViolations);
             KEY_ID.check(keyId, violations);
             violations.throwIfAny();
             if (tableArn == null || !tableArn.startsWith("arn:")) {
                 throw ApiException.validation("Invalid TableArn: Invalid Table ARN");
             }
-            checkTogether();
+            checkCombination();
             return new ExportTableToPointInTimeRequest(
                     tableArn,
                     Optional.ofNullable(token),
@@ -118,7 +118,7 @@ final class ExportCodec {
                             filter));
         }
 
-        private void checkTogether() {
+        private void checkCombination() {
             boolean isIncremental = type.equals(Optional.of(ExportType.INCREMENTAL_EXPORT));
             if (isIncremental != hasIncrement) {
                 throw invalid(
@@ -170,16 +170,18 @@ final class ExportCodec {
                 Optional.ofNullable(values));
     }
 
-    static void writeSummary(TransferResponse response, JsonGenerator out) {
+    static void writeSummary(ImportExportResponse response, JsonGenerator out) {
         out.writeStringProperty("ExportArn", response.arn());
-        out.writeStringProperty("ExportStatus", response.transfer().outcome().status().name());
+        out.writeStringProperty("ExportStatus", response.importExport().outcome().status().name());
         out.writeStringProperty(
-                "ExportType", ((ImportExportSpec.Export) response.transfer().spec()).type().name());
+                "ExportType",
+                ((ImportExportSpec.Export) response.importExport().spec()).type().name());
     }
 
     /** Writes the members that only the description of an export has. */
-    static void write(TransferResponse response, ImportExportSpec.Export spec, JsonGenerator out) {
-        ImportExport export = response.transfer();
+    static void write(
+            ImportExportResponse response, ImportExportSpec.Export spec, JsonGenerator out) {
+        ImportExport export = response.importExport();
         out.writeStringProperty("ExportArn", response.arn());
         out.writeStringProperty("ExportStatus", export.outcome().status().name());
         out.writeStringProperty("ExportFormat", spec.format().name());

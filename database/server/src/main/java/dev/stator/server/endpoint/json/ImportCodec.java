@@ -2,10 +2,10 @@ package dev.stator.server.endpoint.json;
 
 import dev.stator.api.shapes.AttributeDefinition;
 import dev.stator.api.shapes.GlobalSecondaryIndex;
+import dev.stator.api.shapes.ImportExportResponse;
 import dev.stator.api.shapes.KeySchemaElement;
 import dev.stator.api.shapes.SseSpecification;
 import dev.stator.api.shapes.TableOptions;
-import dev.stator.api.shapes.TransferResponse;
 import dev.stator.api.shapes.VectorIndex;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.BillingMode;
@@ -49,10 +49,10 @@ final class ImportCodec {
     private ImportCodec() {}
 
     static ImportTableRequest read(RequestReader in) {
-        Parts parts = new Parts();
-        readMembers(in, true, member -> parts.read(member, in));
+        Members members = new Members();
+        readMembers(in, true, member -> members.read(member, in));
         in.endRequest();
-        return parts.toRequest();
+        return members.toRequest();
     }
 
     static void readMembers(RequestReader in, boolean isRequest, Consumer<String> each) {
@@ -68,8 +68,8 @@ final class ImportCodec {
     }
 
     /** The members that were read. */
-    private static final class Parts {
-        private final Violations ofMembers = new Violations();
+    private static final class Members {
+        private final Violations memberViolations = new Violations();
         private @Nullable BucketPath path;
         private @Nullable CreateTableRequest table;
         private @Nullable String token;
@@ -80,20 +80,22 @@ final class ImportCodec {
 
         void read(String member, RequestReader in) {
             switch (member) {
-                case "ClientToken" -> token = TransferMembers.token(in, ofMembers);
+                case "ClientToken" -> token = ImportExportMembers.token(in, memberViolations);
                 case "S3BucketSource" -> {
-                    TransferMembers source = new TransferMembers("s3BucketSource.", "S3KeyPrefix");
-                    readMembers(in, false, name -> source.readOrSkip(name, in, ofMembers));
-                    path = source.path(ofMembers);
+                    ImportExportMembers source =
+                            new ImportExportMembers("s3BucketSource.", "S3KeyPrefix");
+                    readMembers(in, false, name -> source.readOrSkip(name, in, memberViolations));
+                    path = source.path(memberViolations);
                 }
-                case "InputFormat" -> format = FORMAT.check(in.string(), Format.CSV, ofMembers);
+                case "InputFormat" ->
+                        format = FORMAT.check(in.string(), Format.CSV, memberViolations);
                 case "InputCompressionType" ->
-                        compression = COMPRESSION.check(in.string(), compression, ofMembers);
+                        compression = COMPRESSION.check(in.string(), compression, memberViolations);
                 case "InputFormatOptions" -> readMembers(in, false, name -> readOptions(name, in));
                 case "TableCreationParameters" -> {
-                    TableParts parts = new TableParts();
-                    readMembers(in, false, name -> parts.read(name, in));
-                    table = parts.toRequest(ofMembers);
+                    TableMembers members = new TableMembers();
+                    readMembers(in, false, name -> members.read(name, in));
+                    table = members.toRequest(memberViolations);
                 }
                 default -> in.skip();
             }
@@ -111,27 +113,27 @@ final class ImportCodec {
             switch (member) {
                 case "Delimiter" -> {
                     delimiter = in.string();
-                    TransferMembers.checkForm(
+                    ImportExportMembers.checkForm(
                             DELIMITER.matcher(delimiter).matches(),
                             delimiter,
                             CSV + ".delimiter",
                             DELIMITER.pattern(),
-                            ofMembers);
+                            memberViolations);
                 }
                 case "HeaderList" -> {
                     headers = LegacyReader.strings(in);
-                    ofMembers.checkCount(
+                    memberViolations.checkCount(
                             headers, header -> header, CSV + ".headerList", HEADERS_MAX);
                     for (int i = 0; i < headers.size(); i++) {
                         String at = CSV + ".headerList." + (i + 1) + ".member";
-                        TransferMembers.checkForm(
+                        ImportExportMembers.checkForm(
                                 HEADER.matcher(headers.get(i)).matches(),
                                 headers.get(i),
                                 at,
                                 HEADER.pattern(),
-                                ofMembers);
+                                memberViolations);
                         new StringMember(at, 1, HEADER_LENGTH_MAX, false)
-                                .check(headers.get(i), ofMembers);
+                                .check(headers.get(i), memberViolations);
                     }
                 }
                 default -> in.skip();
@@ -149,7 +151,7 @@ final class ImportCodec {
             if (table == null) {
                 violations.addNull(TABLE);
             }
-            violations.addAll(ofMembers);
+            violations.addAll(memberViolations);
             violations.throwIfAny();
             if (format != Format.CSV && (delimiter != null || !headers.isEmpty())) {
                 throw ApiException.validation(
@@ -170,8 +172,8 @@ final class ImportCodec {
     }
 
     /** The members of TableCreationParameters, which are some of those of CreateTable. */
-    private static final class TableParts {
-        private final Violations ofMembers = new Violations();
+    private static final class TableMembers {
+        private final Violations memberViolations = new Violations();
         private final ThroughputReader throughput = new ThroughputReader();
         private @Nullable String name;
         private @Nullable List<AttributeDefinition> definitions;
@@ -187,21 +189,27 @@ final class ImportCodec {
                 case "TableName" -> name = in.string();
                 case "AttributeDefinitions" ->
                         definitions =
-                                KeySchemaReader.attributeDefinitions(in, TABLE + ".", ofMembers);
+                                KeySchemaReader.attributeDefinitions(
+                                        in, TABLE + ".", memberViolations);
                 case "KeySchema" ->
                         keySchema =
                                 KeySchemaReader.keySchema(
-                                        in, TABLE + ".keySchema", KEY_LENGTH_MAX, ofMembers);
+                                        in, TABLE + ".keySchema", KEY_LENGTH_MAX, memberViolations);
                 case "GlobalSecondaryIndexes" ->
-                        indexes = IndexReader.global(in, IndexReader.Place.IMPORT, ofMembers);
-                case "BillingMode" -> mode = BILLING_MODE.check(in.string(), ofMembers);
+                        indexes =
+                                IndexReader.global(
+                                        in, IndexReader.IndexParent.IMPORT, memberViolations);
+                case "BillingMode" -> mode = BILLING_MODE.check(in.string(), memberViolations);
                 case "SSESpecification" ->
-                        sse = TableOptionsReader.sse(in, TABLE + ".sSESpecification", ofMembers);
+                        sse =
+                                TableOptionsReader.sse(
+                                        in, TABLE + ".sSESpecification", memberViolations);
                 case "ProvisionedThroughput", "OnDemandThroughput" ->
-                        throughput.read(member, TABLE + ".", in, ofMembers);
+                        throughput.read(member, TABLE + ".", in, memberViolations);
                 case "VectorIndexes" ->
                         vectorIndexes =
-                                VectorIndexCodec.indexes(in, TABLE + ".vectorIndexes", ofMembers);
+                                VectorIndexCodec.indexes(
+                                        in, TABLE + ".vectorIndexes", memberViolations);
                 case "LocalSecondaryIndexes" -> {
                     others.add(TABLE + "." + member);
                     in.skip();
@@ -218,7 +226,7 @@ final class ImportCodec {
             if (keySchema == null) {
                 violations.addNull(TABLE + ".keySchema");
             }
-            violations.addAll(ofMembers);
+            violations.addAll(memberViolations);
             return new CreateTableRequest(
                     Objects.requireNonNullElse(name, ""),
                     Optional.ofNullable(definitions),
@@ -241,22 +249,23 @@ final class ImportCodec {
      * Writes the members that an import's summary and its description have, but for the common
      * ones.
      */
-    static void writeSummary(TransferResponse response, JsonGenerator out) {
-        ImportExportSpec spec = response.transfer().spec();
+    static void writeSummary(ImportExportResponse response, JsonGenerator out) {
+        ImportExportSpec spec = response.importExport().spec();
         out.writeStringProperty("ImportArn", response.arn());
-        out.writeStringProperty("ImportStatus", response.transfer().outcome().status().name());
+        out.writeStringProperty("ImportStatus", response.importExport().outcome().status().name());
         out.writeStringProperty("InputFormat", spec.format().name());
         out.writeObjectPropertyStart("S3BucketSource");
         out.writeStringProperty("S3Bucket", spec.path().bucket());
         out.writeStringProperty(
                 "S3BucketOwner",
-                spec.path().owner().orElse(response.transfer().table().accountId()));
+                spec.path().owner().orElse(response.importExport().table().accountId()));
         StringsWriter.writeOptional("S3KeyPrefix", spec.path().prefix(), out);
         out.writeEndObject();
     }
 
     /** Writes the members that only the description of an import has. */
-    static void write(TransferResponse response, ImportExportSpec.Import spec, JsonGenerator out) {
+    static void write(
+            ImportExportResponse response, ImportExportSpec.Import spec, JsonGenerator out) {
         writeSummary(response, out);
         out.writeStringProperty("InputCompressionType", spec.compression().name());
         if (spec.delimiter().isPresent() || !spec.headers().isEmpty()) {
@@ -270,11 +279,11 @@ final class ImportCodec {
             out.writeEndObject();
         }
         TableDescriptionWriter.writeCreationParameters(response.table(), spec.tableKeyId(), out);
-        ImportExport.Counts counts = response.transfer().outcome().counts();
+        ImportExport.Counts counts = response.importExport().outcome().counts();
         out.writeNumberProperty("ErrorCount", counts.errors());
         out.writeNumberProperty("ImportedItemCount", counts.items());
         out.writeNumberProperty("ProcessedItemCount", counts.items() + counts.errors());
-        if (response.transfer().hasEnded()) {
+        if (response.importExport().hasEnded()) {
             out.writeNumberProperty("ProcessedSizeBytes", counts.sizeBytes());
         }
     }

@@ -20,7 +20,7 @@ final class IndexReader {
      * Where a request has its indexes. The service reports their violations in another order in
      * each place.
      */
-    enum Place {
+    enum IndexParent {
         TABLE("localSecondaryIndexes", "globalSecondaryIndexes"),
         IMPORT("", "tableCreationParameters.globalSecondaryIndexes"),
         OVERRIDE("localSecondaryIndexOverride", "globalSecondaryIndexOverride");
@@ -28,7 +28,7 @@ final class IndexReader {
         private final String local;
         private final String global;
 
-        Place(String local, String global) {
+        IndexParent(String local, String global) {
             this.local = local;
             this.global = global;
         }
@@ -36,26 +36,29 @@ final class IndexReader {
 
     private IndexReader() {}
 
-    static List<LocalSecondaryIndex> local(RequestReader in, Place place, Violations violations) {
+    static List<LocalSecondaryIndex> local(
+            RequestReader in, IndexParent parent, Violations violations) {
         List<LocalSecondaryIndex> indexes = new ArrayList<>();
         in.beginList();
         while (in.nextElement()) {
-            String path = place.local + "." + (indexes.size() + 1) + ".member";
+            String path = parent.local + "." + (indexes.size() + 1) + ".member";
             in.beginStructure(Position.VALUE);
-            Parts parts = Parts.read(in, place, path, LOCAL_KEY_LENGTH_MAX, violations);
+            Members members = Members.read(in, parent, path, LOCAL_KEY_LENGTH_MAX, violations);
             indexes.add(
-                    new LocalSecondaryIndex(parts.indexName, parts.keySchema, parts.projection));
+                    new LocalSecondaryIndex(
+                            members.indexName, members.keySchema, members.projection));
         }
         return indexes;
     }
 
-    static List<GlobalSecondaryIndex> global(RequestReader in, Place place, Violations violations) {
+    static List<GlobalSecondaryIndex> global(
+            RequestReader in, IndexParent parent, Violations violations) {
         List<GlobalSecondaryIndex> indexes = new ArrayList<>();
         in.beginList();
         while (in.nextElement()) {
-            String path = place.global + "." + (indexes.size() + 1) + ".member";
+            String path = parent.global + "." + (indexes.size() + 1) + ".member";
             in.beginStructure(Position.VALUE);
-            indexes.add(globalMembers(in, place, path, violations));
+            indexes.add(globalMembers(in, parent, path, violations));
         }
         return indexes;
     }
@@ -81,7 +84,7 @@ final class IndexReader {
             switch (member) {
                 case "Create" -> {
                     in.beginStructure(Position.MEMBER);
-                    create = globalMembers(in, Place.TABLE, path + ".create", violations);
+                    create = globalMembers(in, IndexParent.TABLE, path + ".create", violations);
                 }
                 case "Update" -> update = throughputUpdate(in, path + ".update", violations);
                 case "Delete" -> delete = indexToDelete(in, path + ".delete", violations);
@@ -128,22 +131,26 @@ final class IndexReader {
     }
 
     private static GlobalSecondaryIndex globalMembers(
-            RequestReader in, Place place, String path, Violations violations) {
-        Parts parts = Parts.read(in, place, path, GLOBAL_KEY_LENGTH_MAX, violations);
+            RequestReader in, IndexParent parent, String path, Violations violations) {
+        Members members = Members.read(in, parent, path, GLOBAL_KEY_LENGTH_MAX, violations);
         return new GlobalSecondaryIndex(
-                parts.indexName, parts.keySchema, parts.projection, parts.throughput);
+                members.indexName, members.keySchema, members.projection, members.throughput);
     }
 
     /** The members of an index. Where one is absent that is noted, and something stands for it. */
-    private record Parts(
+    private record Members(
             String indexName,
             List<KeySchemaElement> keySchema,
             IndexProjection projection,
             ThroughputSettings throughput) {
 
-        static Parts read(
-                RequestReader in, Place place, String path, int keyLengthMax, Violations all) {
-            Violations violations = place == Place.TABLE ? all : new Violations();
+        static Members read(
+                RequestReader in,
+                IndexParent parent,
+                String path,
+                int keyLengthMax,
+                Violations all) {
+            Violations violations = parent == IndexParent.TABLE ? all : new Violations();
             String indexName = null;
             List<KeySchemaElement> keySchema = null;
             IndexProjection projection = null;
@@ -174,10 +181,10 @@ final class IndexReader {
             if (keySchema == null) {
                 violations.addNull(path + ".keySchema");
             }
-            if (place == Place.OVERRIDE) {
+            if (parent == IndexParent.OVERRIDE) {
                 all.addAll(violations);
             }
-            return new Parts(
+            return new Members(
                     indexName == null ? "" : indexName,
                     keySchema == null ? List.of() : keySchema,
                     projection == null

@@ -15,13 +15,13 @@ import tools.jackson.core.JsonGenerator;
 
 /** DescribeContributorInsights, UpdateContributorInsights and ListContributorInsights. */
 final class InsightsCodec {
-    private enum Action {
+    private enum InsightsAction {
         ENABLE,
         DISABLE
     }
 
-    private static final EnumMember<Action> ACTION =
-            new EnumMember<>("contributorInsightsAction", List.of(Action.values()));
+    private static final EnumMember<InsightsAction> ACTION =
+            new EnumMember<>("contributorInsightsAction", List.of(InsightsAction.values()));
     private static final EnumMember<Insights.Mode> MODE =
             new EnumMember<>("contributorInsightsMode", List.of(Insights.Mode.values()));
     private static final NumberMember MAX_RESULTS =
@@ -45,7 +45,7 @@ final class InsightsCodec {
         in.endRequest();
         String name = TableNames.required(tableName);
         Violations violations = new Violations();
-        TableNames.checkOfTable(name, violations);
+        TableNames.checkControlPlane(name, violations);
         violations.throwIfAny();
         UnbuiltCodec.checkLength("IndexName", indexName);
         return new DescribeContributorInsightsRequest(name, Optional.ofNullable(indexName));
@@ -70,11 +70,12 @@ final class InsightsCodec {
         in.endRequest();
         String name = TableNames.required(tableName);
         Violations violations = new Violations();
-        TableNames.checkOfTable(name, violations);
+        TableNames.checkControlPlane(name, violations);
         if (action == null) {
             violations.addNull("contributorInsightsAction");
         }
-        boolean enables = ACTION.check(action, Action.DISABLE, violations) == Action.ENABLE;
+        boolean enables =
+                ACTION.check(action, InsightsAction.DISABLE, violations) == InsightsAction.ENABLE;
         Insights.Mode wanted =
                 MODE.check(mode, Insights.Mode.ACCESSED_AND_THROTTLED_KEYS, violations);
         violations.throwIfAny();
@@ -102,7 +103,7 @@ final class InsightsCodec {
         in.endRequest();
         Violations violations = new Violations();
         if (tableName != null) {
-            TableNames.checkOfTable(tableName, violations);
+            TableNames.checkControlPlane(tableName, violations);
         }
         MAX_RESULTS.check(maxResults, violations);
         violations.throwIfAny();

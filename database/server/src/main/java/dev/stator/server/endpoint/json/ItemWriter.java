@@ -30,7 +30,7 @@ final class ItemWriter {
     private static final SerializedString M = new SerializedString("M");
 
     /** In chars. */
-    private static final int LONG_TEXT = 64;
+    private static final int LONG_TEXT_CHARS = 64;
 
     private ItemWriter() {}
 
@@ -133,7 +133,7 @@ final class ItemWriter {
 
     /** Long ones as bytes, which are made and searched for what needs escapes much faster. */
     private static void writeText(String text, JsonGenerator out) {
-        if (text.length() < LONG_TEXT) {
+        if (text.length() < LONG_TEXT_CHARS) {
             out.writeString(text);
             return;
         }

@@ -44,18 +44,18 @@ final class KeySchemaReader {
     static List<KeySchemaElement> keySchema(
             RequestReader in, String path, int maxLength, Violations violations) {
         List<KeySchemaElement> elements = new ArrayList<>();
-        Violations ofElements = new Violations();
+        Violations elementViolations = new Violations();
         in.beginList();
         while (in.nextElement()) {
             String elementPath = path + "." + (elements.size() + 1) + ".member";
-            elements.add(keySchemaElement(in, elementPath, ofElements));
+            elements.add(keySchemaElement(in, elementPath, elementViolations));
         }
-        violations.checkCount(elements, KeySchemaReader::shown, path, maxLength);
-        violations.addAll(ofElements);
+        violations.checkCount(elements, KeySchemaReader::describe, path, maxLength);
+        violations.addAll(elementViolations);
         return elements;
     }
 
-    private static String shown(KeySchemaElement element) {
+    private static String describe(KeySchemaElement element) {
         return "KeySchemaElement(attributeName=%s, keyType=%s)"
                 .formatted(element.attributeName(), element.keyType());
     }

@@ -12,11 +12,11 @@ import java.util.function.Function;
 final class LambdaMembers {
     private static final int SHOWN_CHARS_MAX = 128;
 
-    private final Map<String, Json> left = new LinkedHashMap<>();
+    private final Map<String, Json> unread = new LinkedHashMap<>();
 
     /** Of two members with one name, the later counts. */
     LambdaMembers(List<Json.Member> members) {
-        members.forEach(member -> left.put(member.name(), member.value()));
+        members.forEach(member -> unread.put(member.name(), member.value()));
     }
 
     /** Reads a structure, and refuses the members that the reader has left. */
@@ -29,7 +29,7 @@ final class LambdaMembers {
 
     /** Clients send empty members to turn off what this server lacks anyway. */
     void refuseRest() {
-        left.forEach((name, value) -> {
+        unread.forEach((name, value) -> {
             if (!isEmpty(value)) {
                 throw unsupported(name.length() > SHOWN_CHARS_MAX ? "A member" : name);
             }
@@ -45,7 +45,7 @@ final class LambdaMembers {
     }
 
     Optional<Json> take(String name) {
-        return Optional.ofNullable(left.remove(name))
+        return Optional.ofNullable(unread.remove(name))
                 .filter(it -> !it.equals(new Json.Raw("null")));
     }
 

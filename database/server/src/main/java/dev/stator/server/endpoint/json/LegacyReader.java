@@ -2,7 +2,7 @@ package dev.stator.server.endpoint.json;
 
 import dev.stator.api.shapes.AttributeAction;
 import dev.stator.api.shapes.AttributeValueUpdate;
-import dev.stator.api.shapes.Choice;
+import dev.stator.api.shapes.EnumChoice;
 import dev.stator.api.shapes.ExpectedAttributeValue;
 import dev.stator.api.shapes.LegacyCondition;
 import dev.stator.model.AttributeValue;
@@ -22,8 +22,8 @@ final class LegacyReader {
     private static final String UNKNOWN_ACTION =
             "Member must satisfy enum value set: [ADD, DELETE, PUT]' for Action";
 
-    private static final Choice<ComparisonOperator> UNKNOWN_OPERATOR =
-            new Choice.Unknown<>(Messages.INVALID_PARAMETERS + "Invalid comparison operator");
+    private static final EnumChoice<ComparisonOperator> UNKNOWN_OPERATOR =
+            new EnumChoice.Unknown<>(Messages.INVALID_PARAMETERS + "Invalid comparison operator");
 
     private LegacyReader() {}
 
@@ -119,7 +119,7 @@ final class LegacyReader {
         return new LegacyCondition(
                 MemberConstraints.COMPARISON_OPERATOR
                         .find(operator)
-                        .map(Choice::of)
+                        .map(EnumChoice::of)
                         .orElse(UNKNOWN_OPERATOR),
                 Optional.ofNullable(list));
     }

@@ -39,11 +39,12 @@ final class MappingReader {
     }
 
     /**
-     * @param ofRoute the members in the path and the query, which replace those of the body
+     * @param routeMembers the members in the path and the query, which replace those of the body
      */
-    static MappingRequest read(Operation operation, RequestReader in, List<Json.Member> ofRoute) {
+    static MappingRequest read(
+            Operation operation, RequestReader in, List<Json.Member> routeMembers) {
         List<Json.Member> all = new ArrayList<>(LambdaMembers.entries("", in.requestAsTree()));
-        all.addAll(ofRoute);
+        all.addAll(routeMembers);
         return structure(
                 "", new Json.Obj(all), members -> new MappingReader(members).read(operation));
     }

@@ -107,7 +107,7 @@ final class MappingWriter {
                         .filter(_ -> !stored.isDeleting())
                         .orElse(
                                 "User action"
-                                        + described.remark().map(it -> ". " + it).orElse("")));
+                                        + described.warning().map(it -> ". " + it).orElse("")));
         out.writeNumberProperty("LastModified", BigDecimal.valueOf(stored.modifiedAtMillis(), 3));
         out.writeStringProperty("LastProcessingResult", progress.lastResult());
         out.writeObjectPropertyStart("RecordCounts");

@@ -26,8 +26,8 @@ final class MemberConstraints {
     static final StringMember TABLE_NAME = new StringMember("tableName", 3, 255, true);
 
     /** The same for operations on tables. */
-    static final StringMember NAME_OF_TABLE =
-            new StringMember("tableName", 3, 255, true, StringMember.Length.UTF16_UNITS);
+    static final StringMember CONTROL_PLANE_TABLE_NAME =
+            new StringMember("tableName", 3, 255, true, StringMember.LengthUnit.UTF16_UNITS);
 
     static final StringMember EXCLUSIVE_START_TABLE_NAME =
             new StringMember("exclusiveStartTableName", 3, 255, true);

@@ -18,10 +18,11 @@ import dev.stator.api.shapes.ExecuteTransactionResponse;
 import dev.stator.api.shapes.GetItemResponse;
 import dev.stator.api.shapes.GetRecordsResponse;
 import dev.stator.api.shapes.GetShardIteratorResponse;
+import dev.stator.api.shapes.ImportExportResponse;
 import dev.stator.api.shapes.ListBackupsResponse;
 import dev.stator.api.shapes.ListContributorInsightsResponse;
+import dev.stator.api.shapes.ListImportExportsResponse;
 import dev.stator.api.shapes.ListStreamsResponse;
-import dev.stator.api.shapes.ListTransfersResponse;
 import dev.stator.api.shapes.PutItemResponse;
 import dev.stator.api.shapes.QueryResponse;
 import dev.stator.api.shapes.RestoreTableResponse;
@@ -29,7 +30,6 @@ import dev.stator.api.shapes.ScanResponse;
 import dev.stator.api.shapes.SearchVectorsResponse;
 import dev.stator.api.shapes.TransactGetItemsResponse;
 import dev.stator.api.shapes.TransactWriteItemsResponse;
-import dev.stator.api.shapes.TransferResponse;
 import dev.stator.api.shapes.UnbuiltResponse;
 import dev.stator.api.shapes.UpdateItemResponse;
 import dev.stator.api.shapes.UpdateTableResponse;
@@ -78,7 +78,7 @@ final class OperationCodecs {
         addTables();
         addRecovery();
         addBackups();
-        addTransfers();
+        addImportExports();
         addTagsAndPolicies();
         addStreams();
         addInsights();
@@ -88,7 +88,7 @@ final class OperationCodecs {
                 OperatorResponse.class,
                 (response, out) -> OperatorCodec.write((OperatorResponse<?>) response, out));
         for (Operation operation : Operation.values()) {
-            if (operation.isOfPeers() || operation.isOfSts()) {
+            if (operation.isForReplicators() || operation.isOfSts()) {
                 continue;
             }
             if (operation.has(Trait.UNBUILT)) {
@@ -261,21 +261,23 @@ final class OperationCodecs {
                 RestoreCodec::write);
     }
 
-    private void addTransfers() {
+    private void addImportExports() {
         add(
                 Operation.EXPORT_TABLE_TO_POINT_IN_TIME,
                 ExportCodec::read,
-                TransferResponse.class,
-                TransfersCodec::write);
+                ImportExportResponse.class,
+                ImportExportCodec::write);
         add(
                 Operation.LIST_EXPORTS,
-                in -> TransfersCodec.readList(Kind.EXPORT, in),
-                ListTransfersResponse.class,
-                TransfersCodec::write);
+                in -> ImportExportCodec.readList(Kind.EXPORT, in),
+                ListImportExportsResponse.class,
+                ImportExportCodec::write);
         readers.put(Operation.IMPORT_TABLE, ImportCodec::read);
-        readers.put(Operation.LIST_IMPORTS, in -> TransfersCodec.readList(Kind.IMPORT, in));
-        readers.put(Operation.DESCRIBE_EXPORT, in -> TransferMembers.readDescribe(Kind.EXPORT, in));
-        readers.put(Operation.DESCRIBE_IMPORT, in -> TransferMembers.readDescribe(Kind.IMPORT, in));
+        readers.put(Operation.LIST_IMPORTS, in -> ImportExportCodec.readList(Kind.IMPORT, in));
+        readers.put(
+                Operation.DESCRIBE_EXPORT, in -> ImportExportMembers.readDescribe(Kind.EXPORT, in));
+        readers.put(
+                Operation.DESCRIBE_IMPORT, in -> ImportExportMembers.readDescribe(Kind.IMPORT, in));
     }
 
     private void addTagsAndPolicies() {

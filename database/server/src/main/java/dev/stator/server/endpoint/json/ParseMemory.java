@@ -10,5 +10,5 @@ public interface ParseMemory {
      *
      * @throws ApiException where they are not there; the request is read no further
      */
-    void take(long bytes);
+    void reserve(long bytes);
 }

@@ -65,9 +65,9 @@ public final class PolicyReader {
     private static final JsonParsers PARSERS = new JsonParsers(JsonFactory::new);
 
     private final IdentityHashMap<Object, TokenStreamLocation> locations = new IdentityHashMap<>();
-    private final List<String> wrongActions = new ArrayList<>();
+    private final List<String> invalidActions = new ArrayList<>();
     private Map<?, ?> document = Map.of();
-    private @Nullable String repeated;
+    private @Nullable String duplicateMember;
     private boolean denies;
 
     private PolicyReader() {}
@@ -101,7 +101,7 @@ public final class PolicyReader {
     /**
      * @throws ApiException if the text is no policy that a table or a stream may be given
      */
-    static PolicyDocument read(String text, boolean isOfStream) {
+    static PolicyDocument read(String text, boolean isStreamPolicy) {
         if (text.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
             throw invalid("Maximum policy size of " + BYTES_MAX + " bytes exceeded");
         }
@@ -113,9 +113,10 @@ public final class PolicyReader {
                     wrong instanceof InvalidPolicy invalid
                             ? reader.locations.get(invalid.value())
                             : null;
-            throw notPolicy(at == null ? String.valueOf(wrong.getMessage()) : syntaxError(at));
+            throw invalidDocument(
+                    at == null ? String.valueOf(wrong.getMessage()) : syntaxError(at));
         }
-        return new PolicyDocument(reader.normalText(isOfStream), reader.denies);
+        return new PolicyDocument(reader.normalText(isStreamPolicy), reader.denies);
     }
 
     private Policy policy(String name, Policy.Kind kind, String json) {
@@ -144,8 +145,8 @@ public final class PolicyReader {
         }
         // Earlier releases have accepted that without a Deny. The last counts, as the stored form
         // shows.
-        if (repeated != null && (kind != Policy.Kind.RESOURCE || denies)) {
-            throw new IllegalArgumentException("The field " + repeated + " appears twice");
+        if (duplicateMember != null && (kind != Policy.Kind.RESOURCE || denies)) {
+            throw new IllegalArgumentException("The field " + duplicateMember + " appears twice");
         }
         return Policy.of(name, kind, document);
     }
@@ -161,7 +162,8 @@ public final class PolicyReader {
                             String member = in.currentName();
                             in.nextToken();
                             Object inner = value(in);
-                            repeated = members.put(member, inner) == null ? repeated : member;
+                            duplicateMember =
+                                    members.put(member, inner) == null ? duplicateMember : member;
                             denies |= member.equals("Effect") && isDeny(inner);
                         }
                         yield members;
@@ -186,7 +188,7 @@ public final class PolicyReader {
         return effect instanceof String text && text.equalsIgnoreCase("Deny");
     }
 
-    private String normalText(boolean isOfStream) {
+    private String normalText(boolean isStreamPolicy) {
         Map<String, Object> normal = new LinkedHashMap<>();
         normal.put("Version", "2008-10-17");
         for (String member : List.of("Version", "Id")) {
@@ -197,11 +199,11 @@ public final class PolicyReader {
         normal.put(
                 "Statement",
                 list(document.get("Statement")).stream()
-                        .map(statement -> normalStatement((Map<?, ?>) statement, isOfStream))
+                        .map(statement -> normalStatement((Map<?, ?>) statement, isStreamPolicy))
                         .toList());
-        if (!wrongActions.isEmpty()) {
-            throw notPolicy(
-                    "The following action names are invalid: " + String.join(", ", wrongActions));
+        if (!invalidActions.isEmpty()) {
+            throw invalidDocument(
+                    "The following action names are invalid: " + String.join(", ", invalidActions));
         }
         StringWriter text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
@@ -210,7 +212,7 @@ public final class PolicyReader {
         return text.toString();
     }
 
-    private Map<String, Object> normalStatement(Map<?, ?> statement, boolean isOfStream) {
+    private Map<String, Object> normalStatement(Map<?, ?> statement, boolean isStreamPolicy) {
         Map<String, Object> normal = new LinkedHashMap<>();
         for (String member : STATEMENT_MEMBERS) {
             Object value = statement.get(member);
@@ -218,7 +220,7 @@ public final class PolicyReader {
                 continue;
             }
             if (member.endsWith("Action")) {
-                list(value).forEach(action -> checkAction((String) action, isOfStream));
+                list(value).forEach(action -> checkAction((String) action, isStreamPolicy));
             }
             normal.put(
                     member,
@@ -234,10 +236,10 @@ public final class PolicyReader {
             block.forEach(PolicyReader::checkValues);
         }
         Object principals = statement.get("Principal");
-        boolean isForAnybody =
+        boolean isPublic =
                 !(principals instanceof Map<?, ?> byType)
                         || byType.values().stream().anyMatch(names -> list(names).contains("*"));
-        if (isForAnybody && !isDeny(statement.get("Effect")) && !normal.containsKey("Condition")) {
+        if (isPublic && !isDeny(statement.get("Effect")) && !normal.containsKey("Condition")) {
             throw ApiException.validation(
                     "Resource-based policy grants unbounded access in one or more elements. Please"
                             + " revise the policy to ensure least-privilege form of access");
@@ -245,22 +247,22 @@ public final class PolicyReader {
         return normal;
     }
 
-    private void checkAction(String action, boolean isOfStream) {
+    private void checkAction(String action, boolean isStreamPolicy) {
         String name = action.toLowerCase(Locale.ROOT);
         boolean known =
                 name.equals("*")
                         || (name.startsWith("dynamodb:")
                                 && (name.contains("*") || name.contains("?")))
                         || IamNames.isOfResourcePolicies(name);
-        if (!known || (STREAM_ACTIONS.contains(name) && !isOfStream)) {
-            wrongActions.add("\"" + action + "\"");
+        if (!known || (STREAM_ACTIONS.contains(name) && !isStreamPolicy)) {
+            invalidActions.add("\"" + action + "\"");
         }
     }
 
     private static void checkServices(@Nullable Object principals) {
         if (principals instanceof Map<?, ?> byType
                 && !SERVICE_PRINCIPALS.containsAll(list(byType.get("Service")))) {
-            throw notPolicy("Policy contains invalid service principal");
+            throw invalidDocument("Policy contains invalid service principal");
         }
     }
 
@@ -268,7 +270,7 @@ public final class PolicyReader {
         for (Object values : keys instanceof Map<?, ?> byKey ? byKey.values() : List.of()) {
             for (Object value : list(values)) {
                 if (Policy.isNoDateOrAddress(operator.toString(), value.toString())) {
-                    throw notPolicy("Invalid value for " + operator + ": " + value);
+                    throw invalidDocument("Invalid value for " + operator + ": " + value);
                 }
             }
         }
@@ -313,7 +315,7 @@ public final class PolicyReader {
                 elements.forEach(element -> write(element, out));
                 out.writeEndArray();
             }
-            case Boolean truth -> out.writeBoolean(truth);
+            case Boolean bool -> out.writeBoolean(bool);
             case Double number -> out.writeNumber(number);
             case Number number -> out.writeNumber(number.toString());
             case String text -> out.writeString(text);
@@ -325,7 +327,7 @@ public final class PolicyReader {
         return "Syntax error at position (" + at.getLineNr() + "," + at.getColumnNr() + ")";
     }
 
-    private static ApiException notPolicy(String why) {
+    private static ApiException invalidDocument(String why) {
         return invalid("Invalid policy document: " + why);
     }
 

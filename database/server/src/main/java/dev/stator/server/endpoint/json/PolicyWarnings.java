@@ -28,11 +28,11 @@ public final class PolicyWarnings {
         }
         String line = name + ": " + String.join("; ", warnings);
         if (admits(line)) {
-            String cut =
+            String truncated =
                     line.length() > LINE_LENGTH_MAX
                             ? line.substring(0, LINE_LENGTH_MAX) + "..."
                             : line;
-            LOG.warn("{}", cut.replaceAll("[^ -~]", "?"));
+            LOG.warn("{}", truncated.replaceAll("[^ -~]", "?"));
         }
     }
 

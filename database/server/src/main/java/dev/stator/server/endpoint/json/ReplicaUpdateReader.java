@@ -104,26 +104,26 @@ final class ReplicaUpdateReader {
         in.beginList();
         while (in.nextElement()) {
             String name = "";
-            ReplicaOverrides.Reads asked = ReplicaOverrides.Reads.NONE;
+            ReplicaOverrides.Reads requested = ReplicaOverrides.Reads.NONE;
             in.beginStructure(Position.VALUE);
             String member;
             while ((member = in.nextMember()) != null) {
                 if (member.equals("IndexName")) {
                     name = in.string();
                 } else {
-                    asked = reads(member, asked);
+                    requested = reads(member, requested);
                 }
             }
             if (!TableName.isValid(name)) {
                 throw Refusal.invalid("A replica's GlobalSecondaryIndexes need a valid IndexName");
             }
-            put(name, asked);
+            put(name, requested);
         }
     }
 
-    private void put(String name, ReplicaOverrides.Reads asked) {
-        if (!asked.equals(ReplicaOverrides.Reads.NONE)) {
-            reads.put(name, asked);
+    private void put(String name, ReplicaOverrides.Reads requested) {
+        if (!requested.equals(ReplicaOverrides.Reads.NONE)) {
+            reads.put(name, requested);
         }
     }
 

@@ -66,11 +66,11 @@ final class RequestParser extends UTF8StreamJsonParser {
      */
     boolean nextNumber(NumberList.Builder numbers) {
         byte[] text = _inputBuffer;
-        int at = after(BEFORE_NAME, _inputPtr);
+        int at = skipSymbols(BEFORE_NAME, _inputPtr);
         if (!has('N', at) || !has('"', at + 1)) {
             return false;
         }
-        at = after(BEFORE_NUMBER, at + 2);
+        at = skipSymbols(BEFORE_NUMBER, at + 2);
         int sign = has('-', at) ? 1 : 0;
         int first = at + sign;
         int end = Math.min(_inputEnd, first + NUMBER_BYTES_MAX);
@@ -90,7 +90,7 @@ final class RequestParser extends UTF8StreamJsonParser {
         for (; scale > 0 && digits % 10 == 0; scale--) {
             digits /= 10;
         }
-        int next = at > first && has('"', at) ? after(AFTER_NUMBER, at + 1) : _inputEnd;
+        int next = at > first && has('"', at) ? skipSymbols(AFTER_NUMBER, at + 1) : _inputEnd;
         if (next == _inputEnd || !numbers.tryAdd(digits * (1 - 2 * sign), scale)) {
             return false;
         }
@@ -101,20 +101,20 @@ final class RequestParser extends UTF8StreamJsonParser {
     /**
      * Passes these marks, each after one space at most. Returns the text's end if one is missing.
      */
-    private int after(byte[] marks, int from) {
+    private int skipSymbols(byte[] symbols, int from) {
         int at = from;
-        for (byte mark : marks) {
+        for (byte symbol : symbols) {
             if (has(' ', at)) {
                 at++;
             }
-            if (!has(mark, at++)) {
+            if (!has(symbol, at++)) {
                 return _inputEnd;
             }
         }
         return at;
     }
 
-    private boolean has(int mark, int at) {
-        return at < _inputEnd && _inputBuffer[at] == mark;
+    private boolean has(int symbol, int at) {
+        return at < _inputEnd && _inputBuffer[at] == symbol;
     }
 }

@@ -44,13 +44,13 @@ final class RequestReader {
             "Start of structure or map found where not expected";
 
     /** From this length on, in bytes, a request may have strings whose chars are worth saving. */
-    private static final int LONG_BODY = 4_096;
+    private static final int LONG_BODY_BYTES = 4_096;
 
     /** What a member or an element takes in memory besides its text: objects and references. */
     private static final int ENTRY_BYTES = 96;
 
     /** Memory is taken for so many members and elements at a time. */
-    private static final int ENTRIES_AT_ONCE = 64;
+    private static final int ENTRIES_PER_RESERVATION = 64;
 
     private final JsonParser parser;
     private final ParseMemory memory;
@@ -63,10 +63,10 @@ final class RequestReader {
     private final AttributeValueReader values;
     private final MembersSeen membersSeen = new MembersSeen();
     private boolean requiresPadding;
-    private int entriesLeft = ENTRIES_AT_ONCE;
+    private int entriesLeft = ENTRIES_PER_RESERVATION;
 
     RequestReader(JsonParser parser, byte[] body, int offset, int length, ParseMemory memory) {
-        memory.take((long) length + ENTRIES_AT_ONCE * ENTRY_BYTES);
+        memory.reserve((long) length + ENTRIES_PER_RESERVATION * ENTRY_BYTES);
         this.memory = memory;
         this.parser = parser;
         this.body = body;
@@ -164,8 +164,8 @@ final class RequestReader {
     /** Takes the memory for the objects of a member or an element. */
     void countEntry() {
         if (--entriesLeft == 0) {
-            entriesLeft = ENTRIES_AT_ONCE;
-            memory.take(ENTRIES_AT_ONCE * ENTRY_BYTES);
+            entriesLeft = ENTRIES_PER_RESERVATION;
+            memory.reserve(ENTRIES_PER_RESERVATION * ENTRY_BYTES);
         }
     }
 
@@ -255,7 +255,7 @@ final class RequestReader {
      * one makes garbage of six times its length; a plain one can be taken from the body as it is.
      */
     private String text() {
-        if (isPlain && length >= LONG_BODY) {
+        if (isPlain && length >= LONG_BODY_BYTES) {
             int from = offset + (int) parser.currentTokenLocation().getByteOffset() + 1;
             int end = JsonEscapes.endOfString(body, from, offset + length);
             if (end - from > SizeLimit.STRING_LENGTH_MAX) {
@@ -313,7 +313,7 @@ final class RequestReader {
     }
 
     /** Tells where a literal or a closing brace ends, as the messages of SearchVectors do. */
-    String place() {
+    String location() {
         TokenStreamLocation start = parser.currentTokenLocation();
         return " at line %s column %s"
                 .formatted(start.getLineNr(), start.getColumnNr() + literal().length() - 1);

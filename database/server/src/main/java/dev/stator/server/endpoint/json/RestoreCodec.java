@@ -27,18 +27,18 @@ final class RestoreCodec {
     private RestoreCodec() {}
 
     static RestoreTableToPointInTimeRequest read(RequestReader in) {
-        Parts parts = new Parts();
+        Members members = new Members();
         in.beginRequest();
         String member;
         while ((member = in.nextMember()) != null) {
-            parts.read(member, in);
+            members.read(member, in);
         }
         in.endRequest();
-        return parts.toRequest();
+        return members.toRequest();
     }
 
     static BackupRequest readFromBackup(RequestReader in) {
-        Parts parts = new Parts();
+        Members members = new Members();
         String arn = null;
         in.beginRequest();
         String member;
@@ -46,27 +46,27 @@ final class RestoreCodec {
             if (member.equals("BackupArn")) {
                 arn = in.string();
             } else {
-                parts.readOfTarget(member, in);
+                members.readTargetMember(member, in);
             }
         }
         in.endRequest();
         Violations violations = new Violations();
-        checkTarget(parts.target, violations);
+        checkTarget(members.target, violations);
         if (arn == null) {
             violations.addNull("backupArn");
         }
-        violations.addAll(parts.ofOverrides);
+        violations.addAll(members.overrideViolations);
         violations.throwIfAny();
         return new BackupRequest.RestoreTable(
                 Objects.requireNonNull(arn),
-                Objects.requireNonNull(parts.target),
-                parts.overrides());
+                Objects.requireNonNull(members.target),
+                members.overrides());
     }
 
     /** Checks the names of an operator's restore as the service checks them. */
     static void checkNames(String source, String target) {
         Violations violations = new Violations();
-        MemberConstraints.NAME_OF_TABLE.check(source, violations);
+        MemberConstraints.CONTROL_PLANE_TABLE_NAME.check(source, violations);
         checkTarget(target, violations);
         violations.throwIfAny();
     }
@@ -85,7 +85,7 @@ final class RestoreCodec {
     }
 
     /** The members that were read. */
-    private static final class Parts {
+    private static final class Members {
         private @Nullable String sourceName;
         private @Nullable String sourceArn;
         private @Nullable String target;
@@ -98,7 +98,7 @@ final class RestoreCodec {
         private @Nullable List<GlobalSecondaryIndex> globalIndexes;
         private @Nullable SseSpecification sse;
         private @Nullable List<VectorIndex> vectorIndexes;
-        private final Violations ofOverrides = new Violations();
+        private final Violations overrideViolations = new Violations();
 
         void read(String member, RequestReader in) {
             switch (member) {
@@ -106,33 +106,38 @@ final class RestoreCodec {
                 case "SourceTableArn" -> sourceArn = in.string();
                 case "RestoreDateTime" -> atMillis = in.timeMillisRoundedDown();
                 case "UseLatestRestorableTime" -> usesLatest = in.bool();
-                default -> readOfTarget(member, in);
+                default -> readTargetMember(member, in);
             }
         }
 
-        void readOfTarget(String member, RequestReader in) {
+        void readTargetMember(String member, RequestReader in) {
             switch (member) {
                 case "TargetTableName" -> target = in.string();
                 case "BillingModeOverride" ->
                         mode =
                                 MemberConstraints.BILLING_MODE_OVERRIDE.check(
-                                        in.string(), ofOverrides);
+                                        in.string(), overrideViolations);
                 case "ProvisionedThroughputOverride" ->
                         provisioned =
                                 ThroughputReader.provisioned(
-                                        in, "provisionedThroughputOverride", ofOverrides);
+                                        in, "provisionedThroughputOverride", overrideViolations);
                 case "OnDemandThroughputOverride" -> onDemand = ThroughputReader.onDemand(in);
                 case "LocalSecondaryIndexOverride" ->
                         localIndexes =
-                                IndexReader.local(in, IndexReader.Place.OVERRIDE, ofOverrides);
+                                IndexReader.local(
+                                        in, IndexReader.IndexParent.OVERRIDE, overrideViolations);
                 case "GlobalSecondaryIndexOverride" ->
                         globalIndexes =
-                                IndexReader.global(in, IndexReader.Place.OVERRIDE, ofOverrides);
+                                IndexReader.global(
+                                        in, IndexReader.IndexParent.OVERRIDE, overrideViolations);
                 case "SSESpecificationOverride" ->
-                        sse = TableOptionsReader.sse(in, "sSESpecificationOverride", ofOverrides);
+                        sse =
+                                TableOptionsReader.sse(
+                                        in, "sSESpecificationOverride", overrideViolations);
                 case "VectorIndexOverride" ->
                         vectorIndexes =
-                                VectorIndexCodec.indexes(in, "vectorIndexOverride", ofOverrides);
+                                VectorIndexCodec.indexes(
+                                        in, "vectorIndexOverride", overrideViolations);
                 default -> in.skip();
             }
         }
@@ -141,10 +146,10 @@ final class RestoreCodec {
             String source = sourceName == null ? sourceArn : sourceName;
             Violations violations = new Violations();
             if (source != null) {
-                TableNames.checkOfTable(source, violations);
+                TableNames.checkControlPlane(source, violations);
             }
             checkTarget(target, violations);
-            violations.addAll(ofOverrides);
+            violations.addAll(overrideViolations);
             violations.throwIfAny();
             if (source == null || (sourceName != null && sourceArn != null)) {
                 throw ApiException.validation(

@@ -13,14 +13,18 @@ import java.util.stream.Stream;
 /**
  * A policy with its review.
  *
- * @param places names the file and the line of a value of the document
+ * @param locations names the file and the line of a value of the document
  */
-public record ReviewedPolicy(Policy policy, PolicyReview review, Function<Object, String> places) {
+public record ReviewedPolicy(
+        Policy policy, PolicyReview review, Function<Object, String> locations) {
     /**
      * @param regions see {@link PolicyReview.Scope}
      */
     public static ReviewedPolicy of(
-            Policy policy, Object document, List<String> regions, Function<Object, String> places) {
+            Policy policy,
+            Object document,
+            List<String> regions,
+            Function<Object, String> locations) {
         PolicyReview.Scope scope =
                 new PolicyReview.Scope(
                         regions,
@@ -29,13 +33,13 @@ public record ReviewedPolicy(Policy policy, PolicyReview review, Function<Object
                                         IamAction.BEYOND_AWS.stream())
                                 .map(IamAction::name)
                                 .collect(Collectors.toSet()));
-        return new ReviewedPolicy(policy, PolicyReview.of(document, scope), places);
+        return new ReviewedPolicy(policy, PolicyReview.of(document, scope), locations);
     }
 
     /** See {@link PolicyReview#mistakesFor}. */
     public List<PolicyMistake> mistakes(PolicyReview.KnownPrincipals known) {
         return review.mistakesFor(known).stream()
-                .map(it -> it.in(places.apply(it.value())))
+                .map(it -> it.in(locations.apply(it.value())))
                 .toList();
     }
 }

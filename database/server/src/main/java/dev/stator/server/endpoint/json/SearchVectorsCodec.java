@@ -46,7 +46,7 @@ final class SearchVectorsCodec {
     private SearchVectorsCodec() {}
 
     static SearchVectorsRequest read(RequestReader in) {
-        SearchVectorsCodec parts = new SearchVectorsCodec();
+        SearchVectorsCodec members = new SearchVectorsCodec();
         in.beginRequest();
         String member;
         Set<String> given = new HashSet<>();
@@ -54,7 +54,7 @@ final class SearchVectorsCodec {
             if (in.isNull()) {
                 refuseNull(member, in);
             } else if (given.add(member)) {
-                parts.readMember(member, in);
+                members.readMember(member, in);
             } else {
                 throw RequestReader.duplicateKey();
             }
@@ -63,12 +63,12 @@ final class SearchVectorsCodec {
                 REQUIRED.stream()
                         .filter(name -> !given.contains(name))
                         .findFirst()
-                        .map(name -> "missing field `" + name + "`" + in.place());
+                        .map(name -> "missing field `" + name + "`" + in.location());
         in.endRequest();
         if (missing.isPresent()) {
             throw ApiException.validation(missing.get());
         }
-        SearchVectorsRequest request = parts.toRequest();
+        SearchVectorsRequest request = members.toRequest();
         in.valueErrors().throwIfAny();
         return request;
     }
@@ -106,7 +106,7 @@ final class SearchVectorsCodec {
 
     private static ApiException wrongType(String found, String expected, RequestReader in) {
         return RequestReader.typeError(
-                "invalid type: " + found + ", expected " + expected + in.place());
+                "invalid type: " + found + ", expected " + expected + in.location());
     }
 
     /** A vector with an invalid value is read as one of NULLs, which the search refuses. */
@@ -124,7 +124,7 @@ final class SearchVectorsCodec {
     private SearchVectorsRequest toRequest() {
         String table = TableNames.required(tableName);
         Violations violations = new Violations();
-        TableNames.checkOfTable(table, violations);
+        TableNames.checkControlPlane(table, violations);
         violations.checkCountUnquoted(
                 Objects.requireNonNull(vector).size(), "searchVector", VectorSchema.DIMENSIONS_MAX);
         TOP_K.checkUnquoted(topK, violations);
@@ -164,8 +164,8 @@ final class SearchVectorsCodec {
                     .forEach((name, value) -> {
                         out.writeName(name);
                         if (name.equals(response.vectorAttribute())
-                                && value instanceof AttributeValue.B(Bytes packed)) {
-                            writeVector(Vectors.decode(packed), response.dimensions(), out);
+                                && value instanceof AttributeValue.B(Bytes encoded)) {
+                            writeVector(Vectors.decode(encoded), response.dimensions(), out);
                         } else {
                             ItemWriter.writeValue(value, out);
                         }

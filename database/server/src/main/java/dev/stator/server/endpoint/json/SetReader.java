@@ -107,13 +107,13 @@ final class SetReader {
     private static <T> String show(
             List<T> sent, Comparator<T> order, String separator, Function<T, String> form) {
         Set<T> seen = new LinkedHashSet<>();
-        int repeat = 0;
-        while (seen.add(sent.get(repeat))) {
-            repeat++;
+        int firstDuplicate = 0;
+        while (seen.add(sent.get(firstDuplicate))) {
+            firstDuplicate++;
         }
         List<T> shown = new ArrayList<>(seen);
         shown.sort(order);
-        shown.addAll(sent.subList(repeat, sent.size()));
+        shown.addAll(sent.subList(firstDuplicate, sent.size()));
         return shown.stream()
                 .map(member -> '"' + form.apply(member) + '"')
                 .collect(Collectors.joining(separator, "[", "]"));

@@ -13,7 +13,7 @@ final class SizeLimit {
     static final int STRING_LENGTH_MAX = 3 << 20;
 
     /** What is being read, and how large it may be. */
-    enum Part {
+    enum RequestPart {
         /** An item or a key. */
         ITEM(ItemSize.MAX_ITEM_BYTES, Messages.ITEM_TOO_LARGE),
 
@@ -28,23 +28,23 @@ final class SizeLimit {
         private final long bytesMax;
         private final String refusal;
 
-        Part(long bytesMax, String refusal) {
+        RequestPart(long bytesMax, String refusal) {
             this.bytesMax = bytesMax;
             this.refusal = refusal;
         }
     }
 
-    private Part part = Part.OTHER;
+    private RequestPart part = RequestPart.OTHER;
     private long bytes;
 
-    void begin(Part next) {
+    void begin(RequestPart next) {
         part = next;
         bytes = 0;
     }
 
     /** Ends the present part, and returns what was read of it. */
     <T> T end(T read) {
-        begin(Part.OTHER);
+        begin(RequestPart.OTHER);
         return read;
     }
 

@@ -15,16 +15,16 @@ final class StatementListReader {
 
     private final String name;
     private final int max;
-    private final Function<StatementReader, String> shown;
+    private final Function<StatementReader, String> formatter;
     private @Nullable List<StatementReader> statements;
 
     /**
      * @param name of the member, as messages call it
      * @param max elements at most
-     * @param shown an element as messages show it
+     * @param formatter an element as messages show it
      */
-    StatementListReader(String name, int max, Function<StatementReader, String> shown) {
-        this.shown = shown;
+    StatementListReader(String name, int max, Function<StatementReader, String> formatter) {
+        this.formatter = formatter;
         this.name = name;
         this.max = max;
     }
@@ -44,7 +44,7 @@ final class StatementListReader {
             read.add(statement);
             if (read.size() == READ_MAX) {
                 Violations violations = new Violations();
-                violations.checkCount(read, shown, name, max);
+                violations.checkCount(read, formatter, name, max);
                 violations.throwIfAny();
             }
         }
@@ -57,7 +57,7 @@ final class StatementListReader {
             violations.addNull(name);
             return;
         }
-        violations.checkCount(statements, shown, name, max);
+        violations.checkCount(statements, formatter, name, max);
         for (int i = 0; i < statements.size(); i++) {
             statements.get(i).check(name + '.' + (i + 1) + ".member", violations);
         }

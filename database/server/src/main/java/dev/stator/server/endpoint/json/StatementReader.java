@@ -69,18 +69,21 @@ final class StatementReader {
     }
 
     /** As the service shows it in the refusal of a list, but for the values of parameters. */
-    String shownInBatch() {
+    String describeInBatch() {
         return "BatchStatementRequest(statement=%s, parameters=%s, consistentRead=%s, returnValuesOnConditionCheckFailure=%s)"
                 .formatted(
-                        statement, shownParameters(), consistentRead ? "true" : "null", onFailure);
+                        statement,
+                        describeParameters(),
+                        consistentRead ? "true" : "null",
+                        onFailure);
     }
 
-    String shownInTransaction() {
+    String describeInTransaction() {
         return "ParameterizedStatement(statement=%s, parameters=%s, returnValuesOnConditionCheckFailure=%s)"
-                .formatted(statement, shownParameters(), onFailure);
+                .formatted(statement, describeParameters(), onFailure);
     }
 
-    private String shownParameters() {
+    private String describeParameters() {
         return parameters == null ? "null" : "[...]";
     }
 

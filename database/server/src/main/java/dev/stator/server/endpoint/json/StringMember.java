@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name as messages call it
  */
-record StringMember(String name, int minLength, int maxLength, boolean isName, Length length) {
+record StringMember(String name, int minLength, int maxLength, boolean isName, LengthUnit unit) {
     /** What a length counts (observed on the service in 33 Regions, November 2026). */
-    enum Length {
+    enum LengthUnit {
         CHARACTERS,
         UTF16_UNITS
     }
@@ -18,7 +18,7 @@ record StringMember(String name, int minLength, int maxLength, boolean isName, L
     private static final String NAME_PATTERN = "[a-zA-Z0-9_.-]+";
 
     StringMember(String name, int minLength, int maxLength, boolean isName) {
-        this(name, minLength, maxLength, isName, Length.CHARACTERS);
+        this(name, minLength, maxLength, isName, LengthUnit.CHARACTERS);
     }
 
     /** Checks a value at the top of a request; an absent one satisfies. */
@@ -93,7 +93,7 @@ record StringMember(String name, int minLength, int maxLength, boolean isName, L
     }
 
     private int lengthOf(String value) {
-        return switch (length) {
+        return switch (unit) {
             case CHARACTERS -> value.codePointCount(0, value.length());
             case UTF16_UNITS -> value.length();
         };

@@ -73,7 +73,7 @@ final class TableDescriptionWriter {
         writeDefinitions(table.attributeDefinitions(), out);
         writeKeySchema(table.keySchema(), out);
         out.writeStringProperty("BillingMode", mode.name());
-        table.provisionedThroughput().ifPresent(units -> writeAsked(units, out));
+        table.provisionedThroughput().ifPresent(units -> writeRequestedUnits(units, out));
         table.onDemandThroughput().ifPresent(bounds -> writeOnDemand(bounds, out));
         table.sseDescription()
                 .ifPresent(sse -> {
@@ -93,7 +93,7 @@ final class TableDescriptionWriter {
                 out.writeStringProperty("IndexName", index.indexName());
                 writeKeySchema(index.keySchema(), out);
                 writeProjection(index.projection(), out);
-                index.provisionedThroughput().ifPresent(units -> writeAsked(units, out));
+                index.provisionedThroughput().ifPresent(units -> writeRequestedUnits(units, out));
                 index.onDemandThroughput().ifPresent(bounds -> writeOnDemand(bounds, out));
                 out.writeEndObject();
             }
@@ -103,7 +103,8 @@ final class TableDescriptionWriter {
     }
 
     /** A table that is billed on demand is described with zero units, and was asked for none. */
-    private static void writeAsked(ProvisionedThroughputDescription units, JsonGenerator out) {
+    private static void writeRequestedUnits(
+            ProvisionedThroughputDescription units, JsonGenerator out) {
         if (units.readCapacityUnits() > 0) {
             writeUnits(units, out);
         }

@@ -18,7 +18,7 @@ final class TableNameReader {
         in.endRequest();
         String name = TableNames.required(tableName);
         Violations violations = new Violations();
-        TableNames.checkOfTable(name, violations);
+        TableNames.checkControlPlane(name, violations);
         violations.throwIfAny();
         return name;
     }

@@ -35,9 +35,9 @@ final class TableNames {
     }
 
     /** A table name of an operation on tables; it is there. */
-    static void checkOfTable(String tableName, Violations violations) {
+    static void checkControlPlane(String tableName, Violations violations) {
         if (!isArn(tableName)) {
-            MemberConstraints.NAME_OF_TABLE.check(tableName, violations);
+            MemberConstraints.CONTROL_PLANE_TABLE_NAME.check(tableName, violations);
         }
     }
 

@@ -128,20 +128,20 @@ final class UnbuiltCodec {
             Operation operation,
             @Nullable String tableName,
             Set<String> present,
-            Violations ofMembers) {
+            Violations memberViolations) {
         if (requiresTable(operation)) {
             TableNames.required(tableName);
         }
         Violations violations = new Violations();
         if (tableName != null) {
-            TableNames.checkOfTable(tableName, violations);
+            TableNames.checkControlPlane(tableName, violations);
         }
         for (String required : requiredMembers(operation)) {
             if (!present.contains(required)) {
                 violations.addNull(UnbuiltShapes.lowerFirst(required));
             }
         }
-        violations.addAll(ofMembers);
+        violations.addAll(memberViolations);
         violations.throwIfAny();
     }
 

@@ -26,25 +26,25 @@ final class UnbuiltShapes {
     private UnbuiltShapes() {}
 
     private sealed interface Shape {
-        record Text(Bounds length, @Nullable Pattern pattern) implements Shape {}
+        record Text(ValueRange length, @Nullable Pattern pattern) implements Shape {}
 
-        record Constant(List<String> names) implements Shape {}
+        record EnumOf(List<String> names) implements Shape {}
 
-        record Whole(Bounds bounds) implements Shape {}
+        record Integral(ValueRange bounds) implements Shape {}
 
-        record Truth() implements Shape {}
+        record Bool() implements Shape {}
 
-        record Sequence(String element, Bounds length) implements Shape {}
+        record ListOf(String element, ValueRange length) implements Shape {}
 
-        record Structure(SequencedMap<String, Member> members) implements Shape {}
+        record Structure(SequencedMap<String, MemberShape> members) implements Shape {}
     }
 
-    private record Member(String shape, boolean required) {}
+    private record MemberShape(String shape, boolean required) {}
 
-    private record Bounds(long min, long max) {
+    private record ValueRange(long min, long max) {
         /** Where there is a bound, it stands after the kind of the shape; a hyphen is none. */
-        static Bounds of(String[] words, int at) {
-            return new Bounds(
+        static ValueRange of(String[] words, int at) {
+            return new ValueRange(
                     bound(words, at, Long.MIN_VALUE), bound(words, at + 1, Long.MAX_VALUE));
         }
 
@@ -89,26 +89,26 @@ final class UnbuiltShapes {
         return switch (words[1]) {
             case "text" ->
                     new Shape.Text(
-                            Bounds.of(words, 2),
+                            ValueRange.of(words, 2),
                             words.length > 4 ? Pattern.compile(line.split(" ", 5)[4]) : null);
-            case "enum" -> new Shape.Constant(List.of(words).subList(2, words.length));
-            case "number" -> new Shape.Whole(Bounds.of(words, 2));
-            case "truth" -> new Shape.Truth();
+            case "enum" -> new Shape.EnumOf(List.of(words).subList(2, words.length));
+            case "number" -> new Shape.Integral(ValueRange.of(words, 2));
+            case "truth" -> new Shape.Bool();
 
-            case "list" -> new Shape.Sequence(words[2], Bounds.of(words, 3));
+            case "list" -> new Shape.ListOf(words[2], ValueRange.of(words, 3));
 
             default -> structure(words);
         };
     }
 
     private static Shape structure(String[] words) {
-        SequencedMap<String, Member> members = new LinkedHashMap<>();
+        SequencedMap<String, MemberShape> members = new LinkedHashMap<>();
         for (int i = 2; i < words.length; i++) {
             int end = words[i].indexOf(':');
             boolean required = words[i].charAt(end - 1) == '!';
             members.put(
                     words[i].substring(0, required ? end - 1 : end),
-                    new Member(words[i].substring(end + 1), required));
+                    new MemberShape(words[i].substring(end + 1), required));
         }
         return new Shape.Structure(members);
     }
@@ -126,7 +126,7 @@ final class UnbuiltShapes {
 
     private static void check(String name, String path, RequestReader in, Violations violations) {
         switch (Objects.requireNonNull(SHAPES.get(name), name)) {
-            case Shape.Text(Bounds length, Pattern pattern) -> {
+            case Shape.Text(ValueRange length, Pattern pattern) -> {
                 String text = in.string();
                 if (pattern != null && !pattern.matcher(text).matches()) {
                     violations.add(
@@ -136,26 +136,30 @@ final class UnbuiltShapes {
                 }
                 length.check(text.length(), text, "length", path, violations);
             }
-            case Shape.Constant(List<String> names) -> {
+            case Shape.EnumOf(List<String> names) -> {
                 String text = in.string();
                 if (!names.contains(text)) {
                     violations.add(text, path, "Member must satisfy enum value set: " + names);
                 }
             }
-            case Shape.Whole(Bounds bounds) -> {
+            case Shape.Integral(ValueRange bounds) -> {
                 long number = in.longInteger();
                 bounds.check(number, Long.toString(number), "value", path, violations);
             }
-            case Shape.Truth() -> in.bool();
+            case Shape.Bool() -> in.bool();
 
-            case Shape.Sequence(String element, Bounds length) ->
+            case Shape.ListOf(String element, ValueRange length) ->
                     checkElements(element, length, path, in, violations);
             case Shape.Structure(var members) -> checkMembers(members, path, in, violations);
         }
     }
 
     private static void checkElements(
-            String element, Bounds length, String path, RequestReader in, Violations violations) {
+            String element,
+            ValueRange length,
+            String path,
+            RequestReader in,
+            Violations violations) {
         in.beginList();
         int count = 0;
         while (in.nextElement()) {
@@ -168,7 +172,7 @@ final class UnbuiltShapes {
     }
 
     private static void checkMembers(
-            SequencedMap<String, Member> members,
+            SequencedMap<String, MemberShape> members,
             String path,
             RequestReader in,
             Violations violations) {
@@ -181,7 +185,7 @@ final class UnbuiltShapes {
         in.beginStructure(Position.MEMBER);
         String name;
         while ((name = in.nextMember()) != null) {
-            Member member = members.get(name);
+            MemberShape member = members.get(name);
             if (member == null) {
                 in.skip();
             } else {

@@ -13,13 +13,13 @@ final class UpdateContinuousBackupsCodec {
     private static final NumberMember PERIOD =
             new NumberMember("recoveryPeriodInDays", 1, PointInTimeRecovery.PERIOD_DAYS_MAX);
 
-    private record Specification(@Nullable Boolean enabled, @Nullable Integer days) {}
+    private record RecoverySpecification(@Nullable Boolean enabled, @Nullable Integer days) {}
 
     private UpdateContinuousBackupsCodec() {}
 
     static UpdateContinuousBackupsRequest read(RequestReader in) {
         String tableName = null;
-        Specification specification = null;
+        RecoverySpecification specification = null;
         in.beginRequest();
         String member;
         while ((member = in.nextMember()) != null) {
@@ -32,14 +32,14 @@ final class UpdateContinuousBackupsCodec {
         in.endRequest();
         String name = TableNames.required(tableName);
         Violations violations = new Violations();
-        TableNames.checkOfTable(name, violations);
+        TableNames.checkControlPlane(name, violations);
         check(specification, violations);
         violations.throwIfAny();
         return new UpdateContinuousBackupsRequest(
                 name, periodDays(Objects.requireNonNull(specification)));
     }
 
-    private static Specification specification(RequestReader in) {
+    private static RecoverySpecification specification(RequestReader in) {
         Boolean enabled = null;
         Integer days = null;
         in.beginStructure(Position.MEMBER);
@@ -51,10 +51,11 @@ final class UpdateContinuousBackupsCodec {
                 default -> in.skip();
             }
         }
-        return new Specification(enabled, days);
+        return new RecoverySpecification(enabled, days);
     }
 
-    private static void check(@Nullable Specification specification, Violations violations) {
+    private static void check(
+            @Nullable RecoverySpecification specification, Violations violations) {
         if (specification == null) {
             violations.addNull(PATH);
             return;
@@ -67,7 +68,7 @@ final class UpdateContinuousBackupsCodec {
         }
     }
 
-    private static int periodDays(Specification specification) {
+    private static int periodDays(RecoverySpecification specification) {
         if (Boolean.TRUE.equals(specification.enabled())) {
             return Objects.requireNonNullElse(
                     specification.days(), PointInTimeRecovery.PERIOD_DAYS_MAX);

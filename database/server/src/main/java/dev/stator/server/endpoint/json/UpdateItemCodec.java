@@ -29,7 +29,7 @@ final class UpdateItemCodec {
             }
         }
         in.endRequest();
-        Item checked = common.check(key, "key", Violations.ofFirst(), in);
+        Item checked = common.check(key, "key", Violations.firstOnly(), in);
         return new UpdateItemRequest(
                 common.tableName(),
                 checked,

@@ -78,7 +78,7 @@ final class UpdateTableCodec {
         String name = TableNames.required(tableName);
         Violations violations = new Violations();
         Optional<BillingMode> mode = billing.mode(violations);
-        TableNames.checkOfTable(name, violations);
+        TableNames.checkControlPlane(name, violations);
         violations.addAll(nested);
         TableOptions knownOptions = options.options(violations);
         violations.throwIfAny();

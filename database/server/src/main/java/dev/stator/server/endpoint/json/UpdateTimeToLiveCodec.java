@@ -14,8 +14,8 @@ final class UpdateTimeToLiveCodec {
 
     private UpdateTimeToLiveCodec() {}
 
-    private record Specification(@Nullable Boolean enabled, @Nullable String attributeName) {
-        static Specification read(RequestReader in) {
+    private record TtlSpecification(@Nullable Boolean enabled, @Nullable String attributeName) {
+        static TtlSpecification read(RequestReader in) {
             Boolean enabled = null;
             String attributeName = null;
             in.beginStructure(Position.MEMBER);
@@ -27,7 +27,7 @@ final class UpdateTimeToLiveCodec {
                     default -> in.skip();
                 }
             }
-            return new Specification(enabled, attributeName);
+            return new TtlSpecification(enabled, attributeName);
         }
 
         void check(Violations violations) {
@@ -40,27 +40,27 @@ final class UpdateTimeToLiveCodec {
 
     static UpdateTimeToLiveRequest read(RequestReader in) {
         String tableName = null;
-        Specification specification = null;
+        TtlSpecification specification = null;
         in.beginRequest();
         String member;
         while ((member = in.nextMember()) != null) {
             switch (member) {
                 case "TableName" -> tableName = in.string();
-                case "TimeToLiveSpecification" -> specification = Specification.read(in);
+                case "TimeToLiveSpecification" -> specification = TtlSpecification.read(in);
                 default -> in.skip();
             }
         }
         in.endRequest();
         String name = TableNames.required(tableName);
         Violations violations = new Violations();
-        TableNames.checkOfTable(name, violations);
+        TableNames.checkControlPlane(name, violations);
         if (specification == null) {
             violations.addNull(SPECIFICATION);
         } else {
             specification.check(violations);
         }
         violations.throwIfAny();
-        Specification wanted = Objects.requireNonNull(specification);
+        TtlSpecification wanted = Objects.requireNonNull(specification);
         return new UpdateTimeToLiveRequest(
                 name,
                 Boolean.TRUE.equals(wanted.enabled()),

@@ -32,7 +32,7 @@ final class Violations {
     }
 
     /** For operations that tell of one alone. */
-    static Violations ofFirst() {
+    static Violations firstOnly() {
         return new Violations(1);
     }
 
@@ -50,15 +50,15 @@ final class Violations {
     /**
      * Checks how many elements a list has.
      *
-     * @param shown an element as the service shows it
+     * @param formatter an element as the service shows it
      */
-    <T> void checkCount(List<T> elements, Function<T, String> shown, String path, int max) {
+    <T> void checkCount(List<T> elements, Function<T, String> formatter, String path, int max) {
         if (elements.isEmpty()) {
             add("[]", path, NOT_EMPTY);
         } else if (elements.size() > max) {
             StringJoiner list = new StringJoiner(", ", "[", "]");
             for (int i = 0; i < elements.size() && list.length() <= ECHOED_CHARS_MAX; i++) {
-                list.add(shown.apply(elements.get(i)));
+                list.add(formatter.apply(elements.get(i)));
             }
             add(list.toString(), path, NOT_LONGER + max);
         }

@@ -24,8 +24,8 @@ import tools.jackson.core.json.JsonFactory;
  * each change, and repeats the alarms that fire: Alertmanager ends those that are not repeated.
  */
 final class AlarmWebhook {
-    private static final long LOOK_EVERY_MILLIS = 1_000;
-    private static final long REPEAT_MILLIS = 30_000;
+    private static final long CHECK_INTERVAL_MILLIS = 1_000;
+    private static final long RESEND_MILLIS = 30_000;
     private static final long RETRY_MILLIS = 5_000;
 
     /** The receiver ends an alarm by itself this long after its last repetition. */
@@ -35,7 +35,7 @@ final class AlarmWebhook {
     private static final int ANSWER_BYTES_MAX = 1 << 20;
     private static final int SUCCESS_CLASS = 2;
 
-    private record Key(String name, String subject) {}
+    private record AlarmKey(String name, String subject) {}
 
     private final URI url;
     private final Map<String, String> labels;
@@ -43,7 +43,7 @@ final class AlarmWebhook {
     private final Thread thread = Thread.ofVirtual().name("alarm-webhook").unstarted(this::run);
 
     /** The beginning of each alarm that the receiver takes to fire. */
-    private Map<Key, Long> delivered = Map.of();
+    private Map<AlarmKey, Long> delivered = Map.of();
 
     private long nextMillis;
     private volatile Optional<String> failure = Optional.empty();
@@ -64,19 +64,19 @@ final class AlarmWebhook {
     private void run() {
         try {
             while (!thread.isInterrupted()) {
-                Thread.sleep(LOOK_EVERY_MILLIS);
-                look(System.currentTimeMillis());
+                Thread.sleep(CHECK_INTERVAL_MILLIS);
+                check(System.currentTimeMillis());
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
     }
 
-    void look(long nowMillis) {
-        Map<Key, Alarm> due = new LinkedHashMap<>();
-        Map<Key, Long> firing = new LinkedHashMap<>();
+    void check(long nowMillis) {
+        Map<AlarmKey, Alarm> due = new LinkedHashMap<>();
+        Map<AlarmKey, Long> firing = new LinkedHashMap<>();
         for (Alarm alarm : alarms.get()) {
-            Key key = new Key(alarm.name(), alarm.subject());
+            AlarmKey key = new AlarmKey(alarm.name(), alarm.subject());
             if (alarm.fires()) {
                 firing.put(key, alarm.sinceMillis());
             }
@@ -84,16 +84,16 @@ final class AlarmWebhook {
                 due.put(key, alarm);
             }
         }
-        boolean isNews = failure.isEmpty() && !firing.equals(delivered);
-        boolean waits = nowMillis < nextMillis && nextMillis - nowMillis <= REPEAT_MILLIS;
-        if (waits && !isNews) {
+        boolean hasChanged = failure.isEmpty() && !firing.equals(delivered);
+        boolean waits = nowMillis < nextMillis && nextMillis - nowMillis <= RESEND_MILLIS;
+        if (waits && !hasChanged) {
             return;
         }
         try {
             post(json(List.copyOf(due.values()), nowMillis));
             failure = Optional.empty();
             delivered = firing;
-            nextMillis = nowMillis + REPEAT_MILLIS;
+            nextMillis = nowMillis + RESEND_MILLIS;
         } catch (IOException e) {
             failure = Optional.of(e.getClass().getSimpleName() + ": " + e.getMessage());
             nextMillis = nowMillis + RETRY_MILLIS;

@@ -21,10 +21,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class Alarms {
     private static final Logger LOG = LoggerFactory.getLogger(Alarms.class);
-    private static final long LOOK_EVERY_MILLIS = 1_000;
+    private static final long CHECK_INTERVAL_MILLIS = 1_000;
 
     /** Counts wait for so many looks, since requests fail before their node counts as unheard. */
-    private static final int HELD_LOOKS = 3;
+    private static final int DELAY_CHECKS = 3;
 
     /** The requests that were under way to a lost node have ended within this time. */
     private static final long FAILOVER_SECONDS = 5;
@@ -34,23 +34,23 @@ public final class Alarms {
 
     private static final long FAILOVERS_WITHIN_SECONDS = 180;
 
-    private final Measures measures;
+    private final Measurements measurements;
     private final List<Supplier<List<Condition>>> sources = new CopyOnWriteArrayList<>();
     private final BurnRates burnRates = new BurnRates();
-    private final AlarmRegistry book = new AlarmRegistry();
+    private final AlarmRegistry registry = new AlarmRegistry();
     private final Thread thread = Thread.ofVirtual().name("alarms").unstarted(this::run);
-    private final Deque<Sample> held = new ArrayDeque<>();
+    private final Deque<CountSample> delayed = new ArrayDeque<>();
     private final AtomicBoolean hasFailedOver = new AtomicBoolean();
 
     /** The seconds of the latest failovers that were left out. */
     private final Deque<Long> failovers = new ArrayDeque<>();
 
-    private String ownSilence = "";
-    private long returnSecond;
+    private String ownOutage = "";
+    private long outageEndSecond;
     private volatile List<Alarm> all = List.of();
 
-    Alarms(Measures measures) {
-        this.measures = measures;
+    Alarms(Measurements measurements) {
+        this.measurements = measurements;
     }
 
     /**
@@ -62,7 +62,7 @@ public final class Alarms {
     }
 
     /** A node has lost its leases, be it this one or another. Any thread may call this. */
-    public void noteFailover() {
+    public void onFailover() {
         hasFailedOver.set(true);
     }
 
@@ -78,15 +78,15 @@ public final class Alarms {
     private void run() {
         try {
             while (!thread.isInterrupted()) {
-                Thread.sleep(LOOK_EVERY_MILLIS);
-                look(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                Thread.sleep(CHECK_INTERVAL_MILLIS);
+                check(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         }
     }
 
-    void look(long nowMillis, long monotonicMillis) {
+    void check(long nowMillis, long monotonicMillis) {
         List<Condition> conditions = new ArrayList<>();
         for (Supplier<List<Condition>> source : sources) {
             try {
@@ -102,11 +102,12 @@ public final class Alarms {
             conditions.removeIf(each ->
                     each.kind() == AlarmKind.NO_LEADER || each.kind() == AlarmKind.CANARY_FAILS);
         }
-        conditions.addAll(burning(conditions, TimeUnit.MILLISECONDS.toSeconds(nowMillis)));
+        conditions.addAll(
+                burnRateConditions(conditions, TimeUnit.MILLISECONDS.toSeconds(nowMillis)));
         if (!thread.isInterrupted()) { // What a stopping process sees of itself is no alarm.
-            List<Alarm> announced = book.update(conditions, nowMillis, monotonicMillis);
-            all = book.all();
-            announced.forEach(Alarms::log);
+            List<Alarm> toLog = registry.update(conditions, nowMillis, monotonicMillis);
+            all = registry.all();
+            toLog.forEach(Alarms::log);
         }
     }
 
@@ -115,11 +116,11 @@ public final class Alarms {
     }
 
     /** Leaves out the seconds around a failover, and around this node's return from a silence. */
-    private List<Condition> burning(List<Condition> conditions, long second) {
+    private List<Condition> burnRateConditions(List<Condition> conditions, long second) {
         for (Condition each : conditions) {
-            if (each.kind() == AlarmKind.NODE_HAD_OUTAGE && !each.message().equals(ownSilence)) {
-                ownSilence = each.message();
-                returnSecond = second;
+            if (each.kind() == AlarmKind.NODE_HAD_OUTAGE && !each.message().equals(ownOutage)) {
+                ownOutage = each.message();
+                outageEndSecond = second;
             }
         }
         failovers.removeIf(past -> Math.abs(second - past) > FAILOVERS_WITHIN_SECONDS);
@@ -128,11 +129,11 @@ public final class Alarms {
                 && failovers.size() < FAILOVERS_MAX) {
             failovers.add(second);
         }
-        held.add(measures.takeForAlarms());
-        if (isInFailover(second) || Math.abs(second - returnSecond) <= FAILOVER_SECONDS) {
-            held.clear();
-        } else if (held.size() > HELD_LOOKS) {
-            for (var ofKind : held.remove().kinds().values()) {
+        delayed.add(measurements.takeForAlarms());
+        if (isInFailover(second) || Math.abs(second - outageEndSecond) <= FAILOVER_SECONDS) {
+            delayed.clear();
+        } else if (delayed.size() > DELAY_CHECKS) {
+            for (var ofKind : delayed.remove().kinds().values()) {
                 ofKind.forEach((subject, counts) -> burnRates.add(subject, counts, second));
             }
         }

@@ -12,14 +12,14 @@ import java.util.regex.Pattern;
  * What an application has seen, as a header of one of its requests tells it: a name, and entries
  * such as {@code r800=120} for 120 reads of 800 µs, or {@code wf5000000=1} for a failed write.
  */
-record ApplicationReport(String application, List<Entry> entries) {
+record ApplicationReport(String application, List<LatencyCount> entries) {
     static final int ENTRIES_MAX = 160;
     static final long COUNT_MAX = 10_000_000;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
     private static final Pattern ENTRY = Pattern.compile("([rw])(f?)([0-9]{1,9})=([0-9]{1,8})");
 
-    record Entry(Access access, boolean failed, long micros, long count) {}
+    record LatencyCount(Access access, boolean failed, long micros, long count) {}
 
     /**
      * @throws IllegalArgumentException if the text is not a report; the message does not repeat it
@@ -33,7 +33,7 @@ record ApplicationReport(String application, List<Entry> entries) {
         if (words.length > ENTRIES_MAX + 1) {
             throw new IllegalArgumentException("it has more than " + ENTRIES_MAX + " entries");
         }
-        List<Entry> entries = new ArrayList<>();
+        List<LatencyCount> entries = new ArrayList<>();
         for (int i = 1; i < words.length; i++) {
             Matcher entry = ENTRY.matcher(words[i]);
             if (!entry.matches() || Long.parseLong(entry.group(4)) > COUNT_MAX) {
@@ -42,7 +42,7 @@ record ApplicationReport(String application, List<Entry> entries) {
                                 .formatted(i, COUNT_MAX));
             }
             entries.add(
-                    new Entry(
+                    new LatencyCount(
                             entry.group(1).equals("r") ? Access.READ : Access.WRITE,
                             !entry.group(2).isEmpty(),
                             Long.parseLong(entry.group(3)),
@@ -54,10 +54,10 @@ record ApplicationReport(String application, List<Entry> entries) {
     /**
      * @param account that of the request's signature: no report names one
      */
-    void countInto(Measures measures, String account) {
+    void countInto(Measurements measurements, String account) {
         Subject subject = Subject.application(account, application);
-        for (Entry entry : entries) {
-            measures.report(
+        for (LatencyCount entry : entries) {
+            measurements.report(
                     subject,
                     entry.access(),
                     entry.count(),

@@ -7,22 +7,22 @@ import org.slf4j.LoggerFactory;
 /** Takes the reports that arrive at one event loop, which owns it. */
 public final class ApplicationReports {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationReports.class);
-    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final Measures measures;
+    private final Measurements measurements;
     private long warnAtNanos = System.nanoTime();
 
-    public ApplicationReports(Measures measures) {
-        this.measures = measures;
+    public ApplicationReports(Measurements measurements) {
+        this.measurements = measurements;
     }
 
     /** A malformed report is logged, and does not fail the request that carries it. */
-    public void take(String account, String header) {
+    public void accept(String account, String header) {
         try {
-            ApplicationReport.parse(header).countInto(measures, account);
+            ApplicationReport.parse(header).countInto(measurements, account);
         } catch (IllegalArgumentException malformed) {
             if (System.nanoTime() - warnAtNanos >= 0) {
-                warnAtNanos = System.nanoTime() + WARNING_PAUSE_NANOS;
+                warnAtNanos = System.nanoTime() + WARNING_INTERVAL_NANOS;
                 LOG.warn(
                         "a header X-Stator-Report of account {} is ignored: {}",
                         account,

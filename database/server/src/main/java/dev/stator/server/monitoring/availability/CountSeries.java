@@ -31,19 +31,19 @@ final class CountSeries {
     private static final int DAY_SECONDS = 86_400;
 
     /** The files of seconds get this part of the size that those of periods get. */
-    private static final int SECONDS_PART = 16;
+    private static final int SECONDS_SIZE_DIVISOR = 16;
 
     private final Subject.Kind kind;
     private final RecordFiles seconds;
     private final RecordFiles periods;
 
     /** The periods before this second are in their files. */
-    private long summedUntilSecond;
+    private long rolledUpUntilSecond;
 
     /** The counts that wait for their record, and the latest second among them. */
-    private SubjectCounts held;
+    private SubjectCounts pending;
 
-    private long heldSecond;
+    private long pendingSecond;
     private long writtenSecond;
 
     CountSeries(Disk disk, Subject.Kind kind, long bytesMax) throws IOException {
@@ -53,17 +53,18 @@ final class CountSeries {
                 new RecordFiles(
                         disk,
                         name + "-seconds",
-                        new RecordFiles.Limits(
+                        new RecordFiles.FileLimits(
                                 HOUR_SECONDS,
                                 HistoryQuery.RECENT_SECONDS + 2 * PERIOD_SECONDS,
-                                bytesMax / SECONDS_PART));
+                                bytesMax / SECONDS_SIZE_DIVISOR));
         this.periods =
                 new RecordFiles(
                         disk,
                         name + "-periods",
-                        new RecordFiles.Limits(DAY_SECONDS, HistoryQuery.KEPT_SECONDS, bytesMax));
-        this.summedUntilSecond = periods.lastSecond() + PERIOD_SECONDS;
-        this.held = new SubjectCounts(kind);
+                        new RecordFiles.FileLimits(
+                                DAY_SECONDS, HistoryQuery.KEPT_SECONDS, bytesMax));
+        this.rolledUpUntilSecond = periods.lastSecond() + PERIOD_SECONDS;
+        this.pending = new SubjectCounts(kind);
     }
 
     List<RecordFiles> files() {
@@ -71,67 +72,67 @@ final class CountSeries {
     }
 
     void add(long countedSecond, SubjectCounts counts) {
-        if (countedSecond < summedUntilSecond - PERIOD_SECONDS) { // The clock was set back far.
+        if (countedSecond < rolledUpUntilSecond - PERIOD_SECONDS) { // The clock was set back far.
             flush();
-            summedUntilSecond = periodOf(countedSecond);
+            rolledUpUntilSecond = periodOf(countedSecond);
         }
-        long second = Math.max(countedSecond, summedUntilSecond);
-        if (periodOf(second) != periodOf(heldSecond)) {
+        long second = Math.max(countedSecond, rolledUpUntilSecond);
+        if (periodOf(second) != periodOf(pendingSecond)) {
             flush();
         }
-        held.add(counts);
-        heldSecond = second;
+        pending.add(counts);
+        pendingSecond = second;
         flushIfDue(second);
     }
 
     void tick(long nowSecond) {
         flushIfDue(nowSecond);
         long ended = periodOf(nowSecond - LATE_SECONDS);
-        if (ended > summedUntilSecond) {
+        if (ended > rolledUpUntilSecond) {
             flush();
-            sumUp(ended);
+            rollUp(ended);
         }
     }
 
     private void flushIfDue(long second) {
-        if (held.size() <= SUBJECTS_PER_SECOND * Math.max(1, second - writtenSecond)) {
+        if (pending.size() <= SUBJECTS_PER_SECOND * Math.max(1, second - writtenSecond)) {
             flush();
         }
     }
 
     void flush() {
-        if (held.size() > 0) {
-            seconds.append(heldSecond, held.encode());
-            held = new SubjectCounts(kind);
-            writtenSecond = heldSecond;
+        if (pending.size() > 0) {
+            seconds.append(pendingSecond, pending.encode());
+            pending = new SubjectCounts(kind);
+            writtenSecond = pendingSecond;
         }
     }
 
-    private void sumUp(long untilSecond) {
+    private void rollUp(long untilSecond) {
         SortedMap<Long, SubjectCounts> sums = new TreeMap<>();
         var _ =
                 seconds.read(
-                        summedUntilSecond,
+                        rolledUpUntilSecond,
                         untilSecond,
                         () -> true,
                         (second, content) ->
                                 sums.computeIfAbsent(periodOf(second), _ -> new SubjectCounts(kind))
                                         .addFrom(content));
         sums.forEach((period, counts) -> periods.append(period, counts.encode()));
-        summedUntilSecond = untilSecond;
+        rolledUpUntilSecond = untilSecond;
     }
 
     /** Visits the records that a query asks for, and returns what the reads have missed. */
-    List<RecordFiles.Missed> read(
-            HistoryQuery query, BooleanSupplier hasTime, Frames.Visitor visitor) {
+    List<RecordFiles.ReadGaps> read(
+            HistoryQuery query, BooleanSupplier hasTime, HistoryFrames.Visitor visitor) {
         long from = query.fromSecond();
         long to = query.toSecond();
-        if (heldSecond >= from && heldSecond < to) {
-            visitor.record(heldSecond, new BinaryReader(held.encode()));
+        if (pendingSecond >= from && pendingSecond < to) {
+            visitor.record(pendingSecond, new BinaryReader(pending.encode()));
         }
-        long border = query.isByPeriods() ? summedUntilSecond : 0;
+        long boundary = query.isByPeriods() ? rolledUpUntilSecond : 0;
         return List.of(
-                seconds.read(Math.max(from, border), to, hasTime, visitor),
-                periods.read(from, Math.min(to, border), hasTime, visitor));
+                seconds.read(Math.max(from, boundary), to, hasTime, visitor),
+                periods.read(from, Math.min(to, boundary), hasTime, visitor));
     }
 }

@@ -27,7 +27,7 @@ public final class Diagnostics {
     static final int METRICS_LENGTH_MAX = 2 << 20;
 
     /** Less than a router waits for a node, so that a hanging shard costs only the metrics. */
-    private static final long PATIENCE_MILLIS = 1_000;
+    private static final long TIMEOUT_MILLIS = 1_000;
 
     /** Metrics that came too late for one question are kept for the next. */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -48,12 +48,13 @@ public final class Diagnostics {
                         ? gathered()
                                 .copy()
                                 .completeOnTimeout(
-                                        Optional.empty(), PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                                        Optional.empty(), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                         : CompletableFuture.completedFuture(Optional.empty());
         var _ =
-                text.thenAccept(told ->
+                text.thenAccept(result ->
                         reply.accept(
-                                new AdminResponse.Diagnostics(node, versions(), settings(), told)));
+                                new AdminResponse.Diagnostics(
+                                        node, versions(), settings(), result)));
     }
 
     private synchronized CompletableFuture<Optional<String>> gathered() {
@@ -108,7 +109,7 @@ public final class Diagnostics {
         StringBuilder all = new StringBuilder(settings.withoutSecrets());
         for (JavaProperty property : JavaProperty.values()) {
             property.text()
-                    .map(value -> value.matches("[0-9]+|true|false") ? value : Setting.LEFT_OUT)
+                    .map(value -> value.matches("[0-9]+|true|false") ? value : Setting.REDACTED)
                     .ifPresent(value -> all.append("-D%s: %s\n".formatted(property.key(), value)));
         }
         return all.toString();

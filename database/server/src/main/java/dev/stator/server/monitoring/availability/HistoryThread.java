@@ -29,7 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the {@link History} each second and answers queries, on a thread that may wait for disks.
+ * Writes the {@link AvailabilityHistory} each second and answers queries, on a thread that may wait
+ * for disks.
  */
 final class HistoryThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryThread.class);
@@ -42,7 +43,7 @@ final class HistoryThread implements AutoCloseable {
     private static final long READ_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1_200);
 
     /** A node counts as unheard after about a lease, which a tick notices half a tick later. */
-    private static final long NOTICED_AFTER_MILLIS = 1_700;
+    private static final long DETECTION_DELAY_MILLIS = 1_700;
 
     /** A death or a freeze is an alarm for so long after its end. */
     private static final long FAULT_MILLIS = TimeUnit.MINUTES.toMillis(5);
@@ -53,63 +54,73 @@ final class HistoryThread implements AutoCloseable {
                     new ApiError.ServiceUnavailable("The node is busy reading its history"));
 
     private final String node;
-    private final Measures measures;
-    private final BlockingQueue<Consumer<History>> queries = new ArrayBlockingQueue<>(QUERIES_MAX);
-    private final Map<String, Long> unheardSinceMillis = new HashMap<>();
+    private final Measurements measurements;
+    private final BlockingQueue<Consumer<AvailabilityHistory>> queries =
+            new ArrayBlockingQueue<>(QUERIES_MAX);
+    private final Map<String, Long> unreachableSinceMillis = new HashMap<>();
     private volatile Optional<Thread> thread = Optional.empty();
     private volatile boolean isClosed;
     private volatile Optional<IOException> openFailure = Optional.empty();
     private volatile Optional<IOException> writeFailure = Optional.empty();
     private volatile Optional<Outage> lastFault = Optional.empty();
 
-    HistoryThread(String node, Measures measures) {
+    HistoryThread(String node, Measurements measurements) {
         this.node = node;
-        this.measures = measures;
+        this.measurements = measurements;
     }
 
-    void start(Watch.Place place) {
+    void start(ProcessMonitor.MonitorContext context) {
         long nowMillis = System.currentTimeMillis();
         thread =
                 Optional.of(
                         Thread.ofPlatform()
                                 .daemon()
                                 .name("history")
-                                .start(() -> run(place, nowMillis)));
+                                .start(() -> run(context, nowMillis)));
     }
 
-    private void run(Watch.Place place, long startMillis) {
-        History.Run run = new History.Run(place.incarnation(), place.mayFollowOlder());
-        if (place.directory().isPresent()) {
-            Path directory = place.directory().get();
+    private void run(ProcessMonitor.MonitorContext context, long startMillis) {
+        AvailabilityHistory.Incarnation incarnation =
+                new AvailabilityHistory.Incarnation(
+                        context.incarnation(), context.mayFollowOlderVersion());
+        if (context.directory().isPresent()) {
+            Path directory = context.directory().get();
             try (Disk disk = FileDisk.open(directory)) {
-                serve(new History(disk, run, BYTES_MAX, startMillis), place, startMillis);
+                serve(
+                        new AvailabilityHistory(disk, incarnation, BYTES_MAX, startMillis),
+                        context,
+                        startMillis);
                 return;
             } catch (IOException e) {
                 openFailure = Optional.of(e);
             }
         }
         try {
-            History history = new History(new MemoryDisk(), run, MEMORY_BYTES_MAX, startMillis);
-            serve(history, place, startMillis);
+            AvailabilityHistory history =
+                    new AvailabilityHistory(
+                            new MemoryDisk(), incarnation, MEMORY_BYTES_MAX, startMillis);
+            serve(history, context, startMillis);
         } catch (IOException e) {
             throw new UncheckedIOException("a disk in memory has failed", e);
         }
     }
 
-    private void serve(History history, Watch.Place place, long startMillis) {
+    private void serve(
+            AvailabilityHistory history, ProcessMonitor.MonitorContext context, long startMillis) {
         boolean isLast = false;
         while (!isLast) {
-            Consumer<History> query = next();
+            Consumer<AvailabilityHistory> query = next();
             isLast = isClosed;
             try {
                 long nowMillis = System.currentTimeMillis();
-                history.tick(measures, nowMillis);
+                history.tick(measurements, nowMillis);
                 lastFault = history.lastFault();
                 writeFailure = history.failure();
-                List<String> unheard = place.unheard().get();
-                unheardSinceMillis.keySet().retainAll(unheard);
-                long sinceMillis = Math.max(startMillis, nowMillis - NOTICED_AFTER_MILLIS);
-                unheard.forEach(other -> unheardSinceMillis.putIfAbsent(other, sinceMillis));
+                List<String> unreachable = context.unreachable().get();
+                unreachableSinceMillis.keySet().retainAll(unreachable);
+                long sinceMillis = Math.max(startMillis, nowMillis - DETECTION_DELAY_MILLIS);
+                unreachable.forEach(
+                        other -> unreachableSinceMillis.putIfAbsent(other, sinceMillis));
                 query.accept(history);
             } catch (RuntimeException bug) {
                 LOG.error("a step of the history of availability failed", bug);
@@ -119,9 +130,9 @@ final class HistoryThread implements AutoCloseable {
     }
 
     /** Waits for a query, but no longer than a tick. */
-    private Consumer<History> next() {
+    private Consumer<AvailabilityHistory> next() {
         try {
-            Consumer<History> query = queries.poll(TICK_MILLIS, TimeUnit.MILLISECONDS);
+            Consumer<AvailabilityHistory> query = queries.poll(TICK_MILLIS, TimeUnit.MILLISECONDS);
             return query == null ? _ -> {} : query;
         } catch (InterruptedException _) {
             isClosed = true;
@@ -130,21 +141,21 @@ final class HistoryThread implements AutoCloseable {
     }
 
     /** Answers a query, on the thread of the history. Any thread may call it. */
-    void ask(HistoryQuery query, Consumer<AdminResponse> reply) {
+    void submit(HistoryQuery query, Consumer<AdminResponse> reply) {
         long deadlineNanos = System.nanoTime() + READ_NANOS_MAX;
-        boolean isTaken =
+        boolean isQueued =
                 queries.offer(history -> {
                     NodeHistory answer =
                             history.read(query, node, () -> System.nanoTime() - deadlineNanos < 0);
-                    unheardSinceMillis.forEach(answer::addUnreachable);
+                    unreachableSinceMillis.forEach(answer::addUnreachable);
                     long nowMillis = System.currentTimeMillis();
-                    long servedMillis = measures.servedUntilMillis(nowMillis);
+                    long servedMillis = measurements.servedUntilMillis(nowMillis);
                     if (servedMillis < nowMillis) {
                         answer.add(new Outage(servedMillis, nowMillis, Outage.Cause.FROZEN));
                     }
                     reply.accept(new AdminResponse.History(answer.encode()));
                 });
-        if (!isTaken) {
+        if (!isQueued) {
             reply.accept(BUSY);
         }
     }

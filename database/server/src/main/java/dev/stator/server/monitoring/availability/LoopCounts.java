@@ -26,40 +26,40 @@ public final class LoopCounts {
     static final long FROZEN_MILLIS_MIN = 1_500;
 
     /** A table is forgotten once it has had no request between two sweeps. */
-    private static final long SWEEP_TICKS = TimeUnit.MINUTES.toMillis(5) / TICK_MILLIS;
+    private static final long CLEANUP_TICKS = TimeUnit.MINUTES.toMillis(5) / TICK_MILLIS;
 
-    private static final class Slot {
+    private static final class SubjectSlot {
         private final Subject subject;
         private final RequestCounts counts = new RequestCounts();
         private boolean isUsed;
 
-        Slot(Subject subject) {
+        SubjectSlot(Subject subject) {
             this.subject = subject;
         }
     }
 
-    private final Slot service = new Slot(Subject.SERVICE);
-    private final Slot others = new Slot(Subject.Kind.TABLE.others());
+    private final SubjectSlot service = new SubjectSlot(Subject.SERVICE);
+    private final SubjectSlot others = new SubjectSlot(Subject.Kind.TABLE.others());
 
     /** The tables by account and name. */
-    private final Map<String, Map<String, Slot>> accounts = new HashMap<>();
+    private final Map<String, Map<String, SubjectSlot>> accounts = new HashMap<>();
 
     private int tables;
 
     /** The slots that have counts to hand over. */
-    private final List<Slot> counted = new ArrayList<>();
+    private final List<SubjectSlot> counted = new ArrayList<>();
 
     private long ticks;
     private long tickMillis = Long.MAX_VALUE;
 
-    private @Nullable LoopCounts ofAccounts;
+    private @Nullable LoopCounts accountFailures;
 
     /** Returns the counts of the failures that raise no alarm of the service or of a table. */
-    public LoopCounts ofAccounts() {
-        if (ofAccounts == null) {
-            ofAccounts = new LoopCounts();
+    public LoopCounts accountFailures() {
+        if (accountFailures == null) {
+            accountFailures = new LoopCounts();
         }
-        return ofAccounts;
+        return accountFailures;
     }
 
     public void countForService(Access access, RequestOutcome outcome, long nanos) {
@@ -68,25 +68,25 @@ public final class LoopCounts {
 
     public void countForTable(
             String account, String table, Access access, RequestOutcome outcome, long nanos) {
-        Map<String, Slot> ofAccount = accounts.get(account);
-        Slot known = ofAccount == null ? null : ofAccount.get(table);
+        Map<String, SubjectSlot> ofAccount = accounts.get(account);
+        SubjectSlot known = ofAccount == null ? null : ofAccount.get(table);
         count(orNew(known, account, table), access, outcome, nanos);
     }
 
-    private Slot orNew(@Nullable Slot known, String account, String table) {
+    private SubjectSlot orNew(@Nullable SubjectSlot known, String account, String table) {
         if (known != null) {
             return known;
         }
         if (tables >= SubjectCounts.SUBJECTS_MAX || table.length() > Subject.NAME_LENGTH_MAX) {
             return others;
         }
-        Slot slot = new Slot(Subject.table(account, table));
+        SubjectSlot slot = new SubjectSlot(Subject.table(account, table));
         accounts.computeIfAbsent(account, _ -> new HashMap<>()).put(table, slot);
         tables++;
         return slot;
     }
 
-    private void count(Slot slot, Access access, RequestOutcome outcome, long nanos) {
+    private void count(SubjectSlot slot, Access access, RequestOutcome outcome, long nanos) {
         if (slot.counts.requests() == 0) {
             counted.add(slot);
         }
@@ -100,32 +100,33 @@ public final class LoopCounts {
     }
 
     /** Hands the counts over. The loop calls it every {@link #TICK_MILLIS}. */
-    public void tick(Measures measures, long nowMillis) {
+    public void tick(Measurements measurements, long nowMillis) {
         if (nowMillis - FROZEN_MILLIS_MIN >= tickMillis) {
-            measures.add(new Outage(tickMillis, nowMillis, Outage.Cause.FROZEN));
+            measurements.add(new Outage(tickMillis, nowMillis, Outage.Cause.FROZEN));
         }
         tickMillis = nowMillis;
-        measures.ticked(this, nowMillis);
-        handOver((subject, counts) -> measures.add(subject, counts, nowMillis));
-        ofAccounts()
-                .handOver((subject, counts) -> measures.addOfAccount(subject, counts, nowMillis));
+        measurements.onTick(this, nowMillis);
+        drainTo((subject, counts) -> measurements.add(subject, counts, nowMillis));
+        accountFailures()
+                .drainTo((subject, counts) ->
+                        measurements.addAccountFailures(subject, counts, nowMillis));
     }
 
-    private void handOver(BiConsumer<Subject, RequestCounts> taker) {
-        for (Slot slot : counted) {
-            taker.accept(slot.subject, slot.counts);
+    private void drainTo(BiConsumer<Subject, RequestCounts> sink) {
+        for (SubjectSlot slot : counted) {
+            sink.accept(slot.subject, slot.counts);
             slot.counts.clear();
             slot.isUsed = true;
         }
         counted.clear();
-        if (++ticks % SWEEP_TICKS == 0) {
-            sweep();
+        if (++ticks % CLEANUP_TICKS == 0) {
+            evictIdleTables();
         }
     }
 
-    private void sweep() {
+    private void evictIdleTables() {
         tables = 0;
-        for (Map<String, Slot> ofAccount : accounts.values()) {
+        for (Map<String, SubjectSlot> ofAccount : accounts.values()) {
             ofAccount.values().removeIf(slot -> !slot.isUsed);
             ofAccount.values().forEach(slot -> slot.isUsed = false);
             tables += ofAccount.size();

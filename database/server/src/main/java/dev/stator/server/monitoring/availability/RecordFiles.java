@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * A bounded series of {@linkplain Frames records} in the order of their seconds. Each file is named
- * after the series and its first second. Nothing is synced: the history must not compete with the
- * WAL, and a reader passes over what a power failure has torn. One thread owns it.
+ * A bounded series of {@linkplain HistoryFrames records} in the order of their seconds. Each file
+ * is named after the series and its first second. Nothing is synced: the history must not compete
+ * with the WAL, and a reader passes over what a power failure has torn. One thread owns it.
  */
 final class RecordFiles {
     private static final int FILE_BYTES = 1 << 20;
@@ -33,7 +33,7 @@ final class RecordFiles {
      * @param keptSeconds older files are deleted
      * @param bytesMax beyond this size the oldest files are deleted
      */
-    record Limits(int fileSeconds, int keptSeconds, long bytesMax) {
+    record FileLimits(int fileSeconds, int keptSeconds, long bytesMax) {
         long fileBytes() {
             return Math.min(FILE_BYTES, bytesMax / 4);
         }
@@ -42,24 +42,24 @@ final class RecordFiles {
     /**
      * What a read has missed.
      *
-     * @param cutBeforeSecond older records were not read in time, or have given way; else 0
+     * @param incompleteBeforeSecond older records were not read in time, or have given way; else 0
      */
-    record Missed(long cutBeforeSecond, boolean isDamaged) {}
+    record ReadGaps(long incompleteBeforeSecond, boolean isDamaged) {}
 
-    private record Unwritten(long second, ByteBuffer frame) {}
+    private record PendingRecord(long second, ByteBuffer frame) {}
 
     private final Disk disk;
     private final String prefix;
-    private final Limits limits;
+    private final FileLimits limits;
 
     /** The sizes of the files, by their first seconds. */
     private final NavigableMap<Long, Long> files = new TreeMap<>();
 
-    private final Deque<Unwritten> unwritten = new ArrayDeque<>();
+    private final Deque<PendingRecord> unwritten = new ArrayDeque<>();
     private long unwrittenBytes;
     private Optional<IOException> failure = Optional.empty();
 
-    RecordFiles(Disk disk, String series, Limits limits) throws IOException {
+    RecordFiles(Disk disk, String series, FileLimits limits) throws IOException {
         this.disk = disk;
         this.prefix = series + "-";
         this.limits = limits;
@@ -81,11 +81,11 @@ final class RecordFiles {
     }
 
     void append(long second, byte[] content) {
-        ByteBuffer frame = ByteBuffer.wrap(Frames.of(second, content));
+        ByteBuffer frame = ByteBuffer.wrap(HistoryFrames.of(second, content));
         while (!unwritten.isEmpty() && unwrittenBytes + frame.limit() > UNWRITTEN_BYTES_MAX) {
             unwrittenBytes -= unwritten.removeFirst().frame().limit();
         }
-        unwritten.add(new Unwritten(second, frame));
+        unwritten.add(new PendingRecord(second, frame));
         unwrittenBytes += frame.limit();
         retry();
     }
@@ -108,7 +108,7 @@ final class RecordFiles {
         return failure;
     }
 
-    private void write(Unwritten record) throws IOException {
+    private void write(PendingRecord record) throws IOException {
         long first = fileFor(record.second());
         long size = files.getOrDefault(first, 0L);
         try (DiskFile file = disk.open(prefix + first)) {
@@ -123,10 +123,10 @@ final class RecordFiles {
     private long fileFor(long second) throws IOException {
         Map.Entry<Long, Long> last = files.floorEntry(second);
         if (last != null) {
-            boolean hasRoom =
+            boolean hasSpace =
                     last.getValue() < limits.fileBytes()
                             && second - last.getKey() < limits.fileSeconds();
-            if (hasRoom || last.getKey() == second) {
+            if (hasSpace || last.getKey() == second) {
                 return last.getKey();
             }
         }
@@ -163,38 +163,42 @@ final class RecordFiles {
      *
      * @param hasTime is asked after each file
      */
-    Missed read(long fromSecond, long toSecond, BooleanSupplier hasTime, Frames.Visitor visitor) {
+    ReadGaps read(
+            long fromSecond,
+            long toSecond,
+            BooleanSupplier hasTime,
+            HistoryFrames.Visitor visitor) {
         if (fromSecond >= toSecond) {
-            return new Missed(0, false);
+            return new ReadGaps(0, false);
         }
-        Frames.Visitor within =
+        HistoryFrames.Visitor within =
                 (second, content) -> {
                     if (second >= fromSecond && second < toSecond) {
                         visitor.record(second, content);
                     }
                 };
-        unwritten.forEach(record -> Frames.read(record.frame().array(), within));
+        unwritten.forEach(record -> HistoryFrames.read(record.frame().array(), within));
         boolean isDamaged = false;
         for (var file : files.headMap(toSecond, false).descendingMap().entrySet()) {
             isDamaged |= !read(file.getKey(), file.getValue(), within);
             if (file.getKey() <= fromSecond) {
-                return new Missed(0, isDamaged);
+                return new ReadGaps(0, isDamaged);
             }
             if (!hasTime.getAsBoolean()) {
-                return new Missed(file.getKey(), isDamaged);
+                return new ReadGaps(file.getKey(), isDamaged);
             }
         }
         boolean isFull = bytes() + 2 * limits.fileBytes() > limits.bytesMax();
-        return new Missed(isFull ? files.firstKey() : 0, isDamaged);
+        return new ReadGaps(isFull ? files.firstKey() : 0, isDamaged);
     }
 
-    private boolean read(long first, long size, Frames.Visitor visitor) {
+    private boolean read(long first, long size, HistoryFrames.Visitor visitor) {
         try (DiskFile file = disk.open(prefix + first)) {
             ByteBuffer bytes =
                     ByteBuffer.allocate(
                             (int) Math.min(Math.min(file.size(), size), READ_BYTES_MAX));
             file.read(bytes, 0);
-            return Frames.read(bytes.array(), visitor) && bytes.limit() == size;
+            return HistoryFrames.read(bytes.array(), visitor) && bytes.limit() == size;
         } catch (IOException _) {
             return false;
         }

@@ -14,7 +14,7 @@ import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.JavaProperty;
-import dev.stator.server.monitoring.availability.Measures;
+import dev.stator.server.monitoring.availability.Measurements;
 import dev.stator.server.network.transport.Transport;
 import dev.stator.server.security.signature.CanaryKey;
 import java.net.InetAddress;
@@ -35,39 +35,39 @@ import org.slf4j.LoggerFactory;
 public final class Canaries implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Canaries.class);
 
-    private static final int TICKS_PER_PRESENCE = 4;
+    private static final int TICKS_PER_STATUS = 4;
 
     /**
      * What the canaries use of the process.
      *
      * @param level supplies the feature level in force
      */
-    public record Host(
+    public record CanaryContext(
             ClusterNode self,
             Transport transport,
             IntSupplier level,
             BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane,
-            Measures measures) {}
+            Measurements measurements) {}
 
-    private final Host host;
-    private final SharedRole role;
+    private final CanaryContext context;
+    private final SynchronizedCanaryRole role;
     private final CountDownLatch closing = new CountDownLatch(1);
     private volatile @Nullable Withdrawal withdrawal;
 
-    public Canaries(Host host) {
-        this.host = host;
-        role = new SharedRole(host.self().node(), timing(), host.transport());
+    public Canaries(CanaryContext context) {
+        this.context = context;
+        role = new SynchronizedCanaryRole(context.self().node(), timing(), context.transport());
     }
 
     private static CanaryTiming timing() {
-        long millis = JavaProperty.CANARY_PRESENCE_MILLIS.number();
+        long millis = JavaProperty.CANARY_STATUS_MILLIS.number();
         return millis > 0
                 ? new CanaryTiming(TimeUnit.MILLISECONDS.toNanos(millis))
                 : CanaryTiming.DEFAULT;
     }
 
-    public void know(List<ClusterNode> nodes) {
-        role.know(nodes);
+    public void setNodes(List<ClusterNode> nodes) {
+        role.setNodes(nodes);
     }
 
     public void receive(NodeId from, CanaryMessage message) {
@@ -81,30 +81,31 @@ public final class Canaries implements AutoCloseable {
      */
     public void start(
             InetSocketAddress http, boolean hasTls, CanaryKey key, Consumer<String> events) {
-        if (host.self().has(NodeRole.ROUTER)) {
-            Endpoint rpc = Endpoint.parse(host.self().rpc());
+        if (context.self().has(NodeRole.ROUTER)) {
+            Endpoint rpc = Endpoint.parse(context.self().rpc());
             InetAddress bound = http.getAddress();
             Endpoint reached =
                     new Endpoint(
                             bound.isAnyLocalAddress() ? rpc.host() : bound.getHostAddress(),
                             http.getPort());
-            InetAddress ofRpc = rpc.resolve().getAddress();
+            InetAddress rpcAddress = rpc.resolve().getAddress();
             role.open(
                     new CanaryMessage.CanaryEndpoint(
                             (hasTls ? "https://" : "http://") + reached + "/", key.secret()),
-                    !bound.isLoopbackAddress() || (ofRpc != null && ofRpc.isLoopbackAddress()));
+                    !bound.isLoopbackAddress()
+                            || (rpcAddress != null && rpcAddress.isLoopbackAddress()));
         }
         Thread.ofPlatform().daemon().name("canary").start(() -> run(events));
     }
 
     private void run(Consumer<String> events) {
-        ZoneCanary canary = new ZoneCanary(role, host);
-        long tickNanos = role.timing().statusNanos() / TICKS_PER_PRESENCE;
+        ZoneCanary canary = new ZoneCanary(role, context);
+        long tickNanos = role.timing().statusNanos() / TICKS_PER_STATUS;
         try {
             while (!closing.await(tickNanos, TimeUnit.NANOSECONDS)) {
                 if (isInForce()) {
                     role.tick();
-                    canary.follow(role.targets());
+                    canary.setTargets(role.targets());
                     followWithdrawal(events);
                 }
             }
@@ -116,14 +117,14 @@ public final class Canaries implements AutoCloseable {
     }
 
     private boolean isInForce() {
-        return host.level().getAsInt() >= FeatureLevel.CANARIES;
+        return context.level().getAsInt() >= FeatureLevel.CANARIES;
     }
 
     private void followWithdrawal(Consumer<String> events) {
         Withdrawal before = withdrawal;
         Withdrawal now = role.withdrawal().orElse(null);
         withdrawal = now;
-        String name = host.self().name();
+        String name = context.self().name();
         if (before == null && now != null) {
             String line = "node '%s' withdraws: %s".formatted(name, now.reason());
             LOG.warn("{}; it hands its leaderships over, and is not ready", line);
@@ -151,7 +152,7 @@ public final class Canaries implements AutoCloseable {
     /** Returns what the alarms are to know. */
     public List<Condition> conditions() {
         List<Condition> conditions = new ArrayList<>();
-        String name = host.self().name();
+        String name = context.self().name();
         withdrawalReason()
                 .ifPresent(reason ->
                         conditions.add(
@@ -173,7 +174,7 @@ public final class Canaries implements AutoCloseable {
                 target.node().name(),
                 "the canary of zone %s %s node '%s' at %s: %s"
                         .formatted(
-                                host.self().zone(),
+                                context.self().zone(),
                                 target.hasPassed() ? "fails through" : "has never passed through",
                                 target.node().name(),
                                 target.endpoint().url(),

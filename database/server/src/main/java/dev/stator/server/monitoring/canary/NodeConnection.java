@@ -19,15 +19,15 @@ final class NodeConnection implements Connection, AutoCloseable {
     private final ClientConnection connection;
     private final CanaryKey.Signer signer;
 
-    NodeConnection(CanaryEndpoint entrance) {
-        URI url = URI.create(entrance.url());
+    NodeConnection(CanaryEndpoint endpoint) {
+        URI url = URI.create(endpoint.url());
         connection =
                 new ClientConnection(
                         url,
                         ClientConnection.Route.OWN_NODE,
                         Duration.ofSeconds(TIMEOUT_SECONDS),
                         ANSWER_BYTES_MAX);
-        signer = new CanaryKey(entrance.secret()).signerFor(url.getRawAuthority());
+        signer = new CanaryKey(endpoint.secret()).signerFor(url.getRawAuthority());
     }
 
     @Override
@@ -35,7 +35,7 @@ final class NodeConnection implements Connection, AutoCloseable {
         Map<String, String> headers =
                 new LinkedHashMap<>(signer.headers(target, body, Instant.now()));
         headers.put("Content-Type", "application/x-amz-json-1.0");
-        ClientConnection.Answer answer = connection.post(headers, body);
+        ClientConnection.BufferedAnswer answer = connection.post(headers, body);
         return new Reply(answer.status(), answer.body());
     }
 

@@ -41,54 +41,54 @@ final class ZoneCanary {
     /** The table is created once the process has run for so many periods of probes. */
     private static final int PROBES_BEFORE_TABLE = 12;
 
-    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    private final SharedRole role;
-    private final Canaries.Host host;
+    private final SynchronizedCanaryRole role;
+    private final Canaries.CanaryContext context;
     private final long createAtNanos;
-    private final Map<NodeId, List<Thread>> lanes = new HashMap<>();
+    private final Map<NodeId, List<Thread>> threadsByNode = new HashMap<>();
     private Optional<Thread> preparation = Optional.empty();
     private volatile boolean hasTable;
     private volatile boolean hasLedger;
 
-    ZoneCanary(SharedRole role, Canaries.Host host) {
+    ZoneCanary(SynchronizedCanaryRole role, Canaries.CanaryContext context) {
         this.role = role;
-        this.host = host;
+        this.context = context;
         createAtNanos = System.nanoTime() + PROBES_BEFORE_TABLE * role.timing().probeNanos(1);
     }
 
     /** Starts and ends threads, so that exactly these endpoints are probed. */
-    void follow(List<ProbeTarget> targets) {
+    void setTargets(List<ProbeTarget> targets) {
         List<NodeId> wanted = targets.stream().map(target -> target.node().node()).toList();
-        lanes.forEach((node, threads) -> {
+        threadsByNode.forEach((node, threads) -> {
             if (!wanted.contains(node)) {
                 threads.forEach(Thread::interrupt);
             }
         });
-        lanes.keySet().retainAll(wanted);
+        threadsByNode.keySet().retainAll(wanted);
         if (hasTable) {
-            targets.forEach(
-                    target -> lanes.computeIfAbsent(target.node().node(), _ -> start(target)));
+            targets.forEach(target ->
+                    threadsByNode.computeIfAbsent(target.node().node(), _ -> start(target)));
         } else if (preparation.isEmpty() && !targets.isEmpty()) {
             preparation = Optional.of(run("canary-table", this::prepare));
         }
     }
 
     void stop() {
-        follow(List.of());
+        setTargets(List.of());
         preparation.ifPresent(Thread::interrupt);
     }
 
-    private interface Work {
+    private interface InterruptibleTask {
         void run() throws InterruptedException;
     }
 
-    private static Thread run(String name, Work work) {
+    private static Thread run(String name, InterruptibleTask task) {
         return Thread.ofVirtual()
                 .name(name)
                 .start(() -> {
                     try {
-                        work.run();
+                        task.run();
                     } catch (InterruptedException ended) {
                         Thread.currentThread().interrupt();
                     } catch (RuntimeException bug) {
@@ -101,16 +101,17 @@ final class ZoneCanary {
         long warnAtNanos = createAtNanos + PROBES_BEFORE_TABLE * role.probeNanos();
         while (!hasTable) {
             // The address of a node that is not heard may be another server's by now.
-            List<ProbeTarget> heard =
+            List<ProbeTarget> reachable =
                     role.targets().stream().filter(ProbeTarget::isReachable).toList();
-            if (!heard.isEmpty()) {
-                ProbeTarget any = heard.get(ThreadLocalRandom.current().nextInt(heard.size()));
+            if (!reachable.isEmpty()) {
+                ProbeTarget any =
+                        reachable.get(ThreadLocalRandom.current().nextInt(reachable.size()));
                 try (NodeConnection connection = new NodeConnection(any.endpoint())) {
                     boolean mayCreate = System.nanoTime() - createAtNanos >= 0;
                     hasTable = mayCreate ? TABLE.prepare(connection) : TABLE.isReady(connection);
                 } catch (IOException e) {
                     if (System.nanoTime() - warnAtNanos >= 0) {
-                        warnAtNanos = System.nanoTime() + WARNING_PAUSE_NANOS;
+                        warnAtNanos = System.nanoTime() + WARNING_INTERVAL_NANOS;
                         LOG.warn(
                                 "the canary has no table yet: {}: {}",
                                 any.endpoint(),
@@ -124,13 +125,13 @@ final class ZoneCanary {
 
     private List<Thread> start(ProbeTarget target) {
         return List.of(
-                run("canary-probes", () -> repeat(target, true)),
-                run("canary-rounds", () -> repeat(target, false)));
+                run("canary-probes", () -> runPeriodically(target, true)),
+                run("canary-rounds", () -> runPeriodically(target, false)));
     }
 
-    private void repeat(ProbeTarget first, boolean probes) throws InterruptedException {
+    private void runPeriodically(ProbeTarget first, boolean probes) throws InterruptedException {
         NodeId node = first.node().node();
-        Canary canary = new Canary(TABLE, host.self().node() + "-" + node);
+        Canary canary = new Canary(TABLE, context.self().node() + "-" + node);
         int periods = probes ? 1 : PROBES_PER_ROUND;
         long dueNanos =
                 System.nanoTime()
@@ -140,7 +141,7 @@ final class ZoneCanary {
             dueNanos = System.nanoTime() + periods * role.probeNanos();
             Optional<ProbeTarget> target = role.target(node);
             if (target.isPresent()) {
-                talk(canary, target.get(), probes ? List.of(Check.ITEM) : roundChecks());
+                runChecks(canary, target.get(), probes ? List.of(Check.ITEM) : roundChecks());
             }
         }
     }
@@ -150,7 +151,7 @@ final class ZoneCanary {
         if (hasLedger) {
             checks.add(Check.TRANSACTION);
         } else {
-            host.controlPlane()
+            context.controlPlane()
                     .accept(
                             new AdminRequest.DescribeTable(
                                     TransactionLedger.ACCOUNT, TransactionLedger.TABLE),
@@ -163,7 +164,7 @@ final class ZoneCanary {
         return checks;
     }
 
-    private void talk(Canary canary, ProbeTarget target, List<Check> checks)
+    private void runChecks(Canary canary, ProbeTarget target, List<Check> checks)
             throws InterruptedException {
         NodeId node = target.node().node();
         long startNanos = System.nanoTime();
@@ -199,14 +200,14 @@ final class ZoneCanary {
                     target.node().name(),
                     outcome.problem());
         }
-        Subject subject = Subject.canary(host.self().zone(), target.node().name());
+        Subject subject = Subject.canary(context.self().zone(), target.node().name());
         RequestCounts counts = new RequestCounts();
         counts.of(outcome.call().writes() ? Access.WRITE : Access.READ)
                 .add(1, outcome.passed() ? 0 : 1, 0, outcome.nanos());
         if (role.target(target.node().node()).filter(ProbeTarget::isReachable).isPresent()) {
-            host.measures().add(subject, counts, System.currentTimeMillis());
+            context.measurements().add(subject, counts, System.currentTimeMillis());
         } else { // A node that is down has an alarm of its own.
-            host.measures().record(subject, counts, System.currentTimeMillis());
+            context.measurements().record(subject, counts, System.currentTimeMillis());
         }
     }
 }

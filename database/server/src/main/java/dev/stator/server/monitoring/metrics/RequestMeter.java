@@ -66,8 +66,8 @@ public final class RequestMeter {
         return Objects.requireNonNull(refusals.get(cause)).get();
     }
 
-    private static void add(AtomicLongArray counts, int at, long what) {
-        counts.setOpaque(at, counts.getPlain(at) + what);
+    private static void add(AtomicLongArray counts, int at, long amount) {
+        counts.setOpaque(at, counts.getPlain(at) + amount);
     }
 
     private static int bucket(long nanos) {

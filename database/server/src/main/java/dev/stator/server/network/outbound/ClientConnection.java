@@ -68,7 +68,7 @@ public final class ClientConnection implements AutoCloseable {
 
     private Duration connectTimeout;
     private @Nullable InetSocketAddress address;
-    private @Nullable Link link;
+    private @Nullable HttpSocket current;
     private boolean hasConnected;
 
     /** How the peer is reached and recognised. */
@@ -109,10 +109,10 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    public record Answer(int status, HttpHeaders headers, byte[] body) {}
+    public record BufferedAnswer(int status, HttpHeaders headers, byte[] body) {}
 
     /** Takes an answer while it arrives. What it leaves of the body is read and dropped. */
-    public interface Reader<T> {
+    public interface AnswerReader<T> {
         T read(int status, HttpHeaders headers, InputStream body) throws IOException;
 
         /** Returns what the answer means, given the headers that followed its body. */
@@ -180,36 +180,36 @@ public final class ClientConnection implements AutoCloseable {
      *
      * @throws IOException if there is none within the bounds; the peer may have acted all the same
      */
-    public Answer post(Map<String, String> headers, byte[] body) throws IOException {
-        return post(headers, Upload.of(body), ClientConnection::whole);
+    public BufferedAnswer post(Map<String, String> headers, byte[] body) throws IOException {
+        return post(headers, Upload.of(body), ClientConnection::readFully);
     }
 
     /** The same without a copy of either body. */
-    public <T> T post(Map<String, String> headers, Upload body, Reader<T> reader)
+    public <T> T post(Map<String, String> headers, Upload body, AnswerReader<T> reader)
             throws IOException {
         return call(HttpMethod.POST, headers, body, reader);
     }
 
     /** Returns the answer to a GET, whatever its status. */
-    public Answer get(Map<String, String> headers) throws IOException {
-        return call(HttpMethod.GET, headers, Upload.of(new byte[0]), ClientConnection::whole);
+    public BufferedAnswer get(Map<String, String> headers) throws IOException {
+        return call(HttpMethod.GET, headers, Upload.of(new byte[0]), ClientConnection::readFully);
     }
 
-    private static Answer whole(int status, HttpHeaders headers, InputStream body)
+    private static BufferedAnswer readFully(int status, HttpHeaders headers, InputStream body)
             throws IOException {
-        return new Answer(status, headers, body.readAllBytes());
+        return new BufferedAnswer(status, headers, body.readAllBytes());
     }
 
     private <T> T call(
-            HttpMethod method, Map<String, String> headers, Upload body, Reader<T> reader)
+            HttpMethod method, Map<String, String> headers, Upload body, AnswerReader<T> reader)
             throws IOException {
-        if (link != null && link.hasStrayBytes()) {
+        if (current != null && current.hasStrayBytes()) {
             close();
         }
-        hasConnected = link != null;
+        hasConnected = current != null;
         long startNanos = System.nanoTime();
-        Link used = link == null ? connect(body) : link;
-        link = used;
+        HttpSocket used = current == null ? connect(body) : current;
+        current = used;
         hasConnected = true;
         // The timeout of a socket would end neither a write nor an answer that trickles.
         long leftNanos = timeout.toNanos() - (System.nanoTime() - startNanos);
@@ -218,7 +218,7 @@ public final class ClientConnection implements AutoCloseable {
                         .completeOnTimeout(true, leftNanos, TimeUnit.NANOSECONDS);
         isLate.thenAccept(late -> {
             if (late) {
-                used.cut();
+                used.abort();
             }
         });
         boolean isReusable = false;
@@ -226,7 +226,7 @@ public final class ClientConnection implements AutoCloseable {
             try {
                 used.send(method, headers, body);
             } catch (SocketException e) {
-                return refusal(used, reader, e);
+                return readEarlyRefusal(used, reader, e);
             }
             T answer = used.receive(reader);
             isReusable = used.isKeptAlive;
@@ -246,7 +246,7 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    private Link connect(Upload body) throws IOException {
+    private HttpSocket connect(Upload body) throws IOException {
         Dialer.Connected connected;
         try {
             connected = dialer.connect(connectTimeout);
@@ -259,10 +259,10 @@ public final class ClientConnection implements AutoCloseable {
                 connected.plain().setSendBufferSize(body.sendBufferBytes());
             }
         } catch (SocketException e) {
-            Dialer.cut(connected.plain());
+            Dialer.abort(connected.plain());
             throw e;
         }
-        return new Link(connected);
+        return new HttpSocket(connected);
     }
 
     private static SocketTimeoutException timedOut(Duration limit) {
@@ -278,7 +278,8 @@ public final class ClientConnection implements AutoCloseable {
     }
 
     /** A peer may refuse a call by its head, and close. It cannot have served such a call. */
-    private <T> T refusal(Link used, Reader<T> reader, SocketException unsent) throws IOException {
+    private <T> T readEarlyRefusal(HttpSocket used, AnswerReader<T> reader, SocketException unsent)
+            throws IOException {
         return used.receive((status, head, in) -> {
             if (HttpStatusClass.SUCCESS.contains(status)) {
                 throw unsent;
@@ -297,26 +298,26 @@ public final class ClientConnection implements AutoCloseable {
      * constant use. The next call then connects anew.
      */
     public void probe() {
-        if (link != null && !link.isInConstantUse() && link.isClosedByPeer()) {
+        if (current != null && !current.isInConstantUse() && current.isClosedByPeer()) {
             close();
         }
     }
 
     @Override
     public void close() {
-        if (link != null) {
-            link.cut();
+        if (current != null) {
+            current.abort();
             try {
-                link.codec.finishAndReleaseAll();
+                current.codec.finishAndReleaseAll();
             } catch (CodecException _) {
                 // An answer was left half read, and its call has failed.
             }
-            link = null;
+            current = null;
         }
     }
 
     /** One socket, with Netty's codec of HTTP on the caller's thread. */
-    private final class Link {
+    private final class HttpSocket {
         private final Socket plain;
         private final Socket socket;
         private final Optional<HttpProxy> forwarder;
@@ -332,7 +333,7 @@ public final class ClientConnection implements AutoCloseable {
         private long answers;
         private long answeredNanos;
 
-        Link(Dialer.Connected connected) {
+        HttpSocket(Dialer.Connected connected) {
             plain = connected.plain();
             socket = connected.socket();
             forwarder = connected.forwarder();
@@ -400,11 +401,11 @@ public final class ClientConnection implements AutoCloseable {
             out.flush();
         }
 
-        <T> T receive(Reader<T> reader) throws IOException {
+        <T> T receive(AnswerReader<T> reader) throws IOException {
             receivedBytes = 0;
             HttpResponse head = (HttpResponse) next();
             while (head.status().codeClass() == HttpStatusClass.INFORMATIONAL) {
-                new Body().drop();
+                new AnswerBody().discard();
                 head = (HttpResponse) next();
             }
             if (forwarder.isPresent()
@@ -417,9 +418,9 @@ public final class ClientConnection implements AutoCloseable {
                     && HttpUtil.getContentLength(head, 0L) > answerBytesMax) {
                 throw new TooLongException(answerBytesMax);
             }
-            Body body = new Body();
+            AnswerBody body = new AnswerBody();
             T answer = reader.read(head.status().code(), head.headers(), body);
-            body.drop();
+            body.discard();
             answers++;
             answeredNanos = System.nanoTime();
             // A body that the status forbids stays in the codec.
@@ -443,7 +444,7 @@ public final class ClientConnection implements AutoCloseable {
                     throw new TooLongException(answerBytesMax);
                 }
                 if (receivedBytes >= READ_BYTES) {
-                    giveWay();
+                    yieldCarrier();
                 }
                 int length = socket.getInputStream().read(received);
                 if (length < 0) {
@@ -468,12 +469,12 @@ public final class ClientConnection implements AutoCloseable {
 
         @SuppressWarnings(
                 "ThreadPriorityCheck") // A virtual thread that never waits keeps its carrier.
-        private static void giveWay() {
+        private static void yieldCarrier() {
             Thread.yield();
         }
 
         /** The body of one answer. */
-        private final class Body extends InputStream {
+        private final class AnswerBody extends InputStream {
             private ByteArrayInputStream part = new ByteArrayInputStream(new byte[0]);
             private long sizeBytes;
             private boolean isLast;
@@ -489,20 +490,20 @@ public final class ClientConnection implements AutoCloseable {
                 return length == 0 ? 0 : filled().read(target, offset, length);
             }
 
-            void drop() throws IOException {
+            void discard() throws IOException {
                 while (!isLast) {
-                    takeNext();
+                    readNextPart();
                 }
             }
 
             private ByteArrayInputStream filled() throws IOException {
                 while (part.available() == 0 && !isLast) {
-                    takeNext();
+                    readNextPart();
                 }
                 return part;
             }
 
-            private void takeNext() throws IOException {
+            private void readNextPart() throws IOException {
                 HttpContent content = (HttpContent) next();
                 part = new ByteArrayInputStream(ByteBufUtil.getBytes(content.content()));
                 if (content instanceof LastHttpContent end) {
@@ -518,8 +519,8 @@ public final class ClientConnection implements AutoCloseable {
         }
 
         /** Ends a read or write that waits. Any thread may call it. */
-        void cut() {
-            Dialer.cut(plain);
+        void abort() {
+            Dialer.abort(plain);
         }
     }
 }

@@ -49,7 +49,7 @@ public final class Dialer {
     private final Optional<HttpProxy> proxy;
     private final Resolver resolver;
     private final boolean isEncrypted;
-    private volatile @Nullable Experience last;
+    private volatile @Nullable AddressHint hint;
 
     interface Resolver {
         InetAddress[] addressesOf(String host) throws UnknownHostException;
@@ -67,9 +67,9 @@ public final class Dialer {
             InetSocketAddress address,
             Optional<HttpProxy> forwarder) {}
 
-    private record Experience(InetSocketAddress address, boolean isGood) {}
+    private record AddressHint(InetSocketAddress address, boolean isGood) {}
 
-    private record Outcome(@Nullable Connected connected, @Nullable IOException failure) {}
+    private record AttemptResult(@Nullable Connected connected, @Nullable IOException failure) {}
 
     /**
      * @param url of which only the scheme, the host and the port count
@@ -105,7 +105,7 @@ public final class Dialer {
 
     /** Lets the next connection try this address last. */
     void avoid(InetSocketAddress address) {
-        last = new Experience(address, false);
+        hint = new AddressHint(address, false);
     }
 
     /** Only the look-up of the name can outlast the timeout. */
@@ -113,7 +113,7 @@ public final class Dialer {
         long endNanos = System.nanoTime() + timeout.toNanos();
         try (Race race = new Race(endNanos)) {
             Connected winner = race.run();
-            last = new Experience(winner.address(), true);
+            hint = new AddressHint(winner.address(), true);
             return winner;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -127,7 +127,7 @@ public final class Dialer {
         for (InetAddress address : resolver.addressesOf(host)) {
             all.add(new InetSocketAddress(address, port));
         }
-        Experience known = last;
+        AddressHint known = hint;
         if (known != null && all.contains(known.address())) {
             all.sort(Comparator.comparing(InetSocketAddress::toString));
             Collections.rotate(all, -all.indexOf(known.address()) - (known.isGood() ? 0 : 1));
@@ -139,13 +139,13 @@ public final class Dialer {
     private final class Race implements AutoCloseable {
         private final long endNanos;
         private final Endpoint peer;
-        private final Proxy ofJava =
+        private final Proxy javaProxy =
                 route == Route.OWN_NODE || proxy.isPresent()
                         ? Proxy.NO_PROXY
                         : ProxySelector.getDefault().select(url).getFirst();
-        private final Optional<HttpProxy> way = proxy.or(() -> HttpProxy.of(ofJava));
+        private final Optional<HttpProxy> httpProxy = proxy.or(() -> HttpProxy.of(javaProxy));
         private final List<Socket> losers = new ArrayList<>();
-        private final BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
+        private final BlockingQueue<AttemptResult> outcomes = new LinkedBlockingQueue<>();
 
         Race(long endNanos) {
             this.endNanos = endNanos;
@@ -163,13 +163,13 @@ public final class Dialer {
                     Math.min(
                             HEAD_START_NANOS,
                             (endNanos - System.nanoTime()) / 2 / addresses.size());
-            IOException telling = null;
+            IOException bestFailure = null;
             int failed = 0;
             while (failed < addresses.size() && endNanos - System.nanoTime() > 0) {
                 if (losers.size() < addresses.size()) {
                     start(addresses.get(losers.size()));
                 }
-                Outcome outcome =
+                AttemptResult outcome =
                         outcomes.poll(
                                 losers.size() < addresses.size()
                                         ? headStartNanos
@@ -184,44 +184,45 @@ public final class Dialer {
                     return winner;
                 }
                 failed++;
-                telling = isOfServer(telling) ? telling : outcome.failure();
+                bestFailure = isFromServer(bestFailure) ? bestFailure : outcome.failure();
             }
-            if (telling == null || (failed < addresses.size() && !isOfServer(telling))) {
+            if (bestFailure == null || (failed < addresses.size() && !isFromServer(bestFailure))) {
                 throw new SocketTimeoutException("no connection in time");
             }
-            throw telling;
+            throw bestFailure;
         }
 
         /**
          * A proxy may know a name that this machine does not, and may allow hosts by their names.
          */
         private List<InetSocketAddress> addresses() throws UnknownHostException {
-            if (way.isPresent()) {
-                return addressesOf(way.get().host(), way.get().port());
+            if (httpProxy.isPresent()) {
+                return addressesOf(httpProxy.get().host(), httpProxy.get().port());
             }
-            return ofJava.type() == Proxy.Type.SOCKS
+            return javaProxy.type() == Proxy.Type.SOCKS
                     ? List.of(peer.resolve())
                     : addressesOf(peer.host(), peer.port());
         }
 
         /** What a server has answered tells more than that another address is down. */
-        private static boolean isOfServer(@Nullable IOException failure) {
+        private static boolean isFromServer(@Nullable IOException failure) {
             return failure instanceof SSLException
                     || failure instanceof ClientConnection.ProxyException;
         }
 
         private void start(InetSocketAddress address) {
-            Socket plain = new Socket(ofJava.type() == Proxy.Type.SOCKS ? ofJava : Proxy.NO_PROXY);
+            Socket plain =
+                    new Socket(javaProxy.type() == Proxy.Type.SOCKS ? javaProxy : Proxy.NO_PROXY);
             losers.add(plain);
             Thread.ofVirtual()
                     .name("connect")
                     .start(() -> {
                         try {
-                            outcomes.add(new Outcome(open(plain, address), null));
+                            outcomes.add(new AttemptResult(open(plain, address), null));
                         } catch (IOException e) {
-                            outcomes.add(new Outcome(null, e));
+                            outcomes.add(new AttemptResult(null, e));
                         } catch (RuntimeException e) {
-                            outcomes.add(new Outcome(null, new IOException(e)));
+                            outcomes.add(new AttemptResult(null, new IOException(e)));
                         }
                     });
         }
@@ -230,10 +231,10 @@ public final class Dialer {
             plain.setTcpNoDelay(true);
             plain.connect(address);
             if (!isEncrypted) {
-                return new Connected(plain, plain, address, way);
+                return new Connected(plain, plain, address, httpProxy);
             }
-            if (way.isPresent()) {
-                way.get().tunnel(plain, peer);
+            if (httpProxy.isPresent()) {
+                httpProxy.get().tunnel(plain, peer);
             }
             SSLSocketFactory sockets =
                     route == Route.OWN_NODE
@@ -252,12 +253,12 @@ public final class Dialer {
 
         @Override
         public void close() {
-            losers.forEach(Dialer::cut);
+            losers.forEach(Dialer::abort);
         }
     }
 
     /** Ends a connect, read or write that waits. */
-    static void cut(Socket plain) {
+    static void abort(Socket plain) {
         try {
             plain.close();
         } catch (IOException _) {

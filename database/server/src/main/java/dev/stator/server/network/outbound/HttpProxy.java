@@ -21,8 +21,9 @@ record HttpProxy(Proxy proxy) {
     /** Returns Java's choice, if that is an HTTP proxy. */
     static Optional<HttpProxy> of(java.net.Proxy chosen) {
         return chosen.type() == java.net.Proxy.Type.HTTP
-                        && chosen.address() instanceof InetSocketAddress way
-                ? Optional.of(new HttpProxy(new Proxy(way.getHostString(), way.getPort(), "")))
+                        && chosen.address() instanceof InetSocketAddress address
+                ? Optional.of(
+                        new HttpProxy(new Proxy(address.getHostString(), address.getPort(), "")))
                 : Optional.empty();
     }
 

@@ -16,20 +16,21 @@ public final class AnnouncedLevels {
     /**
      * What one end of a connection says.
      *
-     * @param knowsStopping whether it knows {@link Frames#STOPPING}
+     * @param knowsStopping whether it knows {@link RpcFrames#STOPPING}
      */
-    record Told(int offered, int inForce, boolean knowsStopping) {
-        private static final Told NOTHING = new Told(FeatureLevel.FIRST, FeatureLevel.FIRST, false);
+    record LevelsFrame(int offered, int inForce, boolean knowsStopping) {
+        private static final LevelsFrame FIRST_RELEASE =
+                new LevelsFrame(FeatureLevel.FIRST, FeatureLevel.FIRST, false);
 
         byte[] encode() {
             return new byte[] {(byte) offered, (byte) inForce, (byte) (knowsStopping ? 1 : 0)};
         }
 
         /** Of a later version there may be more; of the first release there is nothing. */
-        static Told decode(byte[] content) {
+        static LevelsFrame decode(byte[] content) {
             return content.length < 2
-                    ? NOTHING
-                    : new Told(
+                    ? FIRST_RELEASE
+                    : new LevelsFrame(
                             Byte.toUnsignedInt(content[0]),
                             Byte.toUnsignedInt(content[1]),
                             content.length > 2 && content[2] != 0);
@@ -61,8 +62,8 @@ public final class AnnouncedLevels {
         return inForce;
     }
 
-    Told told() {
-        return new Told(offered, inForce(), true);
+    LevelsFrame toFrame() {
+        return new LevelsFrame(offered, inForce(), true);
     }
 
     /** This level is in force. Whoever says so goes on once the node has prepared itself. */

@@ -13,18 +13,18 @@ import java.util.concurrent.TimeUnit;
  * is closed. Without this the end that only writes would wait for TCP to give up, and for minutes
  * after the network has healed.
  *
- * @param aliveMillis a sign of life goes out when nothing else did for so long
- * @param silenceMillis a connection on which nothing came in for so long is closed
+ * @param keepAliveMillis a sign of life goes out when nothing else did for so long
+ * @param timeoutMillis a connection on which nothing came in for so long is closed
  */
-record Liveness(long aliveMillis, long silenceMillis) {
+record Liveness(long keepAliveMillis, long timeoutMillis) {
     static final Liveness DEFAULT = new Liveness(1_000, 5_000);
 
-    /** Notices idleness; goes before {@link #keeper}. */
-    IdleStateHandler detector() {
-        return new IdleStateHandler(silenceMillis, aliveMillis, 0, TimeUnit.MILLISECONDS);
+    /** Notices idleness; goes before {@link #keepAliveHandler}. */
+    IdleStateHandler idleDetector() {
+        return new IdleStateHandler(timeoutMillis, keepAliveMillis, 0, TimeUnit.MILLISECONDS);
     }
 
-    ChannelDuplexHandler keeper() {
+    ChannelDuplexHandler keepAliveHandler() {
         return new ChannelDuplexHandler() {
             @Override
             public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
@@ -32,7 +32,9 @@ record Liveness(long aliveMillis, long silenceMillis) {
                     if (idle.state() == IdleState.READER_IDLE) {
                         var _ = ctx.close();
                     } else {
-                        var _ = ctx.writeAndFlush(Frames.signal(ctx.alloc(), Frames.ALIVE));
+                        var _ =
+                                ctx.writeAndFlush(
+                                        RpcFrames.signal(ctx.alloc(), RpcFrames.KEEP_ALIVE));
                     }
                 } else {
                     ctx.fireUserEventTriggered(event);

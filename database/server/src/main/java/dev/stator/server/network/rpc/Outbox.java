@@ -45,9 +45,9 @@ final class Outbox {
     private final Map<GroupId, Integer> groupsInLong = new ConcurrentHashMap<>();
 
     // Owned by the thread that takes out.
-    private long shortLeft;
-    private @Nullable LongMessage leaving;
-    private int leavingSent;
+    private long shortRemoved;
+    private @Nullable LongMessage sending;
+    private int sendingOffset;
 
     /**
      * A message among the long ones.
@@ -68,15 +68,15 @@ final class Outbox {
      * @return false where it is turned away
      */
     boolean add(byte[] content, int length, SendOrder order) {
-        boolean fitsFrame = length <= Frames.CONTENT_BYTES_MAX;
+        boolean fitsFrame = length <= RpcFrames.CONTENT_BYTES_MAX;
         if (order instanceof SendOrder.Urgent && fitsFrame) {
-            boolean taken = reserveUrgent(length);
-            if (taken) {
+            boolean isAccepted = reserveUrgent(length);
+            if (isAccepted) {
                 urgentMessages.add(Arrays.copyOf(content, length));
             }
-            return taken;
+            return isAccepted;
         }
-        if (length > Frames.MESSAGE_BYTES_MAX || !budget.tryTake(length, bytes.get())) {
+        if (length > RpcFrames.MESSAGE_BYTES_MAX || !budget.tryAcquire(length, bytes.get())) {
             return false;
         }
         bytes.addAndGet(length);
@@ -113,7 +113,7 @@ final class Outbox {
 
     private void release(int length) {
         bytes.addAndGet(-length);
-        budget.giveBack(length);
+        budget.release(length);
     }
 
     long queuedBytes() {
@@ -124,8 +124,8 @@ final class Outbox {
     @Nullable ByteBuf nextBatch(ByteBufAllocator allocator) {
         ByteBuf batch = allocator.buffer();
         takeUrgent(batch);
-        shortLeft += shortMessages.moveTo(batch, BATCH_BYTES, this::release);
-        LongMessage current = leaving == null ? nextLong() : leaving;
+        shortRemoved += shortMessages.moveTo(batch, BATCH_BYTES, this::release);
+        LongMessage current = sending == null ? nextLong() : sending;
         if (current != null) {
             takePart(current, batch);
         }
@@ -140,7 +140,7 @@ final class Outbox {
         for (byte[] content = urgentMessages.peek();
                 content != null && batch.readableBytes() < BATCH_BYTES;
                 content = urgentMessages.peek()) {
-            Frames.append(batch, Frames.WHOLE, content);
+            RpcFrames.append(batch, RpcFrames.WHOLE, content);
             urgentMessages.remove();
             releaseUrgent(content.length);
         }
@@ -148,7 +148,7 @@ final class Outbox {
 
     private @Nullable LongMessage nextLong() {
         LongMessage next = longMessages.peek();
-        if (next == null || next.shortBefore > shortLeft) {
+        if (next == null || next.shortBefore > shortRemoved) {
             return null;
         }
         return longMessages.poll();
@@ -156,18 +156,19 @@ final class Outbox {
 
     private void takePart(LongMessage current, ByteBuf batch) {
         byte[] content = current.content;
-        int length = Math.min(content.length - leavingSent, Frames.CONTENT_BYTES_MAX);
-        boolean last = leavingSent + length == content.length;
-        Frames.append(batch, last ? Frames.LAST_PART : Frames.PART, content, leavingSent, length);
+        int length = Math.min(content.length - sendingOffset, RpcFrames.CONTENT_BYTES_MAX);
+        boolean last = sendingOffset + length == content.length;
+        RpcFrames.append(
+                batch, last ? RpcFrames.LAST_PART : RpcFrames.PART, content, sendingOffset, length);
         release(length);
-        leaving = last ? null : current;
-        leavingSent = last ? 0 : leavingSent + length;
+        sending = last ? null : current;
+        sendingOffset = last ? 0 : sendingOffset + length;
         if (last) {
-            left(current);
+            onLongRemoved(current);
         }
     }
 
-    private void left(LongMessage message) {
+    private void onLongRemoved(LongMessage message) {
         if (message.group != null) {
             groupsInLong.computeIfPresent(
                     message.group, (_, count) -> count == 1 ? null : Integer.valueOf(count - 1));
@@ -176,29 +177,29 @@ final class Outbox {
 
     /** Forgets all that waits. @return how many messages */
     int clear() {
-        int forgotten = 0;
-        LongMessage current = leaving == null ? longMessages.poll() : leaving;
+        int dropped = 0;
+        LongMessage current = sending == null ? longMessages.poll() : sending;
         while (current != null) {
-            release(current.content.length - leavingSent);
-            leavingSent = 0;
-            left(current);
-            forgotten++;
+            release(current.content.length - sendingOffset);
+            sendingOffset = 0;
+            onLongRemoved(current);
+            dropped++;
             current = longMessages.poll();
         }
-        leaving = null;
+        sending = null;
         int shortOnes = shortMessages.clear(this::release);
-        shortLeft += shortOnes;
-        return forgotten + shortOnes + clearUrgent();
+        shortRemoved += shortOnes;
+        return dropped + shortOnes + clearUrgent();
     }
 
     private int clearUrgent() {
-        int forgotten = 0;
+        int dropped = 0;
         for (byte[] content = urgentMessages.poll();
                 content != null;
                 content = urgentMessages.poll()) {
             releaseUrgent(content.length);
-            forgotten++;
+            dropped++;
         }
-        return forgotten;
+        return dropped;
     }
 }

@@ -24,8 +24,8 @@ final class RefusedConnections {
     private final LongSupplier nanoClock;
     private final AtomicLong count = new AtomicLong();
     private long periodStart;
-    private final Set<String> said = new HashSet<>();
-    private long unsaid;
+    private final Set<String> logged = new HashSet<>();
+    private long suppressed;
 
     RefusedConnections() {
         this(System::nanoTime);
@@ -39,7 +39,7 @@ final class RefusedConnections {
     /** The connection is refused. */
     void add(SocketAddress other, String reason) {
         count();
-        say(other, reason);
+        log(other, reason);
     }
 
     /** One that is refused is told of elsewhere. */
@@ -47,7 +47,7 @@ final class RefusedConnections {
         count.incrementAndGet();
     }
 
-    void say(SocketAddress other, String reason) {
+    void log(SocketAddress other, String reason) {
         String line = line(other, reason);
         if (!line.isEmpty()) {
             LOG.warn("{}", line);
@@ -59,19 +59,20 @@ final class RefusedConnections {
         long now = nanoClock.getAsLong();
         if (now - periodStart >= PERIOD_NANOS) {
             periodStart = now;
-            said.clear();
+            logged.clear();
         }
         String host =
                 other instanceof InetSocketAddress inet
                         ? inet.getHostString()
                         : String.valueOf(other);
         String line = "no connection with " + host + ": " + reason;
-        if (said.size() == LINES_MAX || !said.add(line)) {
-            unsaid++;
+        if (logged.size() == LINES_MAX || !logged.add(line)) {
+            suppressed++;
             return "";
         }
-        String others = unsaid == 0 ? "" : " (" + unsaid + " more since the last such line)";
-        unsaid = 0;
+        String others =
+                suppressed == 0 ? "" : " (" + suppressed + " more since the last such line)";
+        suppressed = 0;
         return line + others;
     }
 

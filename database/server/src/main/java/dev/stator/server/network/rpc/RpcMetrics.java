@@ -19,7 +19,7 @@ public final class RpcMetrics {
         all.add(Metric.RPC_CONNECTIONS, server.connections(true), "true");
         all.add(Metric.RPC_CONNECTIONS, server.connections(false), "false");
         security.ifPresent(tls -> {
-            Duration left = Duration.between(Instant.now(), tls.certificate().end());
+            Duration left = Duration.between(Instant.now(), tls.certificate().expiry());
             all.add(Metric.RPC_CERTIFICATE_DAYS_LEFT, left.toSeconds() / SECONDS_PER_DAY);
             all.add(Metric.RPC_REFUSED, tls.refused().total());
         });

@@ -4,7 +4,7 @@ import dev.stator.protocol.clock.ClockComparison;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
-import dev.stator.server.network.rpc.Frames.Frame;
+import dev.stator.server.network.rpc.RpcFrames.Frame;
 import dev.stator.server.network.transport.SocketTransport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
@@ -63,10 +63,10 @@ final class RpcPeer {
     private volatile List<InetSocketAddress> addresses;
 
     private volatile int failures;
-    private final Opening opening;
+    private final Preamble preamble;
     private final EventLoop loop;
     private final RpcTransport.Io io;
-    private final Losses losses;
+    private final ConnectionListener listener;
 
     private final Outbox outbox;
     private final AtomicLong dropped = new AtomicLong();
@@ -90,7 +90,7 @@ final class RpcPeer {
      */
     private @Nullable Channel stopping;
 
-    private final ConnectPause connectPause = new ConnectPause();
+    private final ConnectBackoff backoff = new ConnectBackoff();
 
     /** The end of the latest pause. */
     private @Nullable Future<?> pauseEnd;
@@ -110,36 +110,36 @@ final class RpcPeer {
 
     RpcPeer(
             List<InetSocketAddress> addresses,
-            Opening opening,
+            Preamble preamble,
             RpcTransport.Io io,
             Outbox outbox,
-            Losses losses) {
+            ConnectionListener listener) {
         this.outbox = outbox;
         this.addresses = List.copyOf(addresses);
-        this.opening = opening;
+        this.preamble = preamble;
         this.loop = io.group().next();
         this.io = io;
-        this.losses = losses;
+        this.listener = listener;
     }
 
     /** The other node is there from the next connection on. */
-    void reachAt(List<InetSocketAddress> changed) {
+    void setAddresses(List<InetSocketAddress> changed) {
         addresses = List.copyOf(changed);
     }
 
     /** What a connection begins with. */
     @SuppressWarnings("ArrayRecordComponent") // Sent, never compared.
-    record Opening(NodeId to, byte[] greeting, AnnouncedLevels levels) {}
+    record Preamble(NodeId to, byte[] handshake, AnnouncedLevels levels) {}
 
     /** What becomes of the connection; called by the event loop. */
-    interface Losses {
+    interface ConnectionListener {
         void disconnected();
 
         /** The other node knows runs of this one that it has forgotten. */
-        void forgetful(String reason);
+        void onStaleCopy(String reason);
 
         /** The other node hears another process that runs as this node. */
-        default void duplicate(String reason) {}
+        default void onDuplicateProcess(String reason) {}
     }
 
     /**
@@ -152,7 +152,7 @@ final class RpcPeer {
             adding.incrementAndGet();
             try {
                 if (open != null) {
-                    return take(content, length, order);
+                    return enqueue(content, length, order);
                 }
             } finally {
                 adding.decrementAndGet();
@@ -167,7 +167,7 @@ final class RpcPeer {
      * The second half of sending. The connection may have been lost since the sender looked for it;
      * then the loss of the message is told like that of those before it.
      */
-    boolean take(byte[] content, int length, SendOrder order) {
+    boolean enqueue(byte[] content, int length, SendOrder order) {
         if (!outbox.add(content, length, order)) {
             dropped.incrementAndGet();
             return false;
@@ -193,7 +193,7 @@ final class RpcPeer {
     }
 
     /** Tells the other node that a higher feature level is in force. */
-    void tellLevels() {
+    void announceLevels() {
         Channel channel = open;
         if (channel != null && level > FeatureLevel.FIRST) {
             channel.writeAndFlush(levels(channel));
@@ -201,7 +201,8 @@ final class RpcPeer {
     }
 
     private ByteBuf levels(Channel channel) {
-        return Frames.of(channel.alloc(), Frames.LEVELS, opening.levels().told().encode());
+        return RpcFrames.of(
+                channel.alloc(), RpcFrames.LEVELS, preamble.levels().toFrame().encode());
     }
 
     /** Messages that were certainly not sent. */
@@ -225,8 +226,8 @@ final class RpcPeer {
         draining.set(false);
         Channel channel = open == null ? stopping : open;
         if (channel == null) {
-            if (forgetQueued()) {
-                losses.disconnected(); // They were taken after the loss had been told.
+            if (dropQueued()) {
+                listener.disconnected(); // They were taken after the loss had been told.
             }
             return;
         }
@@ -247,10 +248,10 @@ final class RpcPeer {
     /**
      * @return whether there was anything
      */
-    private boolean forgetQueued() {
-        int forgotten = outbox.clear();
-        dropped.addAndGet(forgotten);
-        return forgotten > 0;
+    private boolean dropQueued() {
+        int count = outbox.clear();
+        dropped.addAndGet(count);
+        return count > 0;
     }
 
     /** Connects now, unless the connection is open. From any thread. */
@@ -264,7 +265,7 @@ final class RpcPeer {
         if (open != null) {
             return;
         }
-        connectPause.reset();
+        backoff.reset();
         ChannelFuture attempt = lastAttempt;
         if (pauseEnd != null && pauseEnd.cancel(false)) {
             connecting.set(false);
@@ -311,9 +312,9 @@ final class RpcPeer {
                                         connection
                                                 .pipeline()
                                                 .addLast(
-                                                        io.liveness().detector(),
-                                                        io.liveness().keeper(),
-                                                        new Frames.Decoder(),
+                                                        io.liveness().idleDetector(),
+                                                        io.liveness().keepAliveHandler(),
+                                                        new RpcFrames.Decoder(),
                                                         new Outbound(address));
                                     }
                                 })
@@ -332,13 +333,13 @@ final class RpcPeer {
     private void secure(SocketChannel connection) {
         if (io.tls().isPresent() && !plainNext) {
             RpcTls tls = io.tls().get();
-            tls.connect(connection.pipeline(), () -> nameBy(tls));
+            tls.connect(connection.pipeline(), () -> peerName(tls));
         }
         plainNext = false;
     }
 
-    private Optional<String> nameBy(RpcTls tls) {
-        tls.nameOf(opening.to()).ifPresent(known -> name = known);
+    private Optional<String> peerName(RpcTls tls) {
+        tls.nameOf(preamble.to()).ifPresent(known -> name = known);
         return name.isEmpty() ? Optional.empty() : Optional.of(name);
     }
 
@@ -355,7 +356,7 @@ final class RpcPeer {
     }
 
     private void pauseBeforeNextAttempt() {
-        long pause = connectPause.nextMillis();
+        long pause = backoff.nextMillis();
         if (!loop.isShuttingDown()) {
             pauseEnd = loop.schedule(() -> connecting.set(false), pause, TimeUnit.MILLISECONDS);
         }
@@ -373,7 +374,7 @@ final class RpcPeer {
     private final class Outbound extends SimpleChannelInboundHandler<Frame> {
         private final InetSocketAddress address;
         private boolean accepted;
-        private Runnable stopTelling = () -> {};
+        private Runnable stopClockReadings = () -> {};
 
         Outbound(InetSocketAddress address) {
             this.address = address;
@@ -381,26 +382,26 @@ final class RpcPeer {
 
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
-            ctx.writeAndFlush(Frames.whole(ctx, opening.greeting()));
+            ctx.writeAndFlush(RpcFrames.whole(ctx, preamble.handshake()));
         }
 
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, Frame frame) {
-            if (frame.kind() == Frames.FORGETFUL) {
-                losses.forgetful(new String(frame.content(), StandardCharsets.UTF_8));
+            if (frame.kind() == RpcFrames.STALE_COPY) {
+                listener.onStaleCopy(new String(frame.content(), StandardCharsets.UTF_8));
                 ctx.close();
-            } else if (frame.kind() == Frames.DUPLICATE) {
-                losses.duplicate(new String(frame.content(), StandardCharsets.UTF_8));
+            } else if (frame.kind() == RpcFrames.DUPLICATE) {
+                listener.onDuplicateProcess(new String(frame.content(), StandardCharsets.UTF_8));
                 ctx.close();
-            } else if (frame.kind() == Frames.REFUSED) {
-                sayRefused(new String(frame.content(), StandardCharsets.UTF_8));
+            } else if (frame.kind() == RpcFrames.REFUSED) {
+                logRefusal(new String(frame.content(), StandardCharsets.UTF_8));
                 ctx.close();
-            } else if (frame.kind() == Frames.ACCEPTED && !accepted) {
-                accepted(ctx, AnnouncedLevels.Told.decode(frame.content()));
-            } else if (frame.kind() == Frames.STOPPING && accepted) {
+            } else if (frame.kind() == RpcFrames.ACCEPTED && !accepted) {
+                accepted(ctx, AnnouncedLevels.LevelsFrame.decode(frame.content()));
+            } else if (frame.kind() == RpcFrames.STOPPING && accepted) {
                 sendLast(ctx);
-            } else if (frame.kind() == Frames.ALIVE && accepted) {
-                io.clocks().hearAnswer(opening.to(), frame.content());
+            } else if (frame.kind() == RpcFrames.KEEP_ALIVE && accepted) {
+                io.clocks().onAnswer(preamble.to(), frame.content());
             }
         }
 
@@ -425,49 +426,50 @@ final class RpcPeer {
                 ctx.write(batch);
                 batch = outbox.nextBatch(ctx.alloc());
             }
-            ctx.writeAndFlush(Frames.signal(ctx.alloc(), Frames.LAST));
+            ctx.writeAndFlush(RpcFrames.signal(ctx.alloc(), RpcFrames.LAST));
         }
 
-        private void accepted(ChannelHandlerContext ctx, AnnouncedLevels.Told told) {
-            String refusal = AnnouncedLevels.refusal(told.offered(), opening.levels().inForce());
+        private void accepted(ChannelHandlerContext ctx, AnnouncedLevels.LevelsFrame announced) {
+            String refusal =
+                    AnnouncedLevels.refusal(announced.offered(), preamble.levels().inForce());
             if (!refusal.isEmpty()) {
-                sayRefused("it is too old; " + refusal);
+                logRefusal("it is too old; " + refusal);
                 ctx.close();
                 return;
             }
             accepted = true;
             lastRefusal = "";
-            connectPause.reset();
-            level = told.offered();
+            backoff.reset();
+            level = announced.offered();
             if (level > FeatureLevel.FIRST) {
                 ctx.writeAndFlush(levels(ctx.channel()));
             }
-            opening.levels().raise(told.inForce());
+            preamble.levels().raise(announced.inForce());
             open = ctx.channel();
-            tellTime(ctx);
+            startClockReadings(ctx);
             if (closed) {
                 ctx.close();
             }
         }
 
-        private void tellTime(ChannelHandlerContext ctx) {
-            var telling =
+        private void startClockReadings(ChannelHandlerContext ctx) {
+            var schedule =
                     ctx.executor()
                             .scheduleAtFixedRate(
                                     () ->
                                             ctx.writeAndFlush(
-                                                    Frames.of(
+                                                    RpcFrames.of(
                                                             ctx.alloc(),
-                                                            Frames.ALIVE,
-                                                            io.clocks().word(opening.to()))),
+                                                            RpcFrames.KEEP_ALIVE,
+                                                            io.clocks().readingFor(preamble.to()))),
                                     0,
                                     ClockComparison.SEND_EVERY_MILLIS,
                                     TimeUnit.MILLISECONDS);
-            stopTelling = () -> telling.cancel(false);
+            stopClockReadings = () -> schedule.cancel(false);
         }
 
         /** Once, however often it is tried again. */
-        private void sayRefused(String reason) {
+        private void logRefusal(String reason) {
             if (!reason.equals(lastRefusal)) {
                 lastRefusal = reason;
                 LOG.warn("{} takes no messages from here: {}", address, reason);
@@ -486,28 +488,28 @@ final class RpcPeer {
             open = null;
             boolean hasStopped = stopping != null;
             stopping = null;
-            stopTelling.run();
-            forgetQueued();
+            stopClockReadings.run();
+            dropQueued();
             if (accepted) {
                 pauseBeforeNextAttempt();
-                tellDisconnected(hasStopped);
+                reportDisconnected(hasStopped);
             } else {
                 pauseAfterFailure();
             }
         }
 
         /** Answers come over another connection, and the last of them may still be on the way. */
-        private void tellDisconnected(boolean hasStopped) {
+        private void reportDisconnected(boolean hasStopped) {
             if (hasStopped && !loop.isShuttingDown()) {
-                loop.schedule(losses::disconnected, ANSWERS_MILLIS_MAX, TimeUnit.MILLISECONDS);
+                loop.schedule(listener::disconnected, ANSWERS_MILLIS_MAX, TimeUnit.MILLISECONDS);
             } else {
-                losses.disconnected();
+                listener.disconnected();
             }
         }
 
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-            if (event instanceof ProofOfPeer.Failed) {
+            if (event instanceof PeerAuthenticator.TlsFailed) {
                 plainNext = io.tls().filter(RpcTls::mayBePlain).isPresent();
             }
         }
@@ -518,7 +520,7 @@ final class RpcPeer {
                 // The other end looks at the certificate of this one last (RFC 8446, section 2).
                 io.tls()
                         .ifPresent(tls -> {
-                            tls.failed(address, ProofOfPeer.reason(refused));
+                            tls.failed(address, PeerAuthenticator.reason(refused));
                             plainNext = tls.mayBePlain();
                         });
             }

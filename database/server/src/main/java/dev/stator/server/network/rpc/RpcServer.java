@@ -11,8 +11,8 @@ import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.messages.MessageCodec;
 import dev.stator.protocol.messages.MetadataMessage;
 import dev.stator.replication.NodeId;
-import dev.stator.server.network.rpc.Frames.BadFrameException;
-import dev.stator.server.network.rpc.Frames.Frame;
+import dev.stator.server.network.rpc.RpcFrames.BadFrameException;
+import dev.stator.server.network.rpc.RpcFrames.Frame;
 import dev.stator.server.network.transport.SocketTransport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -59,48 +59,51 @@ public final class RpcServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RpcServer.class);
 
     /** Refusals that are logged once each, however often a node tries again; beyond it none is. */
-    private static final int REFUSALS_SAID_MAX = 1_000;
+    private static final int REFUSALS_LOGGED_MAX = 1_000;
 
     /** By so much a node that hangs delays a stop at most; what is on its way takes far less. */
-    private static final long LAST_MILLIS_MAX = 1_000;
+    private static final long DRAIN_MILLIS_MAX = 1_000;
 
-    private final Set<String> refusalsSaid = ConcurrentHashMap.newKeySet();
+    private final Set<String> refusalsLogged = ConcurrentHashMap.newKeySet();
     private final Optional<RpcTls> tls;
     private final WallClocks clocks;
     private final Channel listener;
     private volatile @Nullable Membership membership;
     private volatile int shards = 1;
-    private volatile Consumer<byte[]> onHello = hello -> {};
-    private volatile Function<String, CompletableFuture<StartCheckMessage>> onInquiry =
+    private volatile Consumer<byte[]> onHandshake = handshake -> {};
+    private volatile Function<String, CompletableFuture<StartCheckMessage>> onStartCheck =
             _ -> CompletableFuture.completedFuture(new StartCheckMessage.InNoCluster());
 
     /** Which cluster this node belongs to, and who takes the messages that are for it. */
     private record Membership(
             UUID cluster,
             NodeId self,
-            Admission admission,
+            PeerAdmission admission,
             ObjIntConsumer<Envelope> receiver,
             AnnouncedLevels levels) {}
 
     /** Decides whether another node may take part; called by a thread that may wait for a disk. */
-    public interface Admission {
+    public interface PeerAdmission {
         /**
          * @return false where the node has forgotten runs of itself that were heard of before
          * @throws IOException where its run could not be recorded; it may try again
          */
-        boolean admit(NodeId node, IncarnationHistory runs) throws IOException;
+        boolean admit(NodeId node, IncarnationHistory incarnations) throws IOException;
     }
 
     /** The latest connection over which each node sends: one of another run takes its place. */
-    private final Map<NodeId, Connection> connections = new ConcurrentHashMap<>();
+    private final Map<NodeId, InboundConnection> connections = new ConcurrentHashMap<>();
 
-    private record Connection(
-            Channel channel, IncarnationHistory runs, Ending ending, ActivityWatch watch) {}
+    private record InboundConnection(
+            Channel channel,
+            IncarnationHistory incarnations,
+            DrainState drainState,
+            ActivityMonitor monitor) {}
 
     /** How a connection ends without a message lost. */
-    private static final class Ending {
-        private volatile boolean canBeAsked;
-        private final CompletableFuture<Void> lastTaken = new CompletableFuture<>();
+    private static final class DrainState {
+        private volatile boolean isSupported;
+        private final CompletableFuture<Void> lastReceived = new CompletableFuture<>();
     }
 
     /** Listens; nothing is taken before the handlers are given. */
@@ -117,12 +120,13 @@ public final class RpcServer implements AutoCloseable {
                                 new ChannelInitializer<SocketChannel>() {
                                     @Override
                                     protected void initChannel(SocketChannel channel) {
-                                        tls.ifPresent(by -> by.accept(channel.pipeline()));
+                                        tls.ifPresent(
+                                                security -> security.accept(channel.pipeline()));
                                         channel.pipeline()
                                                 .addLast(
-                                                        io.liveness().detector(),
-                                                        io.liveness().keeper(),
-                                                        new Frames.Decoder(),
+                                                        io.liveness().idleDetector(),
+                                                        io.liveness().keepAliveHandler(),
+                                                        new RpcFrames.Decoder(),
                                                         new Inbound(channel));
                                     }
                                 });
@@ -153,21 +157,21 @@ public final class RpcServer implements AutoCloseable {
     }
 
     /** Takes the hellos of nodes that form a cluster; called by an event loop. */
-    public void onHello(Consumer<byte[]> receiver) {
-        onHello = receiver;
+    public void onHandshake(Consumer<byte[]> receiver) {
+        onHandshake = receiver;
     }
 
     /** Answers the inquiries of starting nodes, given their names; called by an event loop. */
-    public void onInquiry(Function<String, CompletableFuture<StartCheckMessage>> answerer) {
-        onInquiry = answerer;
+    public void onStartCheck(Function<String, CompletableFuture<StartCheckMessage>> answerer) {
+        onStartCheck = answerer;
     }
 
     /** Finds out whether another node is sending to this one, within two seconds. */
     public CompletableFuture<Activity> activityOf(NodeId node) {
-        Connection connection = connections.get(node);
+        InboundConnection connection = connections.get(node);
         return connection == null
                 ? CompletableFuture.completedFuture(Activity.DISCONNECTED)
-                : connection.watch().observe();
+                : connection.monitor().observe();
     }
 
     /**
@@ -175,7 +179,7 @@ public final class RpcServer implements AutoCloseable {
      * by an event loop.
      */
     public void onMessage(
-            UUID cluster, NodeId self, Admission admission, ObjIntConsumer<Envelope> receiver) {
+            UUID cluster, NodeId self, PeerAdmission admission, ObjIntConsumer<Envelope> receiver) {
         onMessage(cluster, self, admission, receiver, new AnnouncedLevels());
     }
 
@@ -183,22 +187,22 @@ public final class RpcServer implements AutoCloseable {
     public void onMessage(
             UUID cluster,
             NodeId self,
-            Admission admission,
+            PeerAdmission admission,
             ObjIntConsumer<Envelope> receiver,
             AnnouncedLevels levels) {
         membership = new Membership(cluster, self, admission, receiver, levels);
     }
 
     /** How many shards this node has, where that is not one; before it takes messages. */
-    public void hasShards(int count) {
+    public void setShards(int count) {
         shards = count;
     }
 
     private final class Inbound extends SimpleChannelInboundHandler<Frame> {
-        private final Assembly assembly = new Assembly();
-        private final Ending ending = new Ending();
-        private final ActivityWatch watch;
-        private @Nullable Greeting greeting;
+        private final MessageAssembler assembler = new MessageAssembler();
+        private final DrainState drainState = new DrainState();
+        private final ActivityMonitor monitor;
+        private @Nullable RpcHandshake handshake;
         private @Nullable Membership accepted;
 
         /** What came together with the greeting; nothing more is read until that is decided. */
@@ -210,123 +214,126 @@ public final class RpcServer implements AutoCloseable {
         private boolean levelKnown;
 
         /** Whether the sender was not known yet when it sent last. */
-        private boolean isNewcomer;
+        private boolean isUnlisted;
 
         Inbound(Channel channel) {
-            this.watch = new ActivityWatch(channel);
+            this.monitor = new ActivityMonitor(channel);
         }
 
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, Frame frame) {
-            watch.frameArrived();
+            monitor.frameArrived();
             if (closing) {
                 return; // What was read together with the reason to close.
             }
-            Greeting known = greeting;
+            RpcHandshake known = handshake;
             Membership own = accepted;
             if (known == null) {
-                greet(ctx, frame);
-            } else if (known instanceof Greeting.Formation) {
-                takeHello(ctx, frame.content());
-            } else if (known instanceof Greeting.Messages messages) {
+                receiveHandshake(ctx, frame);
+            } else if (known instanceof RpcHandshake.ForBootstrap) {
+                receiveBootstrap(ctx, frame.content());
+            } else if (known instanceof RpcHandshake.ForMessages messages) {
                 if (own == null) {
                     early.add(frame);
                 } else {
-                    take(ctx, frame, messages, own);
+                    receive(ctx, frame, messages, own);
                 }
             }
         }
 
-        private void takeHello(ChannelHandlerContext ctx, byte[] hello) {
-            String doubt =
-                    RpcTls.doubt(ctx.channel(), () -> Optional.of(Handshake.senderOf(hello)));
-            if (!doubt.isEmpty()) {
-                tls.ifPresent(by -> by.refused().add(ctx.channel().remoteAddress(), doubt));
+        private void receiveBootstrap(ChannelHandlerContext ctx, byte[] content) {
+            String identityError =
+                    RpcTls.identityError(
+                            ctx.channel(), () -> Optional.of(Handshake.senderOf(content)));
+            if (!identityError.isEmpty()) {
+                tls.ifPresent(security ->
+                        security.refused().add(ctx.channel().remoteAddress(), identityError));
                 close(ctx);
-            } else if (StartCheckMessage.isRequest(hello)) {
-                answerInquiry(ctx, Handshake.senderOf(hello));
+            } else if (StartCheckMessage.isRequest(content)) {
+                answerStartCheck(ctx, Handshake.senderOf(content));
             } else {
-                onHello.accept(hello);
+                onHandshake.accept(content);
                 close(ctx);
             }
         }
 
-        private void answerInquiry(ChannelHandlerContext ctx, String name) {
+        private void answerStartCheck(ChannelHandlerContext ctx, String name) {
             closing = true;
             var _ =
-                    onInquiry
+                    onStartCheck
                             .apply(name)
                             .thenAccept(answer ->
-                                    ctx.writeAndFlush(Frames.whole(ctx, answer.encode()))
+                                    ctx.writeAndFlush(RpcFrames.whole(ctx, answer.encode()))
                                             .addListener(ChannelFutureListener.CLOSE));
         }
 
-        private void take(
+        private void receive(
                 ChannelHandlerContext ctx,
                 Frame frame,
-                Greeting.Messages messages,
+                RpcHandshake.ForMessages messages,
                 Membership own) {
-            if (frame.kind() == Frames.LEVELS || (!levelKnown && frame.kind() != Frames.ALIVE)) {
-                takeLevels(ctx, frame, messages, own);
+            if (frame.kind() == RpcFrames.LEVELS
+                    || (!levelKnown && frame.kind() != RpcFrames.KEEP_ALIVE)) {
+                receiveLevels(ctx, frame, messages, own);
             }
-            if (closing || frame.kind() == Frames.LEVELS) {
+            if (closing || frame.kind() == RpcFrames.LEVELS) {
                 return;
             }
-            if (frame.kind() == Frames.LAST) {
-                ending.lastTaken.complete(null);
+            if (frame.kind() == RpcFrames.LAST) {
+                drainState.lastReceived.complete(null);
                 return;
             }
-            if (frame.kind() == Frames.ALIVE) {
-                if (!isNewcomer) {
-                    answerTime(ctx, clocks.hear(messages.from(), frame.content()));
+            if (frame.kind() == RpcFrames.KEEP_ALIVE) {
+                if (!isUnlisted) {
+                    answerClockReading(ctx, clocks.onReading(messages.from(), frame.content()));
                 }
                 return;
             }
-            byte[] content = assembly.add(frame);
+            byte[] content = assembler.add(frame);
             if (content == null) {
                 return;
             }
             Envelope envelope = MessageCodec.decode(content);
-            if (mayTell(ctx, messages.from(), envelope.message())) {
+            if (maySend(ctx, messages.from(), envelope.message())) {
                 deliver(messages, own, envelope, content.length);
             }
         }
 
-        private void answerTime(ChannelHandlerContext ctx, byte[] answer) {
+        private void answerClockReading(ChannelHandlerContext ctx, byte[] answer) {
             if (answer.length > 0 && ctx.channel().isWritable()) {
-                ctx.writeAndFlush(Frames.of(ctx.alloc(), Frames.ALIVE, answer));
+                ctx.writeAndFlush(RpcFrames.of(ctx.alloc(), RpcFrames.KEEP_ALIVE, answer));
             }
         }
 
-        private boolean mayTell(ChannelHandlerContext ctx, NodeId from, Message message) {
-            if (!isNewcomer) {
+        private boolean maySend(ChannelHandlerContext ctx, NodeId from, Message message) {
+            if (!isUnlisted) {
                 return true;
             }
-            isNewcomer = isNewcomer(ctx, from);
-            String doubt = isNewcomer ? "" : doubt(ctx, from);
-            if (!doubt.isEmpty()) {
-                throw new BadFrameException(doubt);
+            isUnlisted = isUnlisted(ctx, from);
+            String identityError = isUnlisted ? "" : identityError(ctx, from);
+            if (!identityError.isEmpty()) {
+                throw new BadFrameException(identityError);
             }
-            return !isNewcomer
+            return !isUnlisted
                     || message instanceof MetadataMessage.PushNodes
                     || message instanceof MetadataMessage.ReplicasHeld;
         }
 
         /** A node of the first release begins with a message. */
-        private void takeLevels(
+        private void receiveLevels(
                 ChannelHandlerContext ctx,
                 Frame frame,
-                Greeting.Messages messages,
+                RpcHandshake.ForMessages messages,
                 Membership own) {
             levelKnown = true;
-            byte[] content = frame.kind() == Frames.LEVELS ? frame.content() : new byte[0];
-            AnnouncedLevels.Told told = AnnouncedLevels.Told.decode(content);
-            ending.canBeAsked = told.knowsStopping();
-            String refusal = AnnouncedLevels.refusal(told.offered(), own.levels().inForce());
+            byte[] content = frame.kind() == RpcFrames.LEVELS ? frame.content() : new byte[0];
+            AnnouncedLevels.LevelsFrame announced = AnnouncedLevels.LevelsFrame.decode(content);
+            drainState.isSupported = announced.knowsStopping();
+            String refusal = AnnouncedLevels.refusal(announced.offered(), own.levels().inForce());
             if (refusal.isEmpty()) {
-                own.levels().raise(told.inForce());
+                own.levels().raise(announced.inForce());
             } else {
-                refuse(ctx, Frames.REFUSED, messages.from(), refusal);
+                refuse(ctx, RpcFrames.REFUSED, messages.from(), refusal);
             }
         }
 
@@ -336,7 +343,7 @@ public final class RpcServer implements AutoCloseable {
         }
 
         private void deliver(
-                Greeting.Messages between, Membership own, Envelope envelope, int bytes) {
+                RpcHandshake.ForMessages between, Membership own, Envelope envelope, int bytes) {
             if (!envelope.from().node().equals(between.from())
                     || !envelope.to().node().equals(own.self())) {
                 throw new BadFrameException(
@@ -350,28 +357,29 @@ public final class RpcServer implements AutoCloseable {
             own.receiver().accept(envelope, bytes);
         }
 
-        private void greet(ChannelHandlerContext ctx, Frame frame) {
-            if (frame.kind() != Frames.WHOLE) {
+        private void receiveHandshake(ChannelHandlerContext ctx, Frame frame) {
+            if (frame.kind() != RpcFrames.WHOLE) {
                 throw new BadFrameException("a connection that does not begin with a greeting");
             }
-            Greeting received = Greeting.decode(frame.content());
-            greeting = received;
-            if (received instanceof Greeting.Messages messages) {
+            RpcHandshake received = RpcHandshake.decode(frame.content());
+            handshake = received;
+            if (received instanceof RpcHandshake.ForMessages messages) {
                 Membership own = membership;
-                isNewcomer = isNewcomer(ctx, messages.from());
-                String doubt = own == null || isNewcomer ? "" : doubt(ctx, messages.from());
+                isUnlisted = isUnlisted(ctx, messages.from());
+                String identityError =
+                        own == null || isUnlisted ? "" : identityError(ctx, messages.from());
                 if (own == null) {
                     close(ctx); // This node is still starting; the sender tries again.
-                } else if (!doubt.isEmpty()) {
-                    tls.ifPresent(by -> by.refused().count());
-                    refuse(ctx, Frames.REFUSED, messages.from(), doubt);
+                } else if (!identityError.isEmpty()) {
+                    tls.ifPresent(security -> security.refused().count());
+                    refuse(ctx, RpcFrames.REFUSED, messages.from(), identityError);
                 } else if (!own.cluster().equals(messages.cluster())
                         || !own.self().equals(messages.to())) {
                     refuse(ctx, messages, own);
                 } else if (messages.shards() != shards) {
                     refuse(
                             ctx,
-                            Frames.REFUSED,
+                            RpcFrames.REFUSED,
                             messages.from(),
                             "the nodes have %d and %d shards: give all the same -Dstator.shards"
                                     .formatted(messages.shards(), shards));
@@ -381,12 +389,13 @@ public final class RpcServer implements AutoCloseable {
             }
         }
 
-        private boolean isNewcomer(ChannelHandlerContext ctx, NodeId from) {
-            return tls.filter(by -> by.isNewcomer(ctx.channel(), from)).isPresent();
+        private boolean isUnlisted(ChannelHandlerContext ctx, NodeId from) {
+            return tls.filter(security -> security.isUnlisted(ctx.channel(), from)).isPresent();
         }
 
-        private String doubt(ChannelHandlerContext ctx, NodeId from) {
-            return RpcTls.doubt(ctx.channel(), () -> tls.flatMap(by -> by.nameOf(from)));
+        private String identityError(ChannelHandlerContext ctx, NodeId from) {
+            return RpcTls.identityError(
+                    ctx.channel(), () -> tls.flatMap(security -> security.nameOf(from)));
         }
 
         /**
@@ -394,11 +403,11 @@ public final class RpcServer implements AutoCloseable {
          * earlier one still sends: then it is a second process, on a copy of the directory.
          */
         private void admitUnlessDuplicate(
-                ChannelHandlerContext ctx, Greeting.Messages messages, Membership own) {
+                ChannelHandlerContext ctx, RpcHandshake.ForMessages messages, Membership own) {
             ctx.channel().config().setAutoRead(false);
-            Connection present = connections.get(messages.from());
+            InboundConnection present = connections.get(messages.from());
             if (present == null
-                    || present.runs().equals(messages.runs())
+                    || present.incarnations().equals(messages.incarnations())
                     || own.levels().inForce() < FeatureLevel.START_CHECK) {
                 askAdmission(ctx, messages, own);
                 return;
@@ -408,19 +417,19 @@ public final class RpcServer implements AutoCloseable {
                         if (activity == Activity.RUNNING) {
                             refuse(
                                     ctx,
-                                    Frames.DUPLICATE,
+                                    RpcFrames.DUPLICATE,
                                     messages.from(),
                                     "another process runs as this node, on another copy of its data directory");
                         } else {
                             askAdmission(ctx, messages, own);
                         }
                     };
-            var _ = present.watch().observe().thenAcceptAsync(decide, ctx.executor());
+            var _ = present.monitor().observe().thenAcceptAsync(decide, ctx.executor());
         }
 
         /** Not on the event loop: what is heard of a node is made durable first. */
         private void askAdmission(
-                ChannelHandlerContext ctx, Greeting.Messages messages, Membership own) {
+                ChannelHandlerContext ctx, RpcHandshake.ForMessages messages, Membership own) {
             Thread.ofVirtual()
                     .start(() -> {
                         Runnable answer = admission(ctx, messages, own);
@@ -435,37 +444,39 @@ public final class RpcServer implements AutoCloseable {
 
         /** Returns the answer, which the event loop has to give. */
         private Runnable admission(
-                ChannelHandlerContext ctx, Greeting.Messages messages, Membership own) {
+                ChannelHandlerContext ctx, RpcHandshake.ForMessages messages, Membership own) {
             NodeId from = messages.from();
             try {
-                if (own.admission().admit(from, messages.runs())) {
+                if (own.admission().admit(from, messages.incarnations())) {
                     return () -> accept(ctx, messages, own);
                 }
                 String reason =
                         "node %s has an old copy of its directory: other nodes know of later starts"
                                 .formatted(from);
-                return () -> refuse(ctx, Frames.FORGETFUL, from, reason);
+                return () -> refuse(ctx, RpcFrames.STALE_COPY, from, reason);
             } catch (IOException e) {
                 String reason =
                         "the receiver cannot record the sender's new run: " + e.getMessage();
-                return () -> refuse(ctx, Frames.REFUSED, from, reason);
+                return () -> refuse(ctx, RpcFrames.REFUSED, from, reason);
             }
         }
 
-        private void accept(ChannelHandlerContext ctx, Greeting.Messages messages, Membership own) {
+        private void accept(
+                ChannelHandlerContext ctx, RpcHandshake.ForMessages messages, Membership own) {
             accepted = own;
-            Connection before =
+            InboundConnection before =
                     connections.put(
                             messages.from(),
-                            new Connection(ctx.channel(), messages.runs(), ending, watch));
-            if (before != null && !before.runs().equals(messages.runs())) {
+                            new InboundConnection(
+                                    ctx.channel(), messages.incarnations(), drainState, monitor));
+            if (before != null && !before.incarnations().equals(messages.incarnations())) {
                 before.channel().close(); // An earlier run must be heard no more.
             }
             ctx.writeAndFlush(
-                    Frames.of(ctx.alloc(), Frames.ACCEPTED, own.levels().told().encode()));
+                    RpcFrames.of(ctx.alloc(), RpcFrames.ACCEPTED, own.levels().toFrame().encode()));
             try {
                 for (Frame frame = early.poll(); frame != null && !closing; frame = early.poll()) {
-                    take(ctx, frame, messages, own);
+                    receive(ctx, frame, messages, own);
                 }
             } catch (MalformedEncodingException | BadFrameException e) {
                 exceptionCaught(ctx, e);
@@ -476,25 +487,27 @@ public final class RpcServer implements AutoCloseable {
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
             connections.values().removeIf(held -> held.channel().equals(ctx.channel()));
-            ending.lastTaken.complete(null);
+            drainState.lastReceived.complete(null);
         }
 
-        private void refuse(ChannelHandlerContext ctx, Greeting.Messages messages, Membership own) {
+        private void refuse(
+                ChannelHandlerContext ctx, RpcHandshake.ForMessages messages, Membership own) {
             String reason =
                     "meant for node %s of cluster %s, but this is node %s of cluster %s"
                             .formatted(
                                     messages.to(), messages.cluster(), own.self(), own.cluster());
-            refuse(ctx, Frames.REFUSED, messages.from(), reason);
+            refuse(ctx, RpcFrames.REFUSED, messages.from(), reason);
         }
 
         private void refuse(ChannelHandlerContext ctx, int kind, NodeId from, String reason) {
-            if (refusalsSaid.size() < REFUSALS_SAID_MAX && refusalsSaid.add(from + " " + reason)) {
+            if (refusalsLogged.size() < REFUSALS_LOGGED_MAX
+                    && refusalsLogged.add(from + " " + reason)) {
                 LOG.warn("messages from node {} are refused: {}", from, reason);
             }
             closing = true;
             byte[] text = reason.getBytes(StandardCharsets.UTF_8);
-            ByteBuf refusal = ctx.alloc().buffer(Frames.HEADER_BYTES + text.length);
-            Frames.append(refusal, kind, text);
+            ByteBuf refusal = ctx.alloc().buffer(RpcFrames.HEADER_BYTES + text.length);
+            RpcFrames.append(refusal, kind, text);
             ctx.writeAndFlush(refusal).addListener(ChannelFutureListener.CLOSE);
         }
 
@@ -525,18 +538,18 @@ public final class RpcServer implements AutoCloseable {
      * Has the other nodes send nothing more here, so that none waits for an answer to what this one
      * has not read. Returns when all that they had sent is taken, or when they take too long.
      */
-    public void takeLast() {
+    public void drain() {
         listener.close().syncUninterruptibly();
         List<CompletableFuture<Void>> last = new ArrayList<>();
-        for (Connection connection : connections.values()) {
-            if (connection.ending().canBeAsked) {
+        for (InboundConnection connection : connections.values()) {
+            if (connection.drainState().isSupported) {
                 Channel channel = connection.channel();
-                channel.writeAndFlush(Frames.signal(channel.alloc(), Frames.STOPPING));
-                last.add(connection.ending().lastTaken);
+                channel.writeAndFlush(RpcFrames.signal(channel.alloc(), RpcFrames.STOPPING));
+                last.add(connection.drainState().lastReceived);
             }
         }
         CompletableFuture.allOf(last.toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, LAST_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(null, DRAIN_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .join();
     }
 

@@ -34,7 +34,7 @@ public final class RpcTls {
     private static final int HANDSHAKE_MILLIS_MAX = 5_000;
 
     /** Connections that have proven nothing yet; beyond it the oldest makes room. */
-    static final int UNPROVEN_MAX = 64;
+    static final int UNAUTHENTICATED_MAX = 64;
 
     private static final long IDLE_SECONDS = 10;
 
@@ -42,12 +42,12 @@ public final class RpcTls {
     private final boolean required;
     private final RefusedConnections refused = new RefusedConnections();
     private final Executor handshakes = oneThread();
-    private final Queue<Channel> unproven = new ArrayDeque<>();
-    private volatile Names names = _ -> Optional.empty();
-    private volatile boolean isSilent;
+    private final Queue<Channel> unauthenticated = new ArrayDeque<>();
+    private volatile NodeNames names = _ -> Optional.empty();
+    private volatile boolean requiresServerName;
 
     /** Knows the nodes of the cluster as it is now. */
-    public interface Names {
+    public interface NodeNames {
         Optional<String> nameOf(NodeId node);
     }
 
@@ -77,14 +77,14 @@ public final class RpcTls {
     }
 
     /** From now on nodes are known; before, only hellos are exchanged. */
-    public void know(Names nodes) {
+    public void setNames(NodeNames nodes) {
         names = nodes;
     }
 
     /** The cluster has reached this feature level. */
     public void levelInForce(int level) {
         if (level >= FeatureLevel.NODES_ONLY_PORT) {
-            isSilent = true;
+            requiresServerName = true;
         }
     }
 
@@ -102,7 +102,7 @@ public final class RpcTls {
         if (required) {
             refused.add(other, reason);
         } else {
-            refused.say(other, "by TLS: " + reason + "; it is tried without");
+            refused.log(other, "by TLS: " + reason + "; it is tried without");
         }
     }
 
@@ -116,9 +116,9 @@ public final class RpcTls {
 
     /** To be called before the other handlers of a connection that was taken are added. */
     void accept(ChannelPipeline pipeline) {
-        add(pipeline.channel());
+        track(pipeline.channel());
         if (required) {
-            if (isSilent) {
+            if (requiresServerName) {
                 pipeline.addLast(new ServerNameGate(certificate));
             }
             pipeline.addLast(
@@ -133,7 +133,7 @@ public final class RpcTls {
                         }
                     });
         }
-        pipeline.addLast(new ProofOfPeer(this, Optional.empty()));
+        pipeline.addLast(new PeerAuthenticator(this, Optional.empty()));
     }
 
     /**
@@ -145,7 +145,7 @@ public final class RpcTls {
     void connect(ChannelPipeline pipeline, Supplier<Optional<String>> name) {
         pipeline.addLast(
                 handler(certificate.connecting(pipeline.channel().alloc())),
-                new ProofOfPeer(this, Optional.of(name)));
+                new PeerAuthenticator(this, Optional.of(name)));
     }
 
     private SslHandler handler(SSLEngine engine) {
@@ -164,12 +164,12 @@ public final class RpcTls {
         return handler;
     }
 
-    private void add(Channel channel) {
+    private void track(Channel channel) {
         Channel oldest = null;
-        synchronized (unproven) {
-            unproven.add(channel);
-            if (unproven.size() > UNPROVEN_MAX) {
-                oldest = unproven.remove();
+        synchronized (unauthenticated) {
+            unauthenticated.add(channel);
+            if (unauthenticated.size() > UNAUTHENTICATED_MAX) {
+                oldest = unauthenticated.remove();
             }
         }
         if (oldest != null) {
@@ -178,9 +178,9 @@ public final class RpcTls {
     }
 
     /** It has shown a certificate, or is closed. */
-    void remove(Channel channel) {
-        synchronized (unproven) {
-            unproven.remove(channel);
+    void untrack(Channel channel) {
+        synchronized (unauthenticated) {
+            unauthenticated.remove(channel);
         }
     }
 
@@ -192,7 +192,7 @@ public final class RpcTls {
      * Whether the other end of a connection has a certificate of the cluster's authority, and says
      * that it is a node which is not known here. It may have joined while this one was cut off.
      */
-    boolean isNewcomer(Channel channel, NodeId claimed) {
+    boolean isUnlisted(Channel channel, NodeId claimed) {
         return isSecured(channel) && nameOf(claimed).isEmpty();
     }
 
@@ -202,18 +202,18 @@ public final class RpcTls {
      *
      * @param claimed the name that the node has; empty for one that is not known
      */
-    static String doubt(Channel channel, Supplier<Optional<String>> claimed) {
+    static String identityError(Channel channel, Supplier<Optional<String>> claimed) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {
             return "";
         }
         Optional<String> name = claimed.get();
-        List<String> proven = NodeCertificate.namesOfPeer(tls.engine().getSession());
+        List<String> certified = NodeCertificate.namesOfPeer(tls.engine().getSession());
         if (name.isEmpty()) {
-            return "its certificate is for " + proven + ", and no such node is known here";
+            return "its certificate is for " + certified + ", and no such node is known here";
         }
-        return proven.contains(name.get())
+        return certified.contains(name.get())
                 ? ""
-                : "its certificate is for %s, not for node '%s'".formatted(proven, name.get());
+                : "its certificate is for %s, not for node '%s'".formatted(certified, name.get());
     }
 }

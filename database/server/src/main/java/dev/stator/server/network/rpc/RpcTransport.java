@@ -32,14 +32,14 @@ public final class RpcTransport implements Transport, AutoCloseable {
     static final int FORMER_MAX = 64;
 
     /** For each thread that sends; a chunk of a snapshot fits. */
-    private static final int KEPT_BYTES_MAX = 2 << 20;
+    private static final int REUSED_BYTES_MAX = 2 << 20;
 
     private final ThreadLocal<BinaryWriter> writers = ThreadLocal.withInitial(BinaryWriter::new);
     private final NodeId self;
     private final Consumer<Envelope> local;
-    private final Losses losses;
+    private final LossListener listener;
     private final AnnouncedLevels levels;
-    private final Place place;
+    private final LocalIdentity identity;
     private final Io io;
     private final SendBudget budget;
     private volatile Map<NodeId, RpcPeer> peers = Map.of();
@@ -48,15 +48,15 @@ public final class RpcTransport implements Transport, AutoCloseable {
     private volatile SequencedMap<NodeId, RpcPeer> former = new LinkedHashMap<>();
 
     /** The node that sends, its cluster, and its runs. */
-    public record Place(
+    public record LocalIdentity(
             UUID cluster,
             NodeId self,
-            IncarnationHistory runs,
+            IncarnationHistory incarnations,
             AnnouncedLevels levels,
             int shards) {
         /** Of a node that is nowhere told of feature levels. */
-        public Place(UUID cluster, NodeId self, IncarnationHistory runs) {
-            this(cluster, self, runs, new AnnouncedLevels(), 1);
+        public LocalIdentity(UUID cluster, NodeId self, IncarnationHistory incarnations) {
+            this(cluster, self, incarnations, new AnnouncedLevels(), 1);
         }
     }
 
@@ -83,7 +83,7 @@ public final class RpcTransport implements Transport, AutoCloseable {
      * What is known of messages that do not arrive. Called by any thread; none may send from
      * within.
      */
-    public interface Losses {
+    public interface LossListener {
         /** The message will certainly not arrive. */
         void undelivered(Envelope envelope);
 
@@ -102,10 +102,10 @@ public final class RpcTransport implements Transport, AutoCloseable {
          * Another node knows runs of this one that its directory does not: it was put back to an
          * older copy, or there are two of it. It must not vote.
          */
-        void forgetful(String reason);
+        void onStaleCopy(String reason);
 
         /** Another node hears another process that runs as this node. This one must stop. */
-        default void duplicate(String reason) {}
+        default void onDuplicateProcess(String reason) {}
     }
 
     /**
@@ -115,33 +115,33 @@ public final class RpcTransport implements Transport, AutoCloseable {
      * @param local takes what is for this node
      */
     public RpcTransport(
-            Place place,
+            LocalIdentity identity,
             Map<NodeId, List<InetSocketAddress>> addresses,
             Io io,
             Consumer<Envelope> local,
-            Losses losses) {
-        this.self = place.self();
+            LossListener listener) {
+        this.self = identity.self();
         this.local = local;
-        this.losses = losses;
-        this.levels = place.levels();
-        this.place = place;
+        this.listener = listener;
+        this.levels = identity.levels();
+        this.identity = identity;
         this.io = io;
         this.budget = new SendBudget(io.outgoingBytes());
-        become(addresses);
+        setPeers(addresses);
     }
 
     /** From now on these are the other nodes, and there they are reached. */
-    public synchronized void become(Map<NodeId, List<InetSocketAddress>> addresses) {
+    public synchronized void setPeers(Map<NodeId, List<InetSocketAddress>> addresses) {
         Map<NodeId, RpcPeer> before = peers;
         Map<NodeId, RpcPeer> present = new LinkedHashMap<>();
         SequencedMap<NodeId, RpcPeer> gone = new LinkedHashMap<>(former);
         addresses.forEach((node, known) -> {
-            RpcPeer back = gone.remove(node);
-            RpcPeer peer = before.getOrDefault(node, back);
+            RpcPeer returning = gone.remove(node);
+            RpcPeer peer = before.getOrDefault(node, returning);
             if (peer == null) {
                 peer = peer(node, known);
             } else {
-                peer.reachAt(known);
+                peer.setAddresses(known);
             }
             present.put(node, peer);
         });
@@ -158,28 +158,33 @@ public final class RpcTransport implements Transport, AutoCloseable {
     }
 
     private RpcPeer peer(NodeId node, List<InetSocketAddress> addresses) {
-        byte[] greeting =
-                new Greeting.Messages(place.cluster(), self, node, place.runs(), place.shards())
+        byte[] handshake =
+                new RpcHandshake.ForMessages(
+                                identity.cluster(),
+                                self,
+                                node,
+                                identity.incarnations(),
+                                identity.shards())
                         .encode();
         return new RpcPeer(
                 addresses,
-                new RpcPeer.Opening(node, greeting, levels),
+                new RpcPeer.Preamble(node, handshake, levels),
                 io,
                 new Outbox(budget),
-                new RpcPeer.Losses() {
+                new RpcPeer.ConnectionListener() {
                     @Override
                     public void disconnected() {
-                        losses.disconnected(node);
+                        listener.disconnected(node);
                     }
 
                     @Override
-                    public void forgetful(String reason) {
-                        losses.forgetful(reason);
+                    public void onStaleCopy(String reason) {
+                        listener.onStaleCopy(reason);
                     }
 
                     @Override
-                    public void duplicate(String reason) {
-                        losses.duplicate(reason);
+                    public void onDuplicateProcess(String reason) {
+                        listener.onDuplicateProcess(reason);
                     }
                 });
     }
@@ -190,7 +195,7 @@ public final class RpcTransport implements Transport, AutoCloseable {
             local.accept(envelope);
             return;
         }
-        RpcPeer peer = peerOrLose(envelope);
+        RpcPeer peer = peerOrReportLoss(envelope);
         if (peer != null) {
             add(peer, envelope);
             peer.wakeUp();
@@ -199,44 +204,44 @@ public final class RpcTransport implements Transport, AutoCloseable {
 
     @Override
     public void sendAll(List<Envelope> envelopes) {
-        Map<RpcPeer, Bundling> leaving = new LinkedHashMap<>();
-        List<Envelope> staying = new ArrayList<>();
+        Map<RpcPeer, MessageBatcher> batchers = new LinkedHashMap<>();
+        List<Envelope> toSelf = new ArrayList<>();
         for (Envelope envelope : envelopes) {
             if (envelope.to().node().equals(self)) {
-                staying.add(envelope);
+                toSelf.add(envelope);
                 continue;
             }
-            RpcPeer peer = peerOrLose(envelope);
+            RpcPeer peer = peerOrReportLoss(envelope);
             if (peer != null) {
-                leaving.computeIfAbsent(peer, this::bundling).add(envelope);
+                batchers.computeIfAbsent(peer, this::newBatcher).add(envelope);
             }
         }
-        leaving.values().forEach(Bundling::end);
-        leaving.keySet().forEach(RpcPeer::wakeUp);
-        staying.forEach(local);
+        batchers.values().forEach(MessageBatcher::flush);
+        batchers.keySet().forEach(RpcPeer::wakeUp);
+        toSelf.forEach(local);
     }
 
-    private Bundling bundling(RpcPeer peer) {
+    private MessageBatcher newBatcher(RpcPeer peer) {
         boolean isAllowed = levels.inForce() >= FeatureLevel.MESSAGE_BATCHES;
-        return new Bundling(
+        return new MessageBatcher(
                 group -> isAllowed && !peer.holdsBack(group), envelope -> add(peer, envelope));
     }
 
     /** Null where the message is for no node that is known; its loss has been told then. */
-    private @Nullable RpcPeer peerOrLose(Envelope envelope) {
+    private @Nullable RpcPeer peerOrReportLoss(Envelope envelope) {
         RpcPeer known = peers.get(envelope.to().node());
         RpcPeer peer = known != null ? known : former.get(envelope.to().node());
         if (peer == null) {
-            losses.undelivered(envelope);
+            listener.undelivered(envelope);
         }
         return peer;
     }
 
     private void add(RpcPeer peer, Envelope envelope) {
         if (Compatibility.isHeldBack(envelope.message(), levels.offered(), peer.readsUpTo())) {
-            losses.notUnderstood(envelope);
+            listener.notUnderstood(envelope);
         } else if (!encodeFor(peer, envelope)) {
-            losses.undelivered(envelope);
+            listener.undelivered(envelope);
         }
     }
 
@@ -245,7 +250,7 @@ public final class RpcTransport implements Transport, AutoCloseable {
         BinaryWriter writer = writers.get();
         writer.reset();
         MessageCodec.write(writer, envelope);
-        if (writer.unsafeArray().length > KEPT_BYTES_MAX) {
+        if (writer.unsafeArray().length > REUSED_BYTES_MAX) {
             writers.remove();
         }
         return peer.add(writer.unsafeArray(), writer.size(), orderOf(envelope));
@@ -261,7 +266,7 @@ public final class RpcTransport implements Transport, AutoCloseable {
             case Message.BetweenNodes _, RelayMessage.Probe _, RelayMessage.ProbeAnswer _ ->
                     new SendOrder.Urgent();
             case Message.Replication(GroupId group, var _) -> new SendOrder.InGroup(group);
-            default -> new SendOrder.Any();
+            default -> new SendOrder.Unordered();
         };
     }
 
@@ -269,9 +274,9 @@ public final class RpcTransport implements Transport, AutoCloseable {
      * Returns the same admission, which also connects at once to each node that it admits. The
      * node's greeting shows that it runs, and that the network has healed.
      */
-    public RpcServer.Admission redialing(RpcServer.Admission admission) {
-        return (node, runs) -> {
-            boolean isAdmitted = admission.admit(node, runs);
+    public RpcServer.PeerAdmission redialing(RpcServer.PeerAdmission admission) {
+        return (node, incarnations) -> {
+            boolean isAdmitted = admission.admit(node, incarnations);
             RpcPeer peer = peers.get(node);
             if (isAdmitted && peer != null) {
                 peer.redial();
@@ -286,8 +291,8 @@ public final class RpcTransport implements Transport, AutoCloseable {
     }
 
     /** Tells the other nodes that a higher feature level is in force. */
-    public void tellLevels() {
-        peers.values().forEach(RpcPeer::tellLevels);
+    public void announceLevels() {
+        peers.values().forEach(RpcPeer::announceLevels);
     }
 
     /** Messages that could not be sent, to all nodes together. */

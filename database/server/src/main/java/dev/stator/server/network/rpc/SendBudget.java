@@ -11,17 +11,17 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class SendBudget {
     /** More for one node would only make its messages late. */
-    static final long BYTES_OF_A_NODE_MAX = 32 << 20;
+    static final long BYTES_PER_NODE_MAX = 32 << 20;
 
-    private static final long LITTLE_BYTES = 256 << 10;
+    private static final long SHORT_QUEUE_BYTES = 256 << 10;
 
     private final long bytesMax;
-    private final long bytesOfANode;
+    private final long bytesPerNode;
     private final AtomicLong usedBytes = new AtomicLong();
 
     SendBudget(long bytesMax) {
         this.bytesMax = bytesMax;
-        this.bytesOfANode = Math.min(bytesMax / 2, BYTES_OF_A_NODE_MAX);
+        this.bytesPerNode = Math.min(bytesMax / 2, BYTES_PER_NODE_MAX);
     }
 
     /**
@@ -29,17 +29,17 @@ final class SendBudget {
      *
      * @param waitingBytes for the same node
      */
-    boolean tryTake(int bytes, long waitingBytes) {
+    boolean tryAcquire(int bytes, long waitingBytes) {
         long used = usedBytes.addAndGet(bytes);
-        if (waitingBytes < LITTLE_BYTES
-                || (used <= bytesMax && waitingBytes + bytes <= bytesOfANode)) {
+        if (waitingBytes < SHORT_QUEUE_BYTES
+                || (used <= bytesMax && waitingBytes + bytes <= bytesPerNode)) {
             return true;
         }
-        giveBack(bytes);
+        release(bytes);
         return false;
     }
 
-    void giveBack(long bytes) {
+    void release(long bytes) {
         usedBytes.addAndGet(-bytes);
     }
 }

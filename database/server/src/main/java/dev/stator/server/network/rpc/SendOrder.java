@@ -11,5 +11,5 @@ sealed interface SendOrder {
     record InGroup(GroupId group) implements SendOrder {}
 
     /** Short ones go before long ones. */
-    record Any() implements SendOrder {}
+    record Unordered() implements SendOrder {}
 }

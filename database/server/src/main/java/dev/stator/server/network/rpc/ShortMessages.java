@@ -26,14 +26,14 @@ final class ShortMessages {
 
     /** Copies the first bytes of an array. */
     synchronized void add(byte[] content, int length) {
-        int frameBytes = Frames.HEADER_BYTES + length;
+        int frameBytes = RpcFrames.HEADER_BYTES + length;
         if (reusedCount == 0 && frameBytes <= REUSED_BYTES) {
             buffers.add(reused);
         } else if (buffers.isEmpty() || !buffers.getLast().isWritable(frameBytes)) {
             buffers.add(buffer(frameBytes));
         }
         ByteBuf last = buffers.getLast();
-        Frames.append(last, Frames.WHOLE, content, 0, length);
+        RpcFrames.append(last, RpcFrames.WHOLE, content, 0, length);
         reusedCount += isReused(last) ? 1 : 0;
     }
 
@@ -55,17 +55,17 @@ final class ShortMessages {
 
     /** Forgets all messages, and returns how many there were. */
     synchronized int clear(IntConsumer release) {
-        int forgotten = 0;
+        int dropped = 0;
         while (!buffers.isEmpty()) {
-            forgotten += removeFirst(release);
+            dropped += removeFirst(release);
         }
-        return forgotten;
+        return dropped;
     }
 
     private int removeFirst(IntConsumer release) {
         ByteBuf first = buffers.removeFirst();
         int count = isReused(first) ? reusedCount : 1;
-        release.accept(first.writerIndex() - count * Frames.HEADER_BYTES);
+        release.accept(first.writerIndex() - count * RpcFrames.HEADER_BYTES);
         if (isReused(first)) {
             reused.clear();
             reusedCount = 0;

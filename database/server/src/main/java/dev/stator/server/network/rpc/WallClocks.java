@@ -35,7 +35,7 @@ public final class WallClocks {
     }
 
     /** Returns this node's reading for another. */
-    synchronized byte[] word(NodeId to) {
+    synchronized byte[] readingFor(NodeId to) {
         long monotonic = monotonicMillis();
         long wall = wallMillis.getAsLong();
         comparison.sent(to, wall, monotonic);
@@ -51,25 +51,25 @@ public final class WallClocks {
      *
      * @return the answer, or no bytes
      */
-    synchronized byte[] hear(NodeId node, byte[] word) {
-        if (word.length != Long.BYTES) {
+    synchronized byte[] onReading(NodeId node, byte[] reading) {
+        if (reading.length != Long.BYTES) {
             return new byte[0];
         }
-        long itsMillis = ByteBuffer.wrap(word).getLong();
-        comparison.onReading(node, itsMillis, monotonicMillis());
-        judge();
-        return encode(itsMillis - wallMillis.getAsLong());
+        long peerMillis = ByteBuffer.wrap(reading).getLong();
+        comparison.onReading(node, peerMillis, monotonicMillis());
+        updateMajority();
+        return encode(peerMillis - wallMillis.getAsLong());
     }
 
     /** Takes what another node answers to a reading of this one. */
-    synchronized void hearAnswer(NodeId node, byte[] answer) {
+    synchronized void onAnswer(NodeId node, byte[] answer) {
         if (answer.length == Long.BYTES) {
             comparison.onAnswer(node, ByteBuffer.wrap(answer).getLong(), monotonicMillis());
-            judge();
+            updateMajority();
         }
     }
 
-    private void judge() {
+    private void updateMajority() {
         boolean wasRight = isRight();
         long monotonic = monotonicMillis();
         long wall = wallMillis.getAsLong();

@@ -13,11 +13,11 @@ import java.util.UUID;
  * @param location names the store for operators
  * @param isConfigured whether the setting {@code archive} names the store, so that all tables are
  *     archived. Otherwise this is the default archive of {@code stator start}.
- * @param settleLagMillis how far a leader's settled time stays behind its clock
+ * @param closeLagMillis how far a leader's settled time stays behind its clock
  * @param spoolBytesMax of each node; empty to follow the free disk
  * @param sizeBytesMax beyond which the archivist shortens windows; {@link Long#MAX_VALUE} for none
- * @param oldPlaces opens the archives of other clusters, and earlier places
- * @param places see {@link dev.stator.controlplane.autoadmin.context.ArchivePort#locations}
+ * @param oldLocations opens the archives of other clusters, and earlier places
+ * @param locations see {@link dev.stator.controlplane.autoadmin.context.ArchivePort#locations}
  */
 public record ArchiveAccess(
         UUID cluster,
@@ -26,9 +26,9 @@ public record ArchiveAccess(
         BlockSeal seal,
         boolean isConfigured,
         long uploadPeriodMillis,
-        long settleLagMillis,
+        long closeLagMillis,
         OptionalLong spoolBytesMax,
         long sizeBytesMax,
-        Location.Opener oldPlaces,
-        List<String> places,
+        Location.Opener oldLocations,
+        List<String> locations,
         StoreProbe probe) {}

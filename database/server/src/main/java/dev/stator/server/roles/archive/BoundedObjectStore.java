@@ -57,7 +57,7 @@ final class BoundedObjectStore implements ObjectStore {
                                 .formatted(storedBytes >> 20));
             }
             if (disk.isPresent()) {
-                checkRoom(Files.getFileStore(disk.get()));
+                checkFreeSpace(Files.getFileStore(disk.get()));
             }
         }
         boolean isOwn = store.create(name, bytes);
@@ -67,7 +67,7 @@ final class BoundedObjectStore implements ObjectStore {
         return isOwn;
     }
 
-    private static void checkRoom(FileStore disk) throws IOException {
+    private static void checkFreeSpace(FileStore disk) throws IOException {
         long keptBytes = Math.min(FREE_BYTES_MIN, disk.getTotalSpace() / 4);
         if (disk.getUsableSpace() < keptBytes) {
             throw new IOException(

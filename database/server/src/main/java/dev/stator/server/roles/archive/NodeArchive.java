@@ -24,7 +24,7 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
     private final ArchiveAccess access;
     private final Consumer<ArchiveOrders> orders;
     private final Supplier<ArchiveReport> reports;
-    private final ArchivistRunner archivist;
+    private final ArchiverRunner archiver;
     private volatile List<ArchiveAssignment.Table> tables = List.of();
 
     /** The epoch of the last assignment of this tenure, or zero. */
@@ -36,13 +36,13 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
      */
     public NodeArchive(
             ArchiveAccess access,
-            ArchivistRunner archivist,
+            ArchiverRunner archiver,
             Consumer<ArchiveOrders> orders,
             Supplier<ArchiveReport> reports) {
         this.access = access;
         this.orders = orders;
         this.reports = reports;
-        this.archivist = archivist;
+        this.archiver = archiver;
     }
 
     @Override
@@ -62,7 +62,7 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
 
     @Override
     public List<String> locations() {
-        return access.places();
+        return access.locations();
     }
 
     @Override
@@ -89,18 +89,18 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
         }
         epoch = assignment.claim().epoch();
         tables = assignment.tables();
-        archivist.assign(assignment);
+        archiver.assign(assignment);
     }
 
     @Override
     public void stopArchiver() {
         epoch = 0;
-        archivist.dismiss();
+        archiver.unassign();
     }
 
     @Override
     public Optional<ArchiveStatus> status() {
-        return archivist.status();
+        return archiver.status();
     }
 
     /**
@@ -119,6 +119,6 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
 
     @Override
     public void close() {
-        archivist.close();
+        archiver.close();
     }
 }

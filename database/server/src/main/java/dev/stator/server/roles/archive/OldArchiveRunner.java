@@ -19,7 +19,7 @@ public final class OldArchiveRunner implements AutoCloseable {
             String node, ArchiveAccess access, long memoryBytes, Consumer<Throwable> onFailure) {
         archives =
                 new OldArchives(
-                        access.oldPlaces(),
+                        access.oldLocations(),
                         access.cluster().toString(),
                         memoryBytes,
                         () -> TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()),

@@ -11,50 +11,50 @@ import java.util.function.DoubleSupplier;
  * costs the processor time of its thread, so waiting for an object store causes no pause. The
  * stepping thread owns it.
  */
-public final class PacedStep implements StepThread.Step {
+public final class PacedStep implements StepThread.BlockingStep {
     /** During a pause the load is looked at so often. */
-    private static final long LOOK_MILLIS = 250;
+    private static final long LOAD_POLL_MILLIS = 250;
 
     /** Below this load the pauses would be shorter than a tenth of the steps. */
     private static final double LOAD_MIN = 0.1;
 
-    private final StepThread.Step step;
-    private final Pacer pace;
+    private final StepThread.BlockingStep step;
+    private final Pacer pacer;
     private final DoubleSupplier clientLoad;
-    private long elsewhereNanos;
+    private long externalCostNanos;
 
     /**
      * @param clientLoad how busy clients keep the node, from 0 to 1
      */
-    public PacedStep(StepThread.Step step, Pacer pace, DoubleSupplier clientLoad) {
+    public PacedStep(StepThread.BlockingStep step, Pacer pacer, DoubleSupplier clientLoad) {
         this.step = step;
-        this.pace = pace;
+        this.pacer = pacer;
         this.clientLoad = clientLoad;
     }
 
     /** Adds to the cost of the running step what it has other threads and nodes do. */
-    public void causes(long costNanos) {
-        elsewhereNanos += costNanos;
+    public void addCost(long costNanos) {
+        externalCostNanos += costNanos;
     }
 
     @Override
     public long run() throws IOException {
         double load = clientLoad.getAsDouble();
-        long pauseNanos = pace.pauseNanos(load, System.nanoTime());
+        long pauseNanos = pacer.pauseNanos(load, System.nanoTime());
         if (load < LOAD_MIN) {
             return step.run();
         }
         // A pause below a millisecond is added to the next one.
         long pauseMillis = TimeUnit.NANOSECONDS.toMillis(pauseNanos);
         if (pauseMillis > 0) {
-            return Math.min(pauseMillis, LOOK_MILLIS);
+            return Math.min(pauseMillis, LOAD_POLL_MILLIS);
         }
-        elsewhereNanos = 0;
+        externalCostNanos = 0;
         long beganNanos = processorNanos();
         try {
             return step.run();
         } finally {
-            pace.spent(processorNanos() - beganNanos + elsewhereNanos, System.nanoTime());
+            pacer.spent(processorNanos() - beganNanos + externalCostNanos, System.nanoTime());
         }
     }
 

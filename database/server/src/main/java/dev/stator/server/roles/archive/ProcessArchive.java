@@ -131,19 +131,20 @@ public final class ProcessArchive {
     }
 
     /** The default archive moves with its data directory, so it is always among them. */
-    private List<String> places(OldPlaces old) {
-        List<String> places =
+    private List<String> locations(OldLocations old) {
+        List<String> locations =
                 new ArrayList<>(settings.get(Setting.ARCHIVE).map(old::nameOf).stream().toList());
         if (embedded.orElse(null) instanceof DataLocation.Directory(Path path)) {
-            places.add(old.nameOf(new ArchiveLocation.Directory(path.resolve(DEFAULT_DIRECTORY))));
+            locations.add(
+                    old.nameOf(new ArchiveLocation.Directory(path.resolve(DEFAULT_DIRECTORY))));
         }
-        return places.isEmpty() ? List.of(location) : List.copyOf(places);
+        return locations.isEmpty() ? List.of(location) : List.copyOf(locations);
     }
 
     public ArchiveAccess accessOf(UUID cluster) {
 
-        OldPlaces old = new OldPlaces(settings, seal);
-        List<String> places = places(old);
+        OldLocations old = new OldLocations(settings, seal);
+        List<String> locations = locations(old);
         return new ArchiveAccess(
                 cluster,
                 location,
@@ -155,10 +156,10 @@ public final class ProcessArchive {
                 bytes(settings.get(Setting.ARCHIVE_SPOOL_MIB)),
                 sizeBytesMax,
                 name ->
-                        name.equals(places.getFirst())
+                        name.equals(locations.getFirst())
                                 ? new Location(name, store, seal)
                                 : old.open(name),
-                places,
+                locations,
                 probe);
     }
 

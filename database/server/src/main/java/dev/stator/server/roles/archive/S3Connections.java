@@ -28,7 +28,7 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionFactory;
 /** Opens connections with the certificate authorities and the proxy that the environment names. */
 final class S3Connections extends Authenticator implements UrlConnectionFactory {
     private static final int CONNECT_MILLIS_MAX = 5_000;
-    private static final int SILENCE_MILLIS_MAX = 20_000;
+    private static final int READ_TIMEOUT_MILLIS = 20_000;
 
     private final Map<String, String> environment;
     private final @Nullable SSLSocketFactory sockets;
@@ -68,7 +68,7 @@ final class S3Connections extends Authenticator implements UrlConnectionFactory 
                 encrypted.setSSLSocketFactory(sockets);
             }
             connection.setConnectTimeout(CONNECT_MILLIS_MAX);
-            connection.setReadTimeout(SILENCE_MILLIS_MAX);
+            connection.setReadTimeout(READ_TIMEOUT_MILLIS);
             return connection;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

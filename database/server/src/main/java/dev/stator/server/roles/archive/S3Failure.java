@@ -52,7 +52,7 @@ public final class S3Failure extends IOException {
         return code().equals("NoSuchKey");
     }
 
-    boolean isCutShort() {
+    boolean isTruncated() {
         return getCause() instanceof EOFException;
     }
 

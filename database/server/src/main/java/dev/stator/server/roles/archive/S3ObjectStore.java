@@ -7,7 +7,7 @@ import dev.stator.archive.objects.ObjectNames;
 import dev.stator.archive.objects.ObjectStore;
 import dev.stator.server.config.ArchiveLocation.Bucket;
 import dev.stator.server.config.S3Access;
-import dev.stator.server.roles.archive.S3Requests.Content;
+import dev.stator.server.roles.archive.S3Requests.ObjectContent;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.HttpURLConnection;
@@ -105,12 +105,12 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
         throw failure;
     }
 
-    private interface Read<T> {
+    private interface ObjectRead<T> {
         T run() throws IOException;
     }
 
     /** A command ends at a failed call. Callers confirm damage themselves, and silence is slow. */
-    private static <T> T retry(Read<T> read) throws IOException {
+    private static <T> T retry(ObjectRead<T> read) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return read.run();
@@ -138,9 +138,9 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
     private byte[] readOnce(String name) throws IOException {
         ObjectNames.check(name);
         try {
-            Content content = requests.get(keyOf(name), OBJECT_BYTES_MAX, _ -> {});
+            ObjectContent content = requests.get(keyOf(name), OBJECT_BYTES_MAX, _ -> {});
             long size = content.head().contentLength();
-            if ((!isUsual(content.head()) || !content.isOfSize(size) || size > OBJECT_BYTES_MAX)
+            if ((!looksLikeS3(content.head()) || !content.isOfSize(size) || size > OBJECT_BYTES_MAX)
                     && listedSize(name) != size) {
                 throw S3Requests.foreignAnswer("GetObject");
             }
@@ -156,12 +156,12 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
     private byte[] readOnce(String name, long offset, int length) throws IOException {
         ObjectNames.checkRange(name, offset, length);
         try {
-            Content content = getRange(name, offset, length);
+            ObjectContent content = getRange(name, offset, length);
             boolean isRange = content.isRange(offset, length);
-            if (isRange && isUsual(content.head())) {
+            if (isRange && looksLikeS3(content.head())) {
                 return content.bytes();
             }
-            if (content.isOfSize(sizeThatReaches(name, offset + length))) {
+            if (content.isOfSize(requireSizeAtLeast(name, offset + length))) {
                 if (isRange) {
                     return content.bytes();
                 }
@@ -172,25 +172,25 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
             throw S3Requests.foreignAnswer("GetObject");
         } catch (S3Failure e) {
             if (e.status() == RANGE_NOT_SATISFIABLE) {
-                var _ = sizeThatReaches(name, offset + length);
+                var _ = requireSizeAtLeast(name, offset + length);
             }
             throw e.isNoSuchKey() ? new MissingObjectException(name) : outage(e);
         }
     }
 
-    private Content getRange(String name, long offset, int length) throws S3Failure {
+    private ObjectContent getRange(String name, long offset, int length) throws S3Failure {
         String range = "bytes=" + offset + "-" + (offset + length - 1);
         return requests.get(keyOf(name), length, request -> request.range(range));
     }
 
     /** A web server's page may have an ETag too, and may come in ranges. */
-    private static boolean isUsual(GetObjectResponse head) {
+    private static boolean looksLikeS3(GetObjectResponse head) {
         return head.eTag() != null
                 && S3_TAG.matcher(head.eTag()).matches()
                 && (head.contentType() == null || head.contentType().endsWith("/octet-stream"));
     }
 
-    private long sizeThatReaches(String name, long end) throws IOException {
+    private long requireSizeAtLeast(String name, long end) throws IOException {
         long size = listedSize(name);
         if (size < end) {
             throw DamagedObjectException.endsBefore(name, end);
@@ -211,7 +211,7 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
     /** A list has no checksum, so it is read twice. Where the two differ, a third one holds. */
     @Override
     public List<Listed> list(String prefix, String after, int limit) throws IOException {
-        Read<List<Listed>> list = () -> listOnce(prefix, after, limit);
+        ObjectRead<List<Listed>> list = () -> listOnce(prefix, after, limit);
         List<Listed> first = retry(list);
         return first.equals(retry(list)) ? first : retry(list);
     }
@@ -315,7 +315,7 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
     private IOException outage(S3Failure cause) {
         String message = bucket + ": " + cause.getMessage();
         IOException outage;
-        if (cause.code().isEmpty() && !cause.isCutShort()) {
+        if (cause.code().isEmpty() && !cause.isTruncated()) {
             outage = new InterruptedIOException(message);
         } else if (cause.status() > 0 && cause.status() < HttpURLConnection.HTTP_INTERNAL_ERROR) {
             outage = new AccessDeniedException(bucket.toString(), null, cause.getMessage());

@@ -60,8 +60,8 @@ public final class S3Requests {
     private static final Comparator<String> KEY_ORDER =
             Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned);
 
-    private interface Call<T> {
-        T make(S3Client client) throws IOException;
+    private interface S3Call<T> {
+        T execute(S3Client client) throws IOException;
     }
 
     /**
@@ -70,7 +70,7 @@ public final class S3Requests {
      * @param bytes empty if there are more than were asked for
      */
     @SuppressWarnings("ArrayRecordComponent")
-    public record Content(GetObjectResponse head, byte[] bytes) {
+    public record ObjectContent(GetObjectResponse head, byte[] bytes) {
         /** Returns whether these are the bytes of the range. All of an object may come as 200. */
         public boolean isRange(long offset, int length) {
             String range = head.contentRange();
@@ -110,7 +110,7 @@ public final class S3Requests {
         return tag == null ? "" : tag.replace("W/", "").replace("\"", "");
     }
 
-    public void put(String key, byte[] bytes, Consumer<PutObjectRequest.Builder> more)
+    public void put(String key, byte[] bytes, Consumer<PutObjectRequest.Builder> customize)
             throws S3Failure {
         byte[] md5 = ExportLayout.md5(bytes).unsafeArray();
         PutObjectRequest request =
@@ -123,7 +123,7 @@ public final class S3Requests {
                                         bytes.length < EXPECT_BYTES_MIN
                                                 ? Map.of()
                                                 : Map.of("Expect", List.of("100-continue"))))
-                        .applyMutation(more)
+                        .applyMutation(customize)
                         .build();
         RequestBody body =
                 RequestBody.fromContentProvider(
@@ -142,10 +142,10 @@ public final class S3Requests {
     }
 
     /** The caller judges whether the content is that of its object. */
-    public Content get(String key, int bytesMax, Consumer<GetObjectRequest.Builder> more)
+    public ObjectContent get(String key, int bytesMax, Consumer<GetObjectRequest.Builder> customize)
             throws S3Failure {
         GetObjectRequest request =
-                GetObjectRequest.builder().bucket(bucket).key(key).applyMutation(more).build();
+                GetObjectRequest.builder().bucket(bucket).key(key).applyMutation(customize).build();
         return retry(
                 false,
                 s3 -> {
@@ -157,7 +157,7 @@ public final class S3Requests {
                         if (size == null) {
                             throw foreignAnswer("GetObject");
                         }
-                        return new Content(
+                        return new ObjectContent(
                                 body.response(),
                                 size > bytesMax ? new byte[0] : read(body, size.intValue()));
                     }
@@ -295,7 +295,7 @@ public final class S3Requests {
     }
 
     /** The SDK has retried errors once, and does not retry what fails in the body of an answer. */
-    private <T> T retry(boolean alsoErrors, Call<T> call) throws S3Failure {
+    private <T> T retry(boolean alsoErrors, S3Call<T> call) throws S3Failure {
         for (int attempt = 1; ; attempt++) {
             try {
                 return send(call);
@@ -310,10 +310,10 @@ public final class S3Requests {
     }
 
     /** The SDK has no one type for a wrong profile, a failing credential_process or bad XML. */
-    private <T> T send(Call<T> call) throws S3Failure {
+    private <T> T send(S3Call<T> call) throws S3Failure {
         try {
             S3Client client = server.client();
-            return StoreCalls.execute(() -> call.make(client));
+            return StoreCalls.execute(() -> call.execute(client));
         } catch (IOException | RuntimeException e) {
             throw new S3Failure(e);
         }

@@ -23,7 +23,7 @@ public final class StepThread implements AutoCloseable {
     private static final Duration STOP_WAIT_MAX = Duration.ofSeconds(2);
 
     /** A bounded piece of work. */
-    public interface Step {
+    public interface BlockingStep {
         /**
          * Returns the milliseconds until the next step is due; 0 for at once.
          *
@@ -32,7 +32,7 @@ public final class StepThread implements AutoCloseable {
         long run() throws IOException;
     }
 
-    private final Step step;
+    private final BlockingStep step;
     private final Consumer<Throwable> onFailure;
     private final Thread thread;
     private final Semaphore wakes = new Semaphore(0);
@@ -45,7 +45,7 @@ public final class StepThread implements AutoCloseable {
     /**
      * @param onFailure is told of anything but an {@link IOException}; the thread then ends
      */
-    public StepThread(String name, Step step, Consumer<Throwable> onFailure) {
+    public StepThread(String name, BlockingStep step, Consumer<Throwable> onFailure) {
         this.step = step;
         this.onFailure = onFailure;
         this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);

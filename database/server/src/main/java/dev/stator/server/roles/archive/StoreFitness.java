@@ -17,7 +17,7 @@ final class StoreFitness {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFitness.class);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     /** So many failed probes in a row are a finding too. */
     private static final int FAILURES_MAX = 4;
@@ -49,18 +49,18 @@ final class StoreFitness {
             List<String> faults = probe.faults(folder);
             failures = 0;
             hasPassed = faults.isEmpty();
-            note(String.join("; ", faults));
+            setFinding(String.join("; ", faults));
         } catch (IOException e) {
             if (++failures >= FAILURES_MAX && finding.isEmpty()) {
-                note(
+                setFinding(
                         "the check of conditional writes, start-after, ranges and deletes fails: "
                                 + e.getMessage());
             }
         }
-        dueNanos = nowNanos + (finding.isEmpty() ? RETRY_NANOS : REPEAT_NANOS);
+        dueNanos = nowNanos + (finding.isEmpty() ? RETRY_NANOS : RECHECK_NANOS);
     }
 
-    private void note(String detail) {
+    private void setFinding(String detail) {
         if (detail.isEmpty()) {
             finding = Optional.empty();
         } else if (finding.isEmpty() || !finding.get().detail().equals(detail)) {

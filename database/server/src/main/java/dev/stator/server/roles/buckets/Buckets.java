@@ -49,7 +49,7 @@ public final class Buckets {
                             Optional.of(
                                     new BucketStore.Directory(data.resolve(DEFAULT_DIRECTORY))));
             if (!(store.orElseThrow() instanceof BucketStore.Directory(Path path)
-                    && real(path).equals(real(data).resolve(DEFAULT_DIRECTORY)))) {
+                    && realPath(path).equals(realPath(data).resolve(DEFAULT_DIRECTORY)))) {
                 own.add(data);
             }
         }
@@ -84,20 +84,21 @@ public final class Buckets {
         Map<String, List<String>> accounts = settings.get(Setting.BUCKETS);
         S3Access access = S3Access.ofBuckets(settings);
         if (!access.equals(S3Access.NONE) && !(store.orElse(null) instanceof BucketStore.Server)) {
-            throw wrong(
+            throw wrongSetting(
                     "bucketProfile, bucketRegion and bucketAddressing need an S3 server as bucketStore");
         }
         switch (store.orElse(null)) {
             case null -> {
                 if (!accounts.isEmpty()) {
-                    throw wrong("the key buckets needs bucketStore (--bucket-store)");
+                    throw wrongSetting("the key buckets needs bucketStore (--bucket-store)");
                 }
                 return Optional.empty();
             }
             case BucketStore.Directory(Path path) -> {
                 for (Path other : own) {
-                    if (real(other).startsWith(real(path)) || real(path).startsWith(real(other))) {
-                        throw wrong(
+                    if (realPath(other).startsWith(realPath(path))
+                            || realPath(path).startsWith(realPath(other))) {
+                        throw wrongSetting(
                                 "the buckets in %s overlap with %s, which clients must not reach: give bucketStore (--bucket-store) a directory of its own"
                                         .formatted(path, other));
                     }
@@ -106,13 +107,13 @@ public final class Buckets {
             }
             case BucketStore.Server(Optional<URI> endpoint) -> {
                 if (accounts.isEmpty()) {
-                    throw wrong(
+                    throw wrongSetting(
                             "an S3 server as bucketStore needs the key buckets, which says who may use which");
                 }
                 if (settings.get(Setting.ARCHIVE).orElse(null)
                                 instanceof ArchiveLocation.Bucket bucket
                         && accounts.containsKey(bucket.name())) {
-                    throw wrong(
+                    throw wrongSetting(
                             "the bucket "
                                     + bucket.name()
                                     + " holds the archive, which clients must not reach: take it out of buckets");
@@ -135,7 +136,7 @@ public final class Buckets {
     }
 
     /** Resolves the symbolic links of a path as far as it exists. */
-    private static Path real(Path path) {
+    private static Path realPath(Path path) {
         Path absolute = path.toAbsolutePath();
         try {
             return absolute.toRealPath();
@@ -143,11 +144,11 @@ public final class Buckets {
             Path parent = absolute.getParent();
             return parent == null
                     ? absolute
-                    : real(parent).resolve(parent.relativize(absolute)).normalize();
+                    : realPath(parent).resolve(parent.relativize(absolute)).normalize();
         }
     }
 
-    private static StartException wrong(String reason) {
+    private static StartException wrongSetting(String reason) {
         return new StartException(new StartFailure.WrongSetting(reason));
     }
 

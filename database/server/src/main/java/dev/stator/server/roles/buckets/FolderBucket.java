@@ -53,8 +53,8 @@ final class FolderBucket implements Bucket {
     private final String name;
     private final DirectoryCalls calls;
 
-    private interface Work<T> {
-        T in(SecureDirectoryStream<Path> folder) throws IOException;
+    private interface FolderAction<T> {
+        T apply(SecureDirectoryStream<Path> folder) throws IOException;
     }
 
     FolderBucket(Path root, String name, DirectoryCalls calls) {
@@ -66,14 +66,19 @@ final class FolderBucket implements Bucket {
     @Override
     public List<Listed> list(String prefix, String after) throws IOException {
         BucketException.checkKey(prefix + "x");
-        String own = prefix.substring(0, prefix.lastIndexOf('/') + 1);
+        String folderKey = prefix.substring(0, prefix.lastIndexOf('/') + 1);
         List<Listed> found = new ArrayList<>();
         var _ =
                 inFolderOf(
                         prefix,
                         false,
                         folder -> {
-                            collect(folder, own, prefix.substring(own.length()), after, found);
+                            collect(
+                                    folder,
+                                    folderKey,
+                                    prefix.substring(folderKey.length()),
+                                    after,
+                                    found);
                             return found;
                         });
         return found;
@@ -82,31 +87,34 @@ final class FolderBucket implements Bucket {
     /**
      * Adds the objects below a folder, depth first.
      *
-     * @param own the folder's key: empty, or with a slash at its end
-     * @param start of the names that are taken
+     * @param folderKey the folder's key: empty, or with a slash at its end
+     * @param namePrefix of the names that are taken
      */
     private void collect(
             SecureDirectoryStream<Path> folder,
-            String own,
-            String start,
+            String folderKey,
+            String namePrefix,
             String after,
             List<Listed> found)
             throws IOException {
-        String first = after.startsWith(own) ? after.substring(own.length()).split("/", 2)[0] : "";
+        String first =
+                after.startsWith(folderKey)
+                        ? after.substring(folderKey.length()).split("/", 2)[0]
+                        : "";
         NavigableMap<String, Path> names = new TreeMap<>();
         for (Path entry : folder) {
             Path file = Objects.requireNonNull(entry.getFileName());
             String text = file.toString();
-            if (text.startsWith(start)
+            if (text.startsWith(namePrefix)
                     && text.compareTo(first) >= 0
                     && !text.startsWith(INCOMING)) {
                 names.put(text, file);
             }
-            if (names.size() > NAMES_MAX || own.length() > KEY_LENGTH_MAX) {
+            if (names.size() > NAMES_MAX || folderKey.length() > KEY_LENGTH_MAX) {
                 throw new BucketException(
                         ImportExportFailure.LIMIT_EXCEEDED,
                         "The folder '"
-                                + DisplayText.text(own)
+                                + DisplayText.text(folderKey)
                                 + "' is nested too deeply, or has more than "
                                 + NAMES_MAX
                                 + " entries");
@@ -116,7 +124,7 @@ final class FolderBucket implements Bucket {
             if (found.size() == LIST_MAX) {
                 return;
             }
-            String key = own + entry.getKey();
+            String key = folderKey + entry.getKey();
             BasicFileAttributes attributes =
                     attributesOf(folder, entry.getValue(), key).orElse(null);
             if (attributes != null && attributes.isDirectory()) {
@@ -236,13 +244,14 @@ final class FolderBucket implements Bucket {
     }
 
     /** Works in the folder that a key lies in. Returns nothing if there is no such folder. */
-    private <T> Optional<T> inFolderOf(String key, boolean creates, Work<T> work)
+    private <T> Optional<T> inFolderOf(String key, boolean creates, FolderAction<T> action)
             throws IOException {
         BucketException.checkKey(name);
-        return calls.execute(key, () -> fromRoot(key, creates, work));
+        return calls.execute(key, () -> fromRoot(key, creates, action));
     }
 
-    private <T> Optional<T> fromRoot(String key, boolean creates, Work<T> work) throws IOException {
+    private <T> Optional<T> fromRoot(String key, boolean creates, FolderAction<T> action)
+            throws IOException {
         List<String> parts = List.of((name + "/" + key).split("/", -1));
         if (!Files.isDirectory(root)) {
             throw noSuchBucket();
@@ -257,7 +266,7 @@ final class FolderBucket implements Bucket {
                     .isEmpty()) {
                 throw noSuchBucket();
             }
-            return descend(secure, parts.subList(0, parts.size() - 1), 0, creates, work);
+            return descend(secure, parts.subList(0, parts.size() - 1), 0, creates, action);
         } catch (AccessDeniedException _) {
             throw BucketException.denied(
                     "The server's process lacks a permission for '"
@@ -281,10 +290,10 @@ final class FolderBucket implements Bucket {
             List<String> parts,
             int depth,
             boolean creates,
-            Work<T> work)
+            FolderAction<T> action)
             throws IOException {
         if (depth == parts.size()) {
-            return Optional.of(work.in(folder));
+            return Optional.of(action.apply(folder));
         }
         String path = String.join("/", parts.subList(0, depth + 1));
         Path part = fileOf(path);
@@ -302,7 +311,7 @@ final class FolderBucket implements Bucket {
             return Optional.empty();
         }
         try (var below = folder.newDirectoryStream(part, LinkOption.NOFOLLOW_LINKS)) {
-            return descend(below, parts, depth + 1, creates, work);
+            return descend(below, parts, depth + 1, creates, action);
         }
     }
 

@@ -23,10 +23,10 @@ import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 /** A bucket of an S3 server, for one job. Only a lasting refusal by S3 itself ends the job. */
 public final class S3Bucket implements Bucket {
     /** The statuses below 500 that may pass. */
-    private static final Set<Integer> PASSING_STATUSES = Set.of(200, 302, 307, 408, 409, 429);
+    private static final Set<Integer> TRANSIENT_STATUSES = Set.of(200, 302, 307, 408, 409, 429);
 
     /** A status 400 whose body was dropped may be any of these. */
-    private static final Pattern PASSING_CODES =
+    private static final Pattern TRANSIENT_CODES =
             Pattern.compile(
                     ".*(Throttl|SlowDown|TooManyRequests|RequestLimitExceeded|ExpiredToken).*"
                             + "|TokenRefreshRequired|RequestTimeout|RequestTimeTooSkewed|RequestExpired"
@@ -86,13 +86,14 @@ public final class S3Bucket implements Bucket {
                 || String.valueOf(head.serverSideEncryptionAsString()).startsWith("aws:kms");
     }
 
-    private S3Requests.Content get(Listed object, long offset, int length) throws IOException {
+    private S3Requests.ObjectContent get(Listed object, long offset, int length)
+            throws IOException {
         if (DOTS.matcher(object.key()).find()) {
             BucketException.checkKey(object.key());
         }
         String version = object.version().isEmpty() ? null : object.version();
         String range = "bytes=" + offset + "-" + (offset + length - 1);
-        S3Requests.Content content;
+        S3Requests.ObjectContent content;
         try {
             content =
                     requests.get(
@@ -160,7 +161,7 @@ public final class S3Bucket implements Bucket {
             return new BucketException(
                     ImportExportFailure.NO_SUCH_BUCKET, "The specified bucket does not exist");
         }
-        if (!isLasting(cause)) {
+        if (!isPermanent(cause)) {
             return outage(cause);
         }
         return new BucketException(
@@ -174,11 +175,11 @@ public final class S3Bucket implements Bucket {
         return new IOException("bucket " + name + ": " + cause.getMessage(), cause);
     }
 
-    private static boolean isLasting(S3Failure failure) {
+    private static boolean isPermanent(S3Failure failure) {
         int status = failure.status();
         return !failure.code().isEmpty()
-                && !PASSING_CODES.matcher(failure.code()).matches()
-                && !PASSING_STATUSES.contains(status)
+                && !TRANSIENT_CODES.matcher(failure.code()).matches()
+                && !TRANSIENT_STATUSES.contains(status)
                 && (status < HttpURLConnection.HTTP_INTERNAL_ERROR
                         || status == HttpURLConnection.HTTP_NOT_IMPLEMENTED);
     }

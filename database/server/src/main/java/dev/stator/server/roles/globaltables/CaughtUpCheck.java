@@ -43,10 +43,10 @@ final class CaughtUpCheck {
     }
 
     /** Returns why the region has not caught up; empty if it has. */
-    synchronized CompletableFuture<Optional<String>> obstacle() {
+    synchronized CompletableFuture<Optional<String>> problem() {
         long nowNanos = nanoClock.getAsLong();
         if (last == null || (last.isDone() && nowNanos - expiresNanos >= 0)) {
-            Listing listing = new Listing(nowNanos);
+            ReplicationListing listing = new ReplicationListing(nowNanos);
             last = listing.result;
             owner.execute(() -> listing.read(Optional.empty()));
         }
@@ -58,12 +58,12 @@ final class CaughtUpCheck {
         expiresNanos = nowNanos + REUSE_NANOS + Math.min(nowNanos - beganNanos, 8 * REUSE_NANOS);
     }
 
-    private final class Listing {
+    private final class ReplicationListing {
         final CompletableFuture<Optional<String>> result = new CompletableFuture<>();
         private final long beganNanos;
         private boolean hasTables;
 
-        Listing(long beganNanos) {
+        ReplicationListing(long beganNanos) {
             this.beganNanos = beganNanos;
         }
 
@@ -71,32 +71,32 @@ final class CaughtUpCheck {
             requests.run(
                     SystemAccount.ID,
                     new OperatorRequest(Operation.LIST_REPLICATION, new ListReplication(after)),
-                    response -> take((Replication) ((OperatorResponse<?>) response).answer()),
+                    response -> onPage((Replication) ((OperatorResponse<?>) response).answer()),
                     _ -> end(Optional.of("the state of replication cannot be read")));
         }
 
-        private void take(Replication page) {
+        private void onPage(Replication page) {
             hasTables |=
                     !page.tables().isEmpty()
                             || page.removed().stream().anyMatch(it -> !it.removedHere());
-            Optional<String> obstacle =
+            Optional<String> problem =
                     page.ended().isEmpty() && page.lost().isEmpty()
                             ? page.tables().stream()
                                     .map(ReplicatedTable::peers)
-                                    .flatMap(peers -> peers.stream())
-                                    .filter(peer -> !isCaughtUp(peer))
+                                    .flatMap(remotes -> remotes.stream())
+                                    .filter(remote -> !isCaughtUp(remote))
                                     .findFirst()
-                                    .map(peer -> "it may lack writes of " + peer.region())
+                                    .map(remote -> "it may lack writes of " + remote.region())
                             : Optional.of(
                                     page.ended().isEmpty()
                                             ? "it has lost a replica"
                                             : "the replication of a table has ended");
-            if (obstacle.isEmpty() && page.lastTable().isPresent()) {
+            if (problem.isEmpty() && page.lastTable().isPresent()) {
                 read(page.lastTable());
             } else {
                 // A region that has come back empty has no global table.
                 end(
-                        obstacle.or(() ->
+                        problem.or(() ->
                                 hasTables
                                         ? Optional.empty()
                                         : Optional.of("it has no global table")));
@@ -104,15 +104,15 @@ final class CaughtUpCheck {
         }
 
         /** What was stored before this process began may be that of a copy. */
-        private boolean isCaughtUp(PeerRegion peer) {
-            return peer.lag().caughtUp()
-                    && peer.lag().stalenessMillis().orElse(0L)
+        private boolean isCaughtUp(PeerRegion remote) {
+            return remote.lag().caughtUp()
+                    && remote.lag().stalenessMillis().orElse(0L)
                             < TimeUnit.NANOSECONDS.toMillis(beganNanos - startedNanos);
         }
 
-        private void end(Optional<String> obstacle) {
+        private void end(Optional<String> problem) {
             expireAfter(beganNanos);
-            result.complete(obstacle);
+            result.complete(problem);
         }
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stops the calls to and from the regions whose link an operator has paused. Any thread may use it.
  *
- * <p>A call is judged by a read of the pauses that began at most {@link LinkPauses#TRUST_NANOS}
+ * <p>A call is judged by a read of the pauses that began at most {@link LinkPauses#CACHE_TTL_NANOS}
  * before the call. Under load the next read begins earlier, so no call waits for one.
  */
 final class LinkGate {
@@ -24,10 +24,10 @@ final class LinkGate {
     private final String region;
     private final LinkPauses pauses;
     private final Executor owner;
-    private @Nullable Reading last;
-    private @Nullable CompletableFuture<Reading> next;
+    private @Nullable PauseSnapshot last;
+    private @Nullable CompletableFuture<PauseSnapshot> next;
 
-    private record Reading(List<String> paused, long startedNanos) {}
+    private record PauseSnapshot(List<String> paused, long startedNanos) {}
 
     /**
      * @param owner the thread that may use the pauses
@@ -39,23 +39,24 @@ final class LinkGate {
     }
 
     /** Fails with an ApiException if the link is paused, or if that cannot be told. */
-    CompletableFuture<?> pass(String peer) {
-        return readSince(System.nanoTime() - LinkPauses.TRUST_NANOS)
-                .thenAccept(reading -> {
-                    if (reading.paused.contains(peer)) {
+    CompletableFuture<?> checkOpen(String remoteRegion) {
+        return readSince(System.nanoTime() - LinkPauses.CACHE_TTL_NANOS)
+                .thenAccept(snapshot -> {
+                    if (snapshot.paused.contains(remoteRegion)) {
                         throw new ApiException(
                                 new ApiError.ServiceUnavailable(
                                         "An operator of %s has paused its link to %s"
-                                                .formatted(region, peer)));
+                                                .formatted(region, remoteRegion)));
                     }
                 });
     }
 
-    private synchronized CompletableFuture<Reading> readSince(long sinceNanos) {
+    private synchronized CompletableFuture<PauseSnapshot> readSince(long sinceNanos) {
         long nowNanos = System.nanoTime();
-        CompletableFuture<Reading> running = next;
+        CompletableFuture<PauseSnapshot> running = next;
         if (running == null
-                && (last == null || nowNanos - last.startedNanos > LinkPauses.TRUST_NANOS / 2)) {
+                && (last == null
+                        || nowNanos - last.startedNanos > LinkPauses.CACHE_TTL_NANOS / 2)) {
             running = read(nowNanos);
         }
         return last != null && last.startedNanos - sinceNanos >= 0
@@ -63,18 +64,18 @@ final class LinkGate {
                 : Objects.requireNonNull(running).thenCompose(_ -> readSince(sinceNanos));
     }
 
-    private CompletableFuture<Reading> read(long nowNanos) {
-        CompletableFuture<Reading> result = new CompletableFuture<>();
+    private CompletableFuture<PauseSnapshot> read(long nowNanos) {
+        CompletableFuture<PauseSnapshot> result = new CompletableFuture<>();
         next = result;
         Consumer<List<String>> found =
                 paused -> {
-                    Reading reading = new Reading(paused, nowNanos);
-                    end(reading);
-                    result.complete(reading);
+                    PauseSnapshot snapshot = new PauseSnapshot(paused, nowNanos);
+                    finishRead(snapshot);
+                    result.complete(snapshot);
                 };
         Consumer<ApiError> failed =
                 error -> {
-                    end(null);
+                    finishRead(null);
                     result.completeExceptionally(
                             new ApiException(
                                     new ApiError.ServiceUnavailable(
@@ -85,15 +86,15 @@ final class LinkGate {
         return result;
     }
 
-    private synchronized void end(@Nullable Reading reading) {
+    private synchronized void finishRead(@Nullable PauseSnapshot snapshot) {
         next = null;
-        last = reading == null ? last : reading;
+        last = snapshot == null ? last : snapshot;
     }
 
     /** Returns whether the link was paused at a recent call. */
-    synchronized boolean isPaused(String peer) {
+    synchronized boolean isPaused(String remoteRegion) {
         return last != null
                 && System.nanoTime() - last.startedNanos < RECENT_NANOS
-                && last.paused.contains(peer);
+                && last.paused.contains(remoteRegion);
     }
 }

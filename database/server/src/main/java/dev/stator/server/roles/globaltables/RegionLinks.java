@@ -7,18 +7,18 @@ import dev.stator.protocol.alarms.Condition;
 import dev.stator.protocol.globaltables.RemoteAnswer;
 import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.router.consumertable.RequestPort;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.router.operations.globaltables.LinkPauses;
 import dev.stator.server.config.JavaProperty;
-import dev.stator.server.config.PeerEntry;
+import dev.stator.server.config.RemoteRegionEntry;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.config.memory.MemoryBudget;
-import dev.stator.server.endpoint.http.PeerAccess;
+import dev.stator.server.endpoint.http.RemoteAccess;
 import dev.stator.server.monitoring.metrics.Scrape;
 import dev.stator.server.network.outbound.ClientConnection;
 import dev.stator.server.roles.runtime.ConsumerLoop;
-import dev.stator.server.security.signature.PeerKey;
+import dev.stator.server.security.signature.LinkKey;
 import dev.stator.server.security.tls.CertificateFile;
 import io.netty.channel.EventLoop;
 import java.net.URI;
@@ -49,20 +49,20 @@ import org.slf4j.LoggerFactory;
  */
 public final class RegionLinks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RegionLinks.class);
-    private static final long START_WITHOUT_PEERS_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long START_WITHOUT_REMOTES_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** A stop waits so long for the cursors to be saved, which takes a quorum. */
     private static final long SAVING_SECONDS_MAX = 5;
 
     private final String region;
-    private final List<PeerEntry> peers;
+    private final List<RemoteRegionEntry> remotes;
     private final long memoryBytes;
     private final ConsumerLoop loop;
-    private final Site site;
+    private final SiteFingerprint site;
     private final LinkGate gate;
-    private final Duplicates duplicates;
+    private final DuplicateRegions duplicates;
     private final CaughtUpCheck caughtUp;
-    private final SequencedMap<String, PeerClient> clients = new LinkedHashMap<>();
+    private final SequencedMap<String, RemoteRegionClient> clients = new LinkedHashMap<>();
     private volatile @Nullable Replicator replicator;
     private volatile ReplicationReport report;
 
@@ -73,30 +73,30 @@ public final class RegionLinks implements AutoCloseable {
      */
     public RegionLinks(
             String region,
-            Site site,
-            List<PeerEntry> peers,
+            SiteFingerprint site,
+            List<RemoteRegionEntry> remotes,
             MemoryBudget memory,
             IntSupplier featureLevel,
             Function<EventLoop, Function<String, RequestPort>> router) {
         this.region = region;
-        this.peers = peers;
+        this.remotes = remotes;
         memoryBytes = memory.replicationBytes();
         loop = new ConsumerLoop("replicator", featureLevel, router);
         gate = new LinkGate(region, new LinkPauses(loop.requestsIn(region)), loop.timer());
         this.site = site;
-        duplicates = new Duplicates(region);
+        duplicates = new DuplicateRegions(region);
         caughtUp = new CaughtUpCheck(loop.requestsIn(region), loop.timer(), System::nanoTime);
         report = new ReplicationReport(region, List.of(), List.of(), 0);
-        for (PeerEntry peer : peers) {
-            PeerClient client =
-                    new PeerClient(
-                            new PeerKey(region, peer.region(), peer.secret()),
-                            () -> gate.pass(peer.region()),
-                            memoryBytes / 2 / peers.size());
-            Optional<SSLSocketFactory> trust = trustOf(peer);
-            peer.endpoints()
+        for (RemoteRegionEntry remote : remotes) {
+            RemoteRegionClient client =
+                    new RemoteRegionClient(
+                            new LinkKey(region, remote.region(), remote.secret()),
+                            () -> gate.checkOpen(remote.region()),
+                            memoryBytes / 2 / remotes.size());
+            Optional<SSLSocketFactory> trust = trustOf(remote);
+            remote.endpoints()
                     .forEach(url -> client.add(url, ClientConnection.Route.EXTERNAL, trust));
-            clients.put(peer.region(), client);
+            clients.put(remote.region(), client);
         }
     }
 
@@ -105,46 +105,46 @@ public final class RegionLinks implements AutoCloseable {
         settings.get(Setting.PEERS).forEach(RegionLinks::trustOf);
     }
 
-    private static Optional<SSLSocketFactory> trustOf(PeerEntry peer) {
-        return peer.authorityText()
-                .map(pem -> CertificateFile.parse(pem, peer.authority().orElseThrow()))
+    private static Optional<SSLSocketFactory> trustOf(RemoteRegionEntry remote) {
+        return remote.authorityText()
+                .map(pem -> CertificateFile.parse(pem, remote.authority().orElseThrow()))
                 .map(CertificateFile::trusting);
     }
 
     /** Lets the peers be called at the port of this process, where they all run. */
-    public void reachPeersAt(URI own) {
+    public void reachRemotesAt(URI own) {
         clients.values()
                 .forEach(client ->
                         client.add(own, ClientConnection.Route.OWN_NODE, Optional.empty()));
     }
 
     /** Returns what the peers may ask at the clients' port. */
-    public List<PeerAccess> accesses() {
-        return peers.stream()
-                .map(peer ->
-                        new PeerAccess(
-                                keysOfCallsFrom(peer),
-                                peer::allows,
-                                () -> gate.pass(peer.region()),
-                                caughtUp::obstacle))
+    public List<RemoteAccess> accesses() {
+        return remotes.stream()
+                .map(remote ->
+                        new RemoteAccess(
+                                keysOfCallsFrom(remote),
+                                remote::allows,
+                                () -> gate.checkOpen(remote.region()),
+                                caughtUp::problem))
                 .toList();
     }
 
-    private List<PeerKey> keysOfCallsFrom(PeerEntry peer) {
-        return peer.acceptedSecrets().stream()
-                .map(secret -> new PeerKey(peer.region(), region, secret))
+    private List<LinkKey> keysOfCallsFrom(RemoteRegionEntry remote) {
+        return remote.acceptedSecrets().stream()
+                .map(secret -> new LinkKey(remote.region(), region, secret))
                 .toList();
     }
 
     /** Returns the peers for one owner thread, which gets the answers. */
-    public Peers peersFor(Executor owner) {
-        return peers.isEmpty() ? Peers.NONE : new OwnedPeers(owner);
+    public RemoteRegions remoteRegionsFor(Executor owner) {
+        return remotes.isEmpty() ? RemoteRegions.NONE : new OwnedRemoteRegions(owner);
     }
 
-    private final class OwnedPeers implements Peers {
+    private final class OwnedRemoteRegions implements RemoteRegions {
         private final Executor owner;
 
-        OwnedPeers(Executor owner) {
+        OwnedRemoteRegions(Executor owner) {
             this.owner = owner;
         }
 
@@ -155,24 +155,28 @@ public final class RegionLinks implements AutoCloseable {
 
         @Override
         public void noteDuplicate(String name) {
-            duplicates.note(name, System.nanoTime());
+            duplicates.record(name, System.nanoTime());
         }
 
         @Override
         public List<String> regionsOf(String accountId) {
-            return peers.stream()
-                    .filter(peer -> accountId.equals(SystemAccount.ID) || peer.allows(accountId))
-                    .map(PeerEntry::region)
+            return remotes.stream()
+                    .filter(remote ->
+                            accountId.equals(SystemAccount.ID) || remote.allows(accountId))
+                    .map(RemoteRegionEntry::region)
                     .toList();
         }
 
         @Override
         public <R extends RemoteAnswer> void call(
-                String peer, RemoteCall<R> call, Consumer<R> answered, Consumer<ApiError> failed) {
+                String remote,
+                RemoteCall<R> call,
+                Consumer<R> answered,
+                Consumer<ApiError> failed) {
             Consumer<ApiError> failedLater = error -> owner.execute(() -> failed.accept(error));
-            PeerClient client = clients.get(peer);
-            if (client == null || !regionsOf(call.target().accountId()).contains(peer)) {
-                Peers.NONE.call(peer, call, answered, failedLater);
+            RemoteRegionClient client = clients.get(remote);
+            if (client == null || !regionsOf(call.target().accountId()).contains(remote)) {
+                RemoteRegions.NONE.call(remote, call, answered, failedLater);
             } else {
                 client.call(
                         call, answer -> owner.execute(() -> answered.accept(answer)), failedLater);
@@ -182,20 +186,20 @@ public final class RegionLinks implements AutoCloseable {
 
     public void start() {
         loop.after(
-                peers.isEmpty() ? START_WITHOUT_PEERS_NANOS : 0,
+                remotes.isEmpty() ? START_WITHOUT_REMOTES_NANOS : 0,
                 () -> {
-                    Replicator made =
+                    Replicator created =
                             new Replicator(
                                     loop,
                                     loop.requestsIn(region),
-                                    peersFor(loop),
+                                    remoteRegionsFor(loop),
                                     UUID.randomUUID().toString(),
                                     memoryBytes / 2,
                                     new Replicator.Timing(
                                             JavaProperty.ROUND_MILLIS.number(),
                                             JavaProperty.KEEP_VERSIONS_MILLIS.number()));
-                    replicator = made;
-                    made.start();
+                    replicator = created;
+                    created.start();
                 });
     }
 
@@ -230,11 +234,11 @@ public final class RegionLinks implements AutoCloseable {
 
     private List<ReplicationReport.LinkState> links() {
         List<ReplicationReport.LinkState> all = new ArrayList<>();
-        clients.forEach((peer, client) ->
+        clients.forEach((remote, client) ->
                 all.add(
                         new ReplicationReport.LinkState(
-                                peer,
-                                gate.isPaused(peer),
+                                remote,
+                                gate.isPaused(remote),
                                 client.problem(),
                                 client.failures(),
                                 client.heldBytes(),
@@ -246,7 +250,7 @@ public final class RegionLinks implements AutoCloseable {
      * Saves the cursors and gives up the leases, so that another process continues at once. Call it
      * once, while the routers still work.
      */
-    public void handOver() {
+    public void releaseLeases() {
         Replicator running = replicator;
         if (running == null) {
             return;
@@ -267,6 +271,6 @@ public final class RegionLinks implements AutoCloseable {
     @Override
     public void close() {
         loop.close(() -> {});
-        clients.values().forEach(PeerClient::close);
+        clients.values().forEach(RemoteRegionClient::close);
     }
 }

@@ -27,12 +27,12 @@ record ReplicationReport(
     private static final double MILLIS_PER_SECOND = 1e3;
 
     /** An older failure is the last word of a process that has stopped calling. */
-    private static final long PROBLEM_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long PROBLEM_AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     record LinkState(
-            String peer,
+            String remoteRegion,
             boolean isPaused,
-            Optional<PeerClient.Problem> problem,
+            Optional<RemoteRegionClient.LinkProblem> problem,
             long failures,
             long heldBytes,
             OptionalLong clockOffsetMillis) {}
@@ -43,13 +43,13 @@ record ReplicationReport(
                 Metric.REPLICATION_MEMORY_BYTES,
                 heldBytes + links.stream().mapToLong(LinkState::heldBytes).sum());
         for (LinkState link : links) {
-            all.add(Metric.LINK_PAUSED, link.isPaused, link.peer);
-            all.add(Metric.LINK_FAILURES, link.failures, link.peer);
+            all.add(Metric.LINK_PAUSED, link.isPaused, link.remoteRegion);
+            all.add(Metric.LINK_FAILURES, link.failures, link.remoteRegion);
             link.clockOffsetMillis.ifPresent(millis ->
                     all.add(
                             Metric.LINK_CLOCK_OFFSET_SECONDS,
                             millis / MILLIS_PER_SECOND,
-                            link.peer));
+                            link.remoteRegion));
         }
         tables.stream()
                 .sorted(Comparator.comparingLong(ReplicationReport::delayMillisOf).reversed())
@@ -91,15 +91,17 @@ record ReplicationReport(
         Map<String, List<Condition.Key>> covers = new HashMap<>();
         for (LinkState link : links) {
             clockOf(link).ifPresent(all::add);
-            Optional<PeerClient.Problem> problem =
-                    link.problem.filter(it -> System.nanoTime() - it.atNanos() < PROBLEM_NANOS);
+            Optional<RemoteRegionClient.LinkProblem> problem =
+                    link.problem.filter(
+                            it -> System.nanoTime() - it.atNanos() < PROBLEM_AGE_NANOS_MAX);
             if (link.isPaused) {
                 all.add(ofLink(AlarmKind.REPLICATION_PAUSED, link, "an operator has paused it"));
-                paused.add(link.peer);
+                paused.add(link.remoteRegion);
             } else if (problem.isPresent()
-                    && tables.stream().anyMatch(it -> it.remoteRegion().equals(link.peer))) {
+                    && tables.stream()
+                            .anyMatch(it -> it.remoteRegion().equals(link.remoteRegion))) {
                 all.add(ofLink(AlarmKind.REGION_UNREACHABLE, link, problem.get().cause()));
-                covers.put(link.peer, List.of(all.getLast().key()));
+                covers.put(link.remoteRegion, List.of(all.getLast().key()));
             }
         }
         for (ReplicationStatus status : tables) {
@@ -163,11 +165,11 @@ record ReplicationReport(
         return Optional.of(
                 new Condition(
                         AlarmKind.REGION_CLOCKS_DIFFER,
-                        "region " + link.peer,
+                        "region " + link.remoteRegion,
                         String.format(
                                 Locale.ROOT,
                                 "the clock of %s is %.1f s %s that of %s",
-                                link.peer,
+                                link.remoteRegion,
                                 Math.abs(offsetMillis) / MILLIS_PER_SECOND,
                                 offsetMillis > 0 ? "ahead of" : "behind",
                                 region)));
@@ -189,8 +191,8 @@ record ReplicationReport(
     private Condition ofLink(AlarmKind kind, LinkState link, String fact) {
         return new Condition(
                 kind,
-                "region " + link.peer,
-                "the link from %s to %s is down: %s".formatted(region, link.peer, fact));
+                "region " + link.remoteRegion,
+                "the link from %s to %s is down: %s".formatted(region, link.remoteRegion, fact));
     }
 
     private Condition ofTable(AlarmKind kind, ReplicationStatus status, String fact) {

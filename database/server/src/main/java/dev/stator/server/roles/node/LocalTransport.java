@@ -36,7 +36,7 @@ public final class LocalTransport implements Transport {
     /** Removes a stopped node, and tells the routers that it will not answer. */
     public void remove(NodeId node) {
         nodes.remove(node);
-        routers.ifPresent(asking -> asking.disconnected(node));
+        routers.ifPresent(receiver -> receiver.disconnected(node));
     }
 
     /**
@@ -63,7 +63,7 @@ public final class LocalTransport implements Transport {
                 sender.stopped(envelope.to().node());
             }
         } else {
-            routers.ifPresent(asking -> asking.undelivered(envelope));
+            routers.ifPresent(receiver -> receiver.undelivered(envelope));
         }
     }
 }

@@ -20,9 +20,9 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.server.network.transport.Transport;
 import dev.stator.server.roles.archive.ArchiveAccess;
-import dev.stator.server.roles.archive.ArchivistRunner;
+import dev.stator.server.roles.archive.ArchiverRunner;
 import dev.stator.server.roles.archive.NodeArchive;
-import dev.stator.server.roles.runtime.ClusterNews;
+import dev.stator.server.roles.runtime.ClusterContext;
 import dev.stator.server.roles.runtime.ControlRunner;
 import dev.stator.server.roles.runtime.EventLoop;
 import dev.stator.server.roles.runtime.FileScrub;
@@ -32,11 +32,11 @@ import dev.stator.server.roles.runtime.LoopHost;
 import dev.stator.server.roles.runtime.NodePlan;
 import dev.stator.server.roles.runtime.NodeScrub;
 import dev.stator.server.roles.runtime.NodeSpool;
-import dev.stator.server.roles.runtime.NodeWitness;
 import dev.stator.server.roles.runtime.OwnReplicas;
 import dev.stator.server.roles.runtime.ProcessMeter;
 import dev.stator.server.roles.runtime.RecordLog;
 import dev.stator.server.roles.runtime.ReplicaWalk;
+import dev.stator.server.roles.runtime.ScrubArchiveRunner;
 import dev.stator.server.roles.runtime.ShardNode;
 import dev.stator.server.roles.runtime.ShardRunner;
 import dev.stator.server.roles.runtime.StoreLoop;
@@ -86,7 +86,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
     private static final long STOP_MILLIS_MAX = 2_000;
 
     /** How long a node that is about to stop waits for others to lead. */
-    private static final long HAND_OVER_MILLIS_MAX = 5_000;
+    private static final long TRANSFER_MILLIS_MAX = 5_000;
 
     /** How long a close waits for a failed node, which flushes its store meanwhile. */
     private static final long FAILED_STOP_MILLIS_MAX = 30_000;
@@ -103,7 +103,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
 
     private final List<ShardRunner> shards = new ArrayList<>();
     private final ControlRunner control;
-    private final NodeStorage.Stores stores;
+    private final NodeStorage.RecoveryStores stores;
     private final NodeStorage storage;
     private final StatusQuery statusQuery;
     private final NodeScrub scrub;
@@ -138,7 +138,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
                         plan.scrub().sharedBy(plan.shards()),
                         files.evidence(),
                         this::nameOf,
-                        NodeWitness.of(plan));
+                        ScrubArchiveRunner.of(plan));
         this.spool = plan.archive().filter(_ -> files.hostReplicas()).map(_ -> openSpool());
         this.archive = plan.archive().map(this::openArchive);
         List<EventLoop> loops = new ArrayList<>();
@@ -151,13 +151,13 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
                 .ifPresent(last ->
                         shards.forEach(shard -> shard.logged().logsLostUpTo(new GroupId(last))));
         boolean hasReplacedDisk = files.lastGroupLost().isPresent();
-        this.stores = NodeStorage.Stores.open(plan, files, spool, LOG);
+        this.stores = NodeStorage.RecoveryStores.open(plan, files, spool, LOG);
         this.storage = new NodeStorage(plan, files, stores, shards, this::fail, LOG);
         this.fileScrub =
                 new FileScrub(
                         plan.name(),
                         plan.scrub(),
-                        new FileScrub.Subject(
+                        new FileScrub.ScrubbedFiles(
                                 files.disk(),
                                 NodeFiles.identityFiles(),
                                 stores.changes(),
@@ -178,29 +178,29 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
         return new NodeSpool(
                 plan,
                 files.spoolDirectory(plan.memory()),
-                files.runs().name(),
+                files.incarnations().name(),
                 files::featureLevel,
                 shards);
     }
 
     private NodeArchive openArchive(ArchiveAccess access) {
-        NodeWitness witness = scrub.witness().orElseThrow();
+        ScrubArchiveRunner archiveReader = scrub.archiveReader().orElseThrow();
         return new NodeArchive(
                 access,
-                new ArchivistRunner(
+                new ArchiverRunner(
                         plan.name(),
                         access,
-                        plan.memory().archivistBytes(),
+                        plan.memory().archiverBytes(),
                         () -> ShardRunner.clientLoad(shards),
-                        plan.news()::agreedMillis),
+                        plan.clusterContext()::agreedMillis),
                 orders -> {
-                    spool.ifPresent(own -> own.obey(orders));
-                    witness.obey(orders);
+                    spool.ifPresent(own -> own.apply(orders));
+                    archiveReader.apply(orders);
                 },
                 () ->
                         spool.map(NodeSpool::report)
                                 .orElse(ArchiveReport.NONE)
-                                .with(witness.doubts()));
+                                .with(archiveReader.scrubRequests()));
     }
 
     /** Returns the node's part in the archive. Any thread may ask it for its report and status. */
@@ -213,7 +213,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
                 plan.self(),
                 plan.nodeIds(),
                 index,
-                files.runs().incarnation(),
+                files.incarnations().incarnation(),
                 plan.timing(),
                 plan.memory().replicationLimits(plan.shards()),
                 plan.memory().itemCacheBytes() / plan.shards(),
@@ -291,8 +291,8 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
 
     /** Asks each shard how many of its replicas have no leader. */
     public Stream<ReplicaWalk<Boolean>> leaderless(
-            Predicate<NodeId> isSilent, Predicate<NodeId> isRelayed) {
-        return shards.stream().map(shard -> shard.leaderless(isSilent, isRelayed));
+            Predicate<NodeId> isUnresponsive, Predicate<NodeId> isRelayed) {
+        return shards.stream().map(shard -> shard.leaderless(isUnresponsive, isRelayed));
     }
 
     /** Returns the node's status, or empty if the node has stopped or does not answer in time. */
@@ -317,7 +317,8 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
     /** Delivers a message from another process, which took {@code wireBytes} on the connection. */
     public void deliver(Envelope envelope, int wireBytes) {
         Address to = envelope.to();
-        if (!Recipients.isFor(envelope.message(), to.role()) || bringsReplica(envelope.message())) {
+        if (!Recipients.isFor(envelope.message(), to.role())
+                || createsForbiddenReplica(envelope.message())) {
             LOG.warn(
                     "{} drops a message from {} that {} does not take: {}",
                     plan.name(),
@@ -336,16 +337,16 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
     }
 
     /** Returns whether the message would create a replica on a node that cannot keep its votes. */
-    private boolean bringsReplica(Message message) {
+    private boolean createsForbiddenReplica(Message message) {
         return !files.hostReplicas()
                 && (message instanceof Message.HostReplica
                         || message instanceof MembershipMessage.JoinGroup);
     }
 
     /** Passes a new list of nodes to the roles. Any thread may call it. */
-    public void know(NodeList nodes) {
-        shards.forEach(shard -> shard.know(nodes.nodes()));
-        control.know(nodes);
+    public void setNodes(NodeList nodes) {
+        shards.forEach(shard -> shard.setNodes(nodes.nodes()));
+        control.setNodes(nodes);
     }
 
     /** Tells auto-admin that another node of this process has stopped. */
@@ -388,8 +389,8 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
     }
 
     /** Returns the latest known run of another node. */
-    public Optional<IncarnationHistory> lastRunOf(NodeId peer) {
-        return files.peerRuns().latest(new UUID(peer.high(), peer.low()));
+    public Optional<IncarnationHistory> lastIncarnationOf(NodeId peer) {
+        return files.peerIncarnations().latest(new UUID(peer.high(), peer.low()));
     }
 
     /**
@@ -399,11 +400,12 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
      * @throws IOException if the runs could not be recorded, which says nothing about the other
      *     node
      */
-    public boolean admit(NodeId peer, IncarnationHistory runs) throws IOException {
+    public boolean admit(NodeId peer, IncarnationHistory incarnations) throws IOException {
         try {
-            return files.peerRuns().admit(Map.of(new UUID(peer.high(), peer.low()), runs));
+            return files.peerIncarnations()
+                    .admit(Map.of(new UUID(peer.high(), peer.low()), incarnations));
         } catch (IOException e) {
-            if (!files.room().isLackedBy(e)) {
+            if (!files.diskFullRetry().isDiskFull(e)) {
                 fail(e);
             }
             throw e;
@@ -411,9 +413,9 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
     }
 
     /** Stops this node for good, because its directory is an older copy and may lack votes. */
-    public void forgetful(String reason) {
+    public void onStaleCopy(String reason) {
         try {
-            files.markForgetful(reason);
+            files.markStaleCopy(reason);
         } catch (IOException e) {
             LOG.error("{}: {}", plan.name(), e.toString());
         }
@@ -536,8 +538,8 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
     }
 
     @Override
-    public ClusterNews news() {
-        return plan.news();
+    public ClusterContext clusterContext() {
+        return plan.clusterContext();
     }
 
     @Override
@@ -547,7 +549,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
 
     @Override
     public boolean diskIsExhausted() {
-        return freeSpace.isPresent() && !freeSpace.get().hasRoomToFlush();
+        return freeSpace.isPresent() && !freeSpace.get().hasSpaceToFlush();
     }
 
     @Override
@@ -567,11 +569,11 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
      * Hands the leaderships over to other nodes. Call it before the close if other nodes keep
      * running.
      */
-    public void handOver() {
-        CountDownLatch handedOver = new CountDownLatch(shards.size());
-        shards.forEach(shard -> shard.handOver(handedOver::countDown));
+    public void transferLeaderships() {
+        CountDownLatch transferred = new CountDownLatch(shards.size());
+        shards.forEach(shard -> shard.transferLeaderships(transferred::countDown));
         if (started && !ended.get()) {
-            isDone(handedOver, HAND_OVER_MILLIS_MAX);
+            isDone(transferred, TRANSFER_MILLIS_MAX);
         }
     }
 
@@ -609,20 +611,20 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
 
     private void closeParts() {
         try (files) {
-            closeUsers();
+            closeFileUsers();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** Stops all parts that use the files. */
-    private void closeUsers() {
-        storage.stopWaitingForRoom();
+    private void closeFileUsers() {
+        storage.stopWaitingForSpace();
         shards.forEach(ShardRunner::close);
         control.close();
         archive.ifPresent(NodeArchive::close);
         fileScrub.close();
-        scrub.witness().ifPresent(NodeWitness::close);
+        scrub.archiveReader().ifPresent(ScrubArchiveRunner::close);
         storage.close();
         spool.ifPresent(NodeSpool::close);
     }

@@ -15,13 +15,13 @@ import java.util.stream.Collectors;
 public record NodeStatus(
         String name,
         List<ReplicaStatus> replicas,
-        long memDsQuestions,
+        long memDsLookups,
         ChangeLogStatus changes,
         long backlogBytes,
         long snapshotBytes,
-        Membership member) {
+        MemberStatus member) {
     /** The state of the node as a whole, apart from its replicas. */
-    public record Membership(
+    public record MemberStatus(
             NodeId id, NodeUsage usage, GroupChanges changes, boolean hasReplacedDisk) {}
 
     public Set<GroupId> groups() {

@@ -1,14 +1,14 @@
 package dev.stator.server.roles.node;
 
 import dev.stator.protocol.store.StorePosition;
+import dev.stator.server.roles.runtime.DiscardingLog;
+import dev.stator.server.roles.runtime.DiskSpaceMonitor;
 import dev.stator.server.roles.runtime.NodePlan;
 import dev.stator.server.roles.runtime.NodeSpool;
 import dev.stator.server.roles.runtime.RecordLog;
 import dev.stator.server.roles.runtime.ShardRunner;
-import dev.stator.server.roles.runtime.SpaceKeeper;
 import dev.stator.server.roles.runtime.StoreLoop;
 import dev.stator.server.roles.runtime.StoreReaders;
-import dev.stator.server.roles.runtime.UnkeptLog;
 import dev.stator.server.roles.runtime.WalLoop;
 import dev.stator.server.startup.directory.NodeFiles;
 import dev.stator.storageengine.changelog.Backlog;
@@ -52,7 +52,7 @@ final class NodeStorage {
     private final PartitionStore store;
     private final ChangeLog changes;
     private final Backlog backlog;
-    private final Optional<SpaceKeeper> spaceKeeper;
+    private final Optional<DiskSpaceMonitor> diskSpaceMonitor;
     private final StorageEvents events;
     private final RecordLog log;
     private final StoreLoop storeLoop;
@@ -60,17 +60,18 @@ final class NodeStorage {
     private final ExecutorService copiers;
 
     /** The files that are opened first, because recovering shards use them. */
-    record Stores(PartitionStore store, ChangeLog changes, Optional<NodeSpool> spool) {
-        static Stores open(NodePlan plan, NodeFiles files, Optional<NodeSpool> spool, Logger logger)
+    record RecoveryStores(PartitionStore store, ChangeLog changes, Optional<NodeSpool> spool) {
+        static RecoveryStores open(
+                NodePlan plan, NodeFiles files, Optional<NodeSpool> spool, Logger logger)
                 throws IOException {
             PartitionStore store = files.openStore(plan.memory());
             ChangeLog changes =
-                    orClose(
+                    openOrClose(
                             () ->
                                     files.openChanges(
                                             loss -> logger.error("{}: {}", plan.name(), loss)),
                             store::close);
-            return new Stores(store, changes, spool);
+            return new RecoveryStores(store, changes, spool);
         }
     }
 
@@ -82,7 +83,7 @@ final class NodeStorage {
     NodeStorage(
             NodePlan plan,
             NodeFiles files,
-            Stores stores,
+            RecoveryStores stores,
             List<ShardRunner> shards,
             Consumer<Throwable> onFailure,
             Logger logger)
@@ -96,10 +97,10 @@ final class NodeStorage {
         this.events = new StorageEvents(shards, files.freeSpace(), stores.spool());
         this.store = stores.store();
         this.changes = stores.changes();
-        this.log = orClose(this::openLog, changes::close, store::close);
-        orClose(this::completeFiles, changes::close, store::close, log);
+        this.log = openOrClose(this::openLog, changes::close, store::close);
+        openOrClose(this::completeFiles, changes::close, store::close, log);
         this.backlog =
-                orClose(
+                openOrClose(
                         () ->
                                 files.openBacklog(
                                         changes, loss -> logger.warn("{}: {}", plan.name(), loss)),
@@ -109,11 +110,11 @@ final class NodeStorage {
         this.storeLoop =
                 new StoreLoop(
                         plan.name() + "-store",
-                        new StoreLoop.Stores(store, changes, backlog, files.room()),
-                        StoreLoop.Bounds.of(plan.memory()),
+                        new StoreLoop.Stores(store, changes, backlog, files.diskFullRetry()),
+                        StoreLoop.StoreBounds.of(plan.memory()),
                         events,
                         onFailure);
-        this.spaceKeeper = files.spaceKeeper(store, log, plan.memory());
+        this.diskSpaceMonitor = files.diskSpaceMonitor(store, log, plan.memory());
         this.readers =
                 new StoreReaders(
                         plan.name(),
@@ -127,9 +128,9 @@ final class NodeStorage {
 
     private RecordLog openLog() throws IOException {
         if (files.areInMemory()) {
-            return new UnkeptLog(plan.shards(), events);
+            return new DiscardingLog(plan.shards(), events);
         }
-        tellEndsOfFiles();
+        reportStoredPositions();
         SharedWal opened;
         try {
             opened = files.openWal(plan.memory(), replay);
@@ -140,7 +141,7 @@ final class NodeStorage {
         return new WalLoop(plan.name() + "-wal", opened, plan.shards(), events, onFailure);
     }
 
-    private interface Opening<T> {
+    private interface PartOpener<T> {
         T open() throws IOException;
     }
 
@@ -148,9 +149,9 @@ final class NodeStorage {
      * Opens a part. On failure it closes the parts that are open already, so that the start can be
      * retried.
      */
-    private static <T> T orClose(Opening<T> opening, Closeable... others) throws IOException {
+    private static <T> T openOrClose(PartOpener<T> opener, Closeable... others) throws IOException {
         try {
-            return opening.open();
+            return opener.open();
         } catch (IOException | RuntimeException e) {
             for (Closeable other : others) {
                 try {
@@ -163,7 +164,7 @@ final class NodeStorage {
         }
     }
 
-    private void tellEndsOfFiles() {
+    private void reportStoredPositions() {
         Map<Long, StorePosition> positions = store.appliedPositions();
         Map<Long, Long> keptLsns = changes.lastLsns();
         shards.forEach(shard -> shard.logged().filesEndAt(positions, keptLsns));
@@ -179,7 +180,7 @@ final class NodeStorage {
             Map<Long, StorePosition> positions = store.appliedPositions();
             shards.forEach(shard -> shard.logged().markLostChanges(positions));
             changes.salvageIncomplete();
-            tellEndsOfFiles();
+            reportStoredPositions();
         }
         return changes;
     }
@@ -195,10 +196,10 @@ final class NodeStorage {
     }
 
     void start() {
-        files.room().setWaiting(true);
+        files.diskFullRetry().setWaiting(true);
         log.start();
         storeLoop.start();
-        spaceKeeper.ifPresent(keeper -> keeper.start(plan.name() + "-space"));
+        diskSpaceMonitor.ifPresent(monitor -> monitor.start(plan.name() + "-space"));
     }
 
     /** Returns the highest group id in the WAL at the time when it was opened. */
@@ -231,9 +232,9 @@ final class NodeStorage {
     }
 
     /** Lets writes fail that wait on a full disk, so that their threads can stop. */
-    void stopWaitingForRoom() {
-        files.room().setWaiting(false);
-        spaceKeeper.ifPresent(SpaceKeeper::close);
+    void stopWaitingForSpace() {
+        files.diskFullRetry().setWaiting(false);
+        diskSpaceMonitor.ifPresent(DiskSpaceMonitor::close);
     }
 
     /** Stops the threads and closes the files. The shards must be closed already. */

@@ -10,13 +10,13 @@ import dev.stator.server.config.Setting;
 /** Chooses the number of shards of each node. {@code -Dstator.shards} overrides the choice. */
 public final class ShardCount {
     /** A shard needs one thread in each of three nodes, and as many for HTTP, logs and stores. */
-    private static final int PROCESSORS_OF_EMBEDDED_SHARD = 6;
+    private static final int PROCESSORS_PER_EMBEDDED_SHARD = 6;
 
     /**
      * A shard needs its own thread, and three for HTTP, the connections between nodes, log and
      * store.
      */
-    private static final int PROCESSORS_OF_SHARD = 4;
+    private static final int PROCESSORS_PER_SHARD = 4;
 
     private ShardCount() {}
 
@@ -29,26 +29,26 @@ public final class ShardCount {
         if (config.settings().get(Setting.FEATURE_LEVEL) < FeatureLevel.SHARDS_CHOSEN) {
             return 1;
         }
-        return orElse(
+        return configuredOr(
                 config.self().roles().hostReplicas()
-                        ? fitting(processors / PROCESSORS_OF_SHARD)
+                        ? fitting(processors / PROCESSORS_PER_SHARD)
                         : GroupId.SHARDS_MAX);
     }
 
     /** Returns the cluster's number of shards, which all nodes share whatever their machines. */
-    public static int ofNode(InitialCluster genesis) {
-        return orElse(genesis.shards());
+    public static int ofNode(InitialCluster initialCluster) {
+        return configuredOr(initialCluster.shards());
     }
 
     public static int ofEmbedded(int processors) {
-        return orElse(fitting(processors / PROCESSORS_OF_EMBEDDED_SHARD));
+        return configuredOr(fitting(processors / PROCESSORS_PER_EMBEDDED_SHARD));
     }
 
     private static int fitting(int threads) {
         return Integer.highestOneBit(Math.clamp(threads, 1, GroupId.SHARDS_MAX));
     }
 
-    private static int orElse(int usual) {
-        return JavaProperty.SHARDS.givenNumber().map(Long::intValue).orElse(usual);
+    private static int configuredOr(int defaultCount) {
+        return JavaProperty.SHARDS.givenNumber().map(Long::intValue).orElse(defaultCount);
     }
 }

@@ -44,22 +44,22 @@ final class StatusQuery {
 
     /** Returns the status, or empty if a role does not answer in time. */
     Optional<NodeStatus> status() {
-        CompletableFuture<Long> questions = control.readMemDs(MemDs::lookups);
-        List<ReplicaWalk<ReplicaStatus>> told = shards.stream().map(ShardRunner::status).toList();
+        CompletableFuture<Long> lookups = control.readMemDs(MemDs::lookups);
+        List<ReplicaWalk<ReplicaStatus>> walks = shards.stream().map(ShardRunner::status).toList();
         try {
             List<ReplicaStatus> replicas = new ArrayList<>();
-            for (ReplicaWalk<ReplicaStatus> shard : told) {
+            for (ReplicaWalk<ReplicaStatus> shard : walks) {
                 replicas.addAll(shard.await(STATUS_MILLIS_MAX));
             }
             return Optional.of(
                     new NodeStatus(
                             plan.name(),
                             replicas,
-                            questions.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS),
+                            lookups.get(STATUS_MILLIS_MAX, TimeUnit.MILLISECONDS),
                             storage.changes().status(),
                             storage.backlog().sizeBytes(),
                             shards.stream().mapToLong(ShardRunner::snapshotBytes).sum(),
-                            new NodeStatus.Membership(
+                            new NodeStatus.MemberStatus(
                                     plan.self(),
                                     control.usage(),
                                     control.changes(),

@@ -64,8 +64,8 @@ final class StorageEvents implements RecordLog.Listener, StoreLoop.Listener {
     }
 
     @Override
-    public boolean hasRoomToFlush() {
-        return freeSpace.isEmpty() || freeSpace.get().hasRoomToFlush();
+    public boolean hasSpaceToFlush() {
+        return freeSpace.isEmpty() || freeSpace.get().hasSpaceToFlush();
     }
 
     @Override

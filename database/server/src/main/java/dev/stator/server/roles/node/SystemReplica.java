@@ -20,9 +20,9 @@ final class SystemReplica {
     /** Returns a node's replica, or empty if the node is not among the group's first members. */
     static Optional<ReplicaDescriptor> of(NodePlan plan) {
         List<Member> members =
-                NodeList.with(NodeRole.STORAGE, plan.founders()).stream()
+                NodeList.with(NodeRole.STORAGE, plan.initialNodes()).stream()
                         .limit(MEMBERS)
-                        .map(founder -> new Member(founder.node(), Member.Role.STORAGE))
+                        .map(initialNode -> new Member(initialNode.node(), Member.Role.STORAGE))
                         .toList();
         return members.stream().anyMatch(member -> member.node().equals(plan.self()))
                 ? Optional.of(

@@ -17,20 +17,20 @@ final class WalReplay implements WalVisitor {
     private static final int HEAP_PERCENT_MAX = 70;
 
     /** The heap is measured each time that the records have reached another such part of it. */
-    private static final int LOOKS_PER_HEAP = 32;
+    private static final int CHECKS_PER_HEAP = 32;
 
     /** Fewer records than this part of the heap are not the cause if it is full. */
-    private static final int HARMLESS_PART = 8;
+    private static final int FIRST_CHECK_DIVISOR = 8;
 
     private final List<ShardRunner> shards;
     private final long heapBytes;
-    private long bytesUntilLook;
+    private long bytesUntilCheck;
     private long lastGroup = GroupId.SYSTEM.value();
 
     WalReplay(List<ShardRunner> shards, long heapBytes) {
         this.shards = shards;
         this.heapBytes = heapBytes;
-        this.bytesUntilLook = heapBytes / HARMLESS_PART;
+        this.bytesUntilCheck = heapBytes / FIRST_CHECK_DIVISOR;
     }
 
     /** Returns the highest id of a group that the replayed records name, ended groups included. */
@@ -40,9 +40,9 @@ final class WalReplay implements WalVisitor {
 
     @Override
     public void record(long groupId, boolean reset, byte[] payload) {
-        bytesUntilLook -= payload.length;
-        if (bytesUntilLook < 0) {
-            bytesUntilLook = heapBytes / LOOKS_PER_HEAP;
+        bytesUntilCheck -= payload.length;
+        if (bytesUntilCheck < 0) {
+            bytesUntilCheck = heapBytes / CHECKS_PER_HEAP;
             checkHeap();
         }
         GroupId group = new GroupId(groupId);

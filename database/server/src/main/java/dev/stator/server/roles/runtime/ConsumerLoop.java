@@ -59,7 +59,7 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
                 new DefaultEventLoop(new DefaultThreadFactory(name, true)) {
                     @Override
                     public void execute(Runnable task) {
-                        super.execute(() -> watch(task));
+                        super.execute(() -> runGuarded(task));
                     }
                 };
         this.featureLevel = featureLevel;
@@ -87,12 +87,12 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
 
     private void run(Runnable task) {
         if (!isStopping) {
-            watch(task);
+            runGuarded(task);
         }
     }
 
     /** The loop would keep the exception of a scheduled task to itself. */
-    private void watch(Runnable task) {
+    private void runGuarded(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException bug) {
@@ -119,9 +119,9 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
     }
 
     /** Asks the loop from another thread, and returns the previous answer if it is busy or gone. */
-    public <T> T ask(Supplier<T> question, T previous) {
+    public <T> T ask(Supplier<T> query, T previous) {
         try {
-            return CompletableFuture.supplyAsync(question, loop)
+            return CompletableFuture.supplyAsync(query, loop)
                     .completeOnTimeout(previous, STATUS_MILLIS_MAX, MILLISECONDS)
                     .join();
         } catch (RejectedExecutionException _) {

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** What the control plane of a process may ask of the process. */
 record ControlHost(
-        ClusterNews news,
+        ClusterContext clusterContext,
         KnownThrottling throttling,
         UsageGauge gauge,
         GroupChanges changes,
@@ -43,7 +43,7 @@ record ControlHost(
 
     @Override
     public NodeUsage usage() {
-        return gauge.look();
+        return gauge.measure();
     }
 
     @Override
@@ -71,7 +71,7 @@ record ControlHost(
 
     @Override
     public void throttlingKnown(ThrottlingSetting setting) {
-        throttling.take(setting);
+        throttling.update(setting);
     }
 
     @Override
@@ -81,16 +81,16 @@ record ControlHost(
 
     @Override
     public int offeredLevel() {
-        return news.offeredLevel();
+        return clusterContext.offeredLevel();
     }
 
     @Override
     public void levelInForce(int level) {
-        news.levelInForce(level);
+        clusterContext.levelInForce(level);
     }
 
     @Override
     public void nodesKnown(NodeList nodes) {
-        news.nodesKnown(nodes);
+        clusterContext.nodesKnown(nodes);
     }
 }

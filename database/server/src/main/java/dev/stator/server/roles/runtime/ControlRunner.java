@@ -21,19 +21,19 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Runs what a node does besides storing: MemDS and auto-admin, on one loop. */
-public final class ControlRunner implements EventLoop.Owner {
+public final class ControlRunner implements EventLoop.LoopOwner {
     private static final long TICK_NANOS = 50_000_000L;
 
     /** Where no table is made, changed or deleted; MemDS is told as often as that. */
-    private static final long QUIET_TICK_NANOS = 200_000_000L;
+    private static final long IDLE_LEADER_TICK_NANOS = 200_000_000L;
 
     /** For one that only listens. */
-    private static final long IDLE_TICK_NANOS = 1_000_000_000L;
+    private static final long FOLLOWER_TICK_NANOS = 1_000_000_000L;
 
     private static final int PARTITIONS_MAX = 8_192;
 
     private final EventLoop loop;
-    private final ClusterNews news;
+    private final ClusterContext clusterContext;
     private final long incomingBytesMax;
     private final MemDs memDs;
     private final AutoAdmin admin;
@@ -52,14 +52,14 @@ public final class ControlRunner implements EventLoop.Owner {
             OwnReplicas replicas,
             Optional<ArchivePort> archive) {
         this.loop = loop;
-        this.news = plan.news();
+        this.clusterContext = plan.clusterContext();
         this.usage = usage;
         this.incomingBytesMax = plan.memory().controlIncomingBytes();
-        this.changes = new GroupChanges(plan.founders());
+        this.changes = new GroupChanges(plan.initialNodes());
         this.memDs =
                 new MemDs(
                         Address.memDs(plan.self()), transport::send, plan.caches().tablesChanged());
-        memDs.setNodes(plan.founders());
+        memDs.setNodes(plan.initialNodes());
         boolean hasBuckets = plan.jobs().buckets().isPresent();
         this.jobs =
                 plan.archive().isPresent() || hasBuckets
@@ -68,13 +68,13 @@ public final class ControlRunner implements EventLoop.Owner {
         this.admin =
                 new AutoAdmin(
                         Address.admin(plan.self()),
-                        plan.founders(),
+                        plan.initialNodes(),
                         AdminPeriods.of(plan.caches().routerCacheNanos())
                                 .withStreams(streamPeriods())
                                 .withRoundTrip(plan.timing().roundTripNanos()),
                         transport::send,
                         new ControlHost(
-                                plan.news(),
+                                plan.clusterContext(),
                                 plan.throttling(),
                                 usage,
                                 changes,
@@ -86,7 +86,7 @@ public final class ControlRunner implements EventLoop.Owner {
                                 plan.settings().get(Setting.REGION),
                                 jobs.flatMap(JobRunner::oldArchives),
                                 plan.archive()
-                                        .filter(access -> access.settleLagMillis() == 0)
+                                        .filter(access -> access.closeLagMillis() == 0)
                                         .isPresent(),
                                 archive));
     }
@@ -115,7 +115,7 @@ public final class ControlRunner implements EventLoop.Owner {
     }
 
     public NodeUsage usage() {
-        return usage.look();
+        return usage.measure();
     }
 
     public GroupChanges changes() {
@@ -123,16 +123,16 @@ public final class ControlRunner implements EventLoop.Owner {
     }
 
     /** The cluster has these nodes from now on. */
-    public void know(NodeList nodes) {
-        changes.know(nodes);
+    public void setNodes(NodeList nodes) {
+        changes.setNodes(nodes);
         loop.execute(() -> memDs.setNodes(nodes.nodes()));
     }
 
     /** Reads MemDS between other tasks. */
     public <T> CompletableFuture<T> readMemDs(Function<MemDs, T> read) {
-        CompletableFuture<T> told = new CompletableFuture<>();
-        loop.execute(() -> told.complete(read.apply(memDs)));
-        return told;
+        CompletableFuture<T> result = new CompletableFuture<>();
+        loop.execute(() -> result.complete(read.apply(memDs)));
+        return result;
     }
 
     /** Whether MemDS knows which tables there are, told between other tasks. */
@@ -146,21 +146,27 @@ public final class ControlRunner implements EventLoop.Owner {
 
     public void deliverToAdmin(Envelope envelope, int wireBytes) {
         loop.offer(
-                () -> runningAdmin().receive(envelope, loop.nowNanos(), news.agreedMillis()),
+                () ->
+                        runningAdmin()
+                                .receive(envelope, loop.nowNanos(), clusterContext.agreedMillis()),
                 wireBytes,
                 incomingBytesMax);
     }
 
     /** Another node of this process does not run. */
     public void stopped(NodeId node) {
-        loop.execute(() -> runningAdmin().stopped(node, loop.nowNanos(), news.agreedMillis()));
+        loop.execute(
+                () -> runningAdmin().stopped(node, loop.nowNanos(), clusterContext.agreedMillis()));
     }
 
     public void systemLeadership(boolean leads, long ballotRound) {
         loop.execute(() ->
                 runningAdmin()
                         .systemLeadership(
-                                ballotRound, leads, loop.nowNanos(), news.agreedMillis()));
+                                ballotRound,
+                                leads,
+                                loop.nowNanos(),
+                                clusterContext.agreedMillis()));
     }
 
     @Override
@@ -169,15 +175,15 @@ public final class ControlRunner implements EventLoop.Owner {
     @Override
     public void onTick(long nowNanos) {
         memDs.tick(nowNanos);
-        runningAdmin().tick(nowNanos, news.agreedMillis());
+        runningAdmin().tick(nowNanos, clusterContext.agreedMillis());
     }
 
     @Override
     public long tickNanos() {
         if (tickNanos == 0 && admin.isLeading()) {
-            tickNanos = admin.isIdle() ? QUIET_TICK_NANOS : TICK_NANOS;
+            tickNanos = admin.isIdle() ? IDLE_LEADER_TICK_NANOS : TICK_NANOS;
         }
-        return tickNanos == 0 ? IDLE_TICK_NANOS : tickNanos;
+        return tickNanos == 0 ? FOLLOWER_TICK_NANOS : tickNanos;
     }
 
     private AutoAdmin runningAdmin() {

@@ -31,15 +31,15 @@ public final class EventLoop implements AutoCloseable {
     private static final int CALLS_MIN = 16;
 
     /** What a message takes in memory besides its bytes on the wire. */
-    private static final int MESSAGE_BYTES = 256;
+    private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
     /** The calls of clients. Each run takes one of them. */
-    interface Calls extends Runnable {
+    interface CallSource extends Runnable {
         boolean hasWork();
     }
 
     /** What the owner does besides single tasks. */
-    public interface Owner {
+    public interface LoopOwner {
         /** A batch of tasks was run. */
         void afterBatch(long nowNanos);
 
@@ -55,7 +55,7 @@ public final class EventLoop implements AutoCloseable {
 
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Runnable> urgentTasks = new ConcurrentLinkedQueue<>();
-    private @Nullable Calls calls;
+    private @Nullable CallSource calls;
     private final AtomicLong offeredBytes = new AtomicLong();
 
     private final LongSupplier clock;
@@ -93,10 +93,10 @@ public final class EventLoop implements AutoCloseable {
         this.nowNanos = clock.getAsLong();
     }
 
-    private volatile Owner owner = NO_OWNER;
+    private volatile LoopOwner owner = NO_OWNER;
 
-    private static final Owner NO_OWNER =
-            new Owner() {
+    private static final LoopOwner NO_OWNER =
+            new LoopOwner() {
                 @Override
                 public void afterBatch(long nowNanos) {}
 
@@ -109,7 +109,7 @@ public final class EventLoop implements AutoCloseable {
                 }
             };
 
-    public void start(Owner newOwner) {
+    public void start(LoopOwner newOwner) {
         owner = newOwner;
         nextTick = clock.getAsLong() + newOwner.tickNanos();
         isNew = true;
@@ -140,7 +140,7 @@ public final class EventLoop implements AutoCloseable {
         if (offeredBytes.get() >= waitingBytesMax) {
             return false;
         }
-        long bytes = (long) MESSAGE_BYTES + wireBytes;
+        long bytes = (long) MESSAGE_OVERHEAD_BYTES + wireBytes;
         offeredBytes.addAndGet(bytes);
         execute(() -> {
             offeredBytes.addAndGet(-bytes);
@@ -150,7 +150,7 @@ public final class EventLoop implements AutoCloseable {
     }
 
     /** Gives the loop the calls that it runs behind all other tasks; before it starts. */
-    void runLast(Calls waiting) {
+    void runLast(CallSource waiting) {
         calls = waiting;
     }
 
@@ -194,7 +194,7 @@ public final class EventLoop implements AutoCloseable {
      * @return after how many nanoseconds it wants to be called again; 0 if there was something to
      *     do
      */
-    long turn() {
+    long runOnce() {
         if (closed) {
             ended.countDown();
             return 0;
@@ -203,7 +203,7 @@ public final class EventLoop implements AutoCloseable {
             isNew = false;
         }
         try {
-            Owner current = owner;
+            LoopOwner current = owner;
             int done = runBatch();
             if (done > 0) {
                 current.afterBatch(nowNanos);
@@ -267,7 +267,7 @@ public final class EventLoop implements AutoCloseable {
             task =
                     done < BATCH_MAX && nowNanos - batchBeganNanos < BATCH_NANOS_MAX
                             ? nextTask()
-                            : nextCallOwed();
+                            : nextGuaranteedCall();
         }
         return done;
     }
@@ -284,12 +284,12 @@ public final class EventLoop implements AutoCloseable {
     }
 
     /** A batch that is full still runs a few calls, for as long again at most. */
-    private @Nullable Runnable nextCallOwed() {
-        boolean isOwed =
+    private @Nullable Runnable nextGuaranteedCall() {
+        boolean isGuaranteed =
                 callsRun == 0
                         || (callsRun < CALLS_MIN
                                 && nowNanos - batchBeganNanos < 2 * BATCH_NANOS_MAX);
-        return isOwed ? nextCall() : null;
+        return isGuaranteed ? nextCall() : null;
     }
 
     /**

@@ -29,7 +29,7 @@ public final class FileScrub implements AutoCloseable {
     private static final long FIRST_AFTER_MILLIS_MAX = TimeUnit.HOURS.toMillis(1);
 
     /** A check that nobody waits for takes this part of the highest rate. */
-    private static final int GENTLE_PART = 8;
+    private static final int BACKGROUND_RATE_DIVISOR = 8;
 
     private static final long STOP_MILLIS_MAX = 2_000;
     private static final String STORE = "store";
@@ -39,30 +39,30 @@ public final class FileScrub implements AutoCloseable {
      *
      * @param identityFiles the names of the small files in the data directory, as far as they exist
      */
-    public record Subject(
+    public record ScrubbedFiles(
             Disk directory, List<String> identityFiles, ChangeLog changes, PartitionStore store) {}
 
     private final String name;
     private final ScrubLimits limits;
-    private final Subject subject;
+    private final ScrubbedFiles files;
     private final Thread thread;
 
     /** The files that were there at the start or at a check. No identity file is ever deleted. */
     private final Set<String> seen = new TreeSet<>();
 
     private FileReport last = FileReport.NONE;
-    private boolean isWanted;
+    private boolean isRequested;
     private boolean isChecking;
-    private volatile boolean hurries;
+    private volatile boolean isUrgent;
     private volatile boolean isClosed;
 
     /** When the blocks that were read so far are paid for at the rate. */
-    private long paidNanos;
+    private long nextReadNanos;
 
-    public FileScrub(String name, ScrubLimits limits, Subject subject) {
+    public FileScrub(String name, ScrubLimits limits, ScrubbedFiles files) {
         this.name = name;
         this.limits = limits;
-        this.subject = subject;
+        this.files = files;
         this.thread = Thread.ofPlatform().daemon().name(name + "-scrub").unstarted(this::run);
     }
 
@@ -71,9 +71,9 @@ public final class FileScrub implements AutoCloseable {
     }
 
     /** Has the files checked from the beginning, at the highest rate. */
-    synchronized void want() {
-        isWanted = true;
-        hurries = true;
+    synchronized void request() {
+        isRequested = true;
+        isUrgent = true;
         LockSupport.unpark(thread);
     }
 
@@ -81,22 +81,19 @@ public final class FileScrub implements AutoCloseable {
         // A salvage has replaced the damaged files of the store once it is over.
         List<String> damaged =
                 last.damaged().stream()
-                        .filter(file -> !file.equals(STORE) || subject.store().isBeingSalvaged())
+                        .filter(file -> !file.equals(STORE) || files.store().isBeingSalvaged())
                         .toList();
-        return new FileReport(last.checkedMillis(), isWanted || isChecking, damaged);
+        return new FileReport(last.checkedMillis(), isRequested || isChecking, damaged);
     }
 
     private void run() {
-        check(
-                "the data directory",
-                new ArrayList<>(),
-                () -> seen.addAll(subject.directory().list()));
+        check("the data directory", new ArrayList<>(), () -> seen.addAll(files.directory().list()));
         long dueNanos =
                 System.nanoTime()
                         + TimeUnit.MILLISECONDS.toNanos(
                                 Math.min(limits.periodMillis(), FIRST_AFTER_MILLIS_MAX));
         while (!isClosed) {
-            if (begins(System.nanoTime() - dueNanos >= 0)) {
+            if (tryBegin(System.nanoTime() - dueNanos >= 0)) {
                 dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.periodMillis());
                 long beganMillis = System.currentTimeMillis();
                 end(new FileReport(beganMillis, false, check()));
@@ -106,10 +103,10 @@ public final class FileScrub implements AutoCloseable {
         }
     }
 
-    private synchronized boolean begins(boolean isDue) {
-        isChecking = isDue || isWanted;
-        hurries = isWanted;
-        isWanted = false;
+    private synchronized boolean tryBegin(boolean isDue) {
+        isChecking = isDue || isRequested;
+        isUrgent = isRequested;
+        isRequested = false;
         return isChecking;
     }
 
@@ -120,16 +117,16 @@ public final class FileScrub implements AutoCloseable {
 
     private List<String> check() {
         List<String> damaged = new ArrayList<>();
-        for (String file : subject.identityFiles()) {
+        for (String file : files.identityFiles()) {
             check(file, damaged, () -> checkIdentityFile(file));
         }
-        paidNanos = System.nanoTime();
+        nextReadNanos = System.nanoTime();
         check(
                 "changes",
                 damaged,
                 () ->
-                        subject.changes()
-                                .check(this::pay)
+                        files.changes()
+                                .check(this::throttle)
                                 .forEach(file -> damaged.add("changes/" + file)));
         check(STORE + " (cannot be read)", damaged, () -> checkPositions(damaged));
         return damaged;
@@ -137,14 +134,14 @@ public final class FileScrub implements AutoCloseable {
 
     private void checkPositions(List<String> damaged) throws IOException {
         try {
-            subject.store().checkFilesOfPositions();
+            files.store().checkFilesOfPositions();
         } catch (CorruptStoreException e) {
             LOG.error("{}: the scrub cannot read {}: {}", name, STORE, e.getMessage());
             damaged.add(STORE);
         }
     }
 
-    private void check(String file, List<String> damaged, Read check) {
+    private void check(String file, List<String> damaged, DiskRead check) {
         try {
             if (!isClosed) {
                 check.run();
@@ -156,7 +153,7 @@ public final class FileScrub implements AutoCloseable {
     }
 
     private void checkIdentityFile(String file) throws IOException {
-        if (new DurableFile(subject.directory(), file).readUncached().isPresent()) {
+        if (new DurableFile(files.directory(), file).readUncached().isPresent()) {
             seen.add(file);
         } else if (seen.contains(file)) {
             throw new DamagedFileException(file, "it is missing");
@@ -164,14 +161,14 @@ public final class FileScrub implements AutoCloseable {
     }
 
     /** Waits as long as the rate demands for a block, and returns whether the check goes on. */
-    private boolean pay(int bytes) {
+    private boolean throttle(int bytes) {
         long rate =
-                hurries
+                isUrgent
                         ? limits.bytesPerSecond()
-                        : Math.ceilDiv(limits.bytesPerSecond(), GENTLE_PART);
+                        : Math.ceilDiv(limits.bytesPerSecond(), BACKGROUND_RATE_DIVISOR);
         // The disk reads whole pages.
-        paidNanos += TimeUnit.SECONDS.toNanos(Math.max(bytes, DiskFile.PAGE_BYTES)) / rate;
-        LockSupport.parkNanos(paidNanos - System.nanoTime());
+        nextReadNanos += TimeUnit.SECONDS.toNanos(Math.max(bytes, DiskFile.PAGE_BYTES)) / rate;
+        LockSupport.parkNanos(nextReadNanos - System.nanoTime());
         return !isClosed;
     }
 

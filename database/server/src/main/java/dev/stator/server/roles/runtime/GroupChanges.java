@@ -17,11 +17,11 @@ import org.slf4j.LoggerFactory;
 public final class GroupChanges {
     private static final Logger LOG = LoggerFactory.getLogger(GroupChanges.class);
 
-    private final Map<Kind, Long> counts = new ConcurrentHashMap<>();
+    private final Map<ChangeKind, Long> counts = new ConcurrentHashMap<>();
     private volatile NodeList nodes;
 
     /** What has become of a group; one change may be of several kinds. */
-    public enum Kind {
+    public enum ChangeKind {
         /** This node leads in place of another one. */
         LEADER,
         STORAGE_REPLICA_ADDED,
@@ -30,11 +30,11 @@ public final class GroupChanges {
         LOG_REPLICA_REMOVED
     }
 
-    GroupChanges(List<ClusterNode> founders) {
-        this.nodes = new NodeList(0, founders);
+    GroupChanges(List<ClusterNode> initialNodes) {
+        this.nodes = new NodeList(0, initialNodes);
     }
 
-    public void know(NodeList present) {
+    public void setNodes(NodeList present) {
         nodes = present;
     }
 
@@ -42,14 +42,14 @@ public final class GroupChanges {
         return nodes;
     }
 
-    public long count(Kind kind) {
+    public long count(ChangeKind kind) {
         return counts.getOrDefault(kind, 0L);
     }
 
     void changed(GroupRoute before, GroupRoute after) {
         String group = Long.toUnsignedString(after.group().value());
         if (!before.leader().equals(after.leader())) {
-            add(Kind.LEADER, 1);
+            add(ChangeKind.LEADER, 1);
             LOG.info(
                     "partition {}: {} leads in place of {}",
                     group,
@@ -57,10 +57,10 @@ public final class GroupChanges {
                     name(before.leader()));
         }
         if (!before.members().equals(after.members())) {
-            add(Kind.STORAGE_REPLICA_ADDED, onlyIn(after, before, false));
-            add(Kind.STORAGE_REPLICA_REMOVED, onlyIn(before, after, false));
-            add(Kind.LOG_REPLICA_ADDED, onlyIn(after, before, true));
-            add(Kind.LOG_REPLICA_REMOVED, onlyIn(before, after, true));
+            add(ChangeKind.STORAGE_REPLICA_ADDED, onlyIn(after, before, false));
+            add(ChangeKind.STORAGE_REPLICA_REMOVED, onlyIn(before, after, false));
+            add(ChangeKind.LOG_REPLICA_ADDED, onlyIn(after, before, true));
+            add(ChangeKind.LOG_REPLICA_REMOVED, onlyIn(before, after, true));
             LOG.info(
                     "partition {}: the members are {}; they were {}",
                     group,
@@ -69,7 +69,7 @@ public final class GroupChanges {
         }
     }
 
-    private void add(Kind kind, long count) {
+    private void add(ChangeKind kind, long count) {
         counts.merge(kind, count, Long::sum);
     }
 

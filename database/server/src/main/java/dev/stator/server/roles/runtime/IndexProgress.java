@@ -24,34 +24,35 @@ public final class IndexProgress {
     /** A read waits this long at most, and then returns what there is, as eventually consistent. */
     static final long WAIT_MILLIS_MAX = 20;
 
-    private final Map<TableId, Behind> indexes = new ConcurrentHashMap<>();
+    private final Map<TableId, LaggingIndex> indexes = new ConcurrentHashMap<>();
 
     /** An index that lacks something. Guarded by the map's lock of its key. */
-    private static final class Behind {
+    private static final class LaggingIndex {
         /** Up to where change records go, by the partition of the table that has them. */
         private final Map<GroupId, Long> recorded = new HashMap<>();
 
         /** In the order in which they began; no more than there are requests in flight. */
-        private final Deque<Wait> waits = new ArrayDeque<>();
+        private final Deque<WaitingRead> waits = new ArrayDeque<>();
 
         /** All wait equally long, so those that have waited in vain stand in front. */
-        void add(Wait wait) {
-            while (!waits.isEmpty() && waits.getFirst().over().isDone()) {
+        void add(WaitingRead wait) {
+            while (!waits.isEmpty() && waits.getFirst().done().isDone()) {
                 waits.removeFirst();
             }
             waits.addLast(wait);
         }
 
-        void progressed(GroupId source, long recordedBytes, long takenBytes) {
-            boolean lacksNothing = takenBytes >= recordedBytes;
-            if (lacksNothing) {
+        void progressed(GroupId source, long recordedBytes, long appliedBytes) {
+            boolean isCaughtUp = appliedBytes >= recordedBytes;
+            if (isCaughtUp) {
                 recorded.remove(source);
             } else {
                 recorded.put(source, recordedBytes);
             }
-            Iterator<Wait> each = waits.iterator();
+            Iterator<WaitingRead> each = waits.iterator();
             while (each.hasNext()) {
-                if (each.next().isOver(source, lacksNothing ? Long.MAX_VALUE : takenBytes)) {
+                if (each.next()
+                        .completeIfCaughtUp(source, isCaughtUp ? Long.MAX_VALUE : appliedBytes)) {
                     each.remove();
                 }
             }
@@ -59,16 +60,16 @@ public final class IndexProgress {
     }
 
     /** A read that waits until the index has taken so much of each partition of its table. */
-    private record Wait(Map<GroupId, Long> lacking, CompletableFuture<Void> over) {
-        boolean isOver(GroupId source, long takenBytes) {
-            Long wanted = lacking.get(source);
-            if (wanted != null && takenBytes >= wanted) {
-                lacking.remove(source);
+    private record WaitingRead(Map<GroupId, Long> awaited, CompletableFuture<Void> done) {
+        boolean completeIfCaughtUp(GroupId source, long appliedBytes) {
+            Long wanted = awaited.get(source);
+            if (wanted != null && appliedBytes >= wanted) {
+                awaited.remove(source);
             }
-            if (lacking.isEmpty()) {
-                over.complete(null);
+            if (awaited.isEmpty()) {
+                done.complete(null);
             }
-            return over.isDone();
+            return done.isDone();
         }
     }
 
@@ -76,21 +77,21 @@ public final class IndexProgress {
      * An index has taken so much of the change records of one partition of its table; all of zero
      * where that partition is led elsewhere, or has nothing to do with the index any more.
      */
-    void progressed(TableId index, GroupId source, long recordedBytes, long takenBytes) {
-        if (takenBytes >= recordedBytes && !indexes.containsKey(index)) {
+    void progressed(TableId index, GroupId source, long recordedBytes, long appliedBytes) {
+        if (appliedBytes >= recordedBytes && !indexes.containsKey(index)) {
             return;
         }
         indexes.compute(
                 index,
                 (_, known) -> {
-                    Behind behind = known == null ? new Behind() : known;
-                    behind.progressed(source, recordedBytes, takenBytes);
-                    return behind.recorded.isEmpty() ? null : behind;
+                    LaggingIndex lagging = known == null ? new LaggingIndex() : known;
+                    lagging.progressed(source, recordedBytes, appliedBytes);
+                    return lagging.recorded.isEmpty() ? null : lagging;
                 });
     }
 
     /** Returns whether every index has all that was written to its table. */
-    public boolean lacksNothing() {
+    public boolean isCaughtUp() {
         return indexes.isEmpty();
     }
 
@@ -104,18 +105,18 @@ public final class IndexProgress {
         if (!indexes.containsKey(index)) {
             return false;
         }
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        Behind behind =
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        LaggingIndex lagging =
                 indexes.computeIfPresent(
                         index,
                         (_, known) -> {
-                            known.add(new Wait(new HashMap<>(known.recorded), over));
+                            known.add(new WaitingRead(new HashMap<>(known.recorded), done));
                             return known;
                         });
-        if (behind == null) {
+        if (lagging == null) {
             return false;
         }
-        over.completeOnTimeout(null, WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS).thenRun(then);
+        done.completeOnTimeout(null, WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS).thenRun(then);
         return true;
     }
 }

@@ -32,7 +32,7 @@ import java.util.function.DoubleSupplier;
  */
 final class JobRunner implements AutoCloseable {
     /** Beside busy clients the jobs have this part of a processor, their writes included. */
-    private static final int LEAST_PART = 20;
+    private static final int CPU_SHARE_DIVISOR = 20;
 
     /** A step that waits for a silent store does not hold up the stop of its process. */
     private static final int STOP_WAIT_SECONDS = 2;
@@ -61,7 +61,7 @@ final class JobRunner implements AutoCloseable {
                                 new OldArchiveRunner(
                                         plan.name(),
                                         archive,
-                                        plan.memory().archivistBytes(),
+                                        plan.memory().archiverBytes(),
                                         onFailure));
         pool =
                 Executors.newCachedThreadPool(
@@ -83,12 +83,12 @@ final class JobRunner implements AutoCloseable {
                         new JobRun.Context(
                                 counted(plan.jobs().loads()), System::nanoTime, this::wake),
                         new ArchiveWorker.Concurrency(this::execute, plan.memory().jobSlots()));
-        steps = new PacedStep(this::step, new Pacer(LEAST_PART), clientLoad);
+        steps = new PacedStep(this::step, new Pacer(CPU_SHARE_DIVISOR), clientLoad);
         thread = new StepThread(plan.name() + "-jobs", steps, onFailure);
     }
 
     private long step() {
-        steps.causes(costNanos.getAndSet(0));
+        steps.addCost(costNanos.getAndSet(0));
         return worker.step();
     }
 

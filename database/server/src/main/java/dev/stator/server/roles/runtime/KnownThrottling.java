@@ -15,12 +15,12 @@ public final class KnownThrottling implements Supplier<Throttling> {
 
     private final ThrottlingMode configured;
     private final IntSupplier levelInForce;
-    private volatile Throttling present;
+    private volatile Throttling current;
 
     public KnownThrottling(ThrottlingMode configured, IntSupplier levelInForce) {
         this.configured = configured;
         this.levelInForce = levelInForce;
-        this.present = Throttling.of(configured, ThrottlingSetting.DEFAULT);
+        this.current = Throttling.of(configured, ThrottlingSetting.DEFAULT);
     }
 
     /** For a process that has all nodes of its cluster, and so no older ones. */
@@ -30,7 +30,7 @@ public final class KnownThrottling implements Supplier<Throttling> {
 
     @Override
     public Throttling get() {
-        return present.atLevel(levelInForce.getAsInt());
+        return current.atLevel(levelInForce.getAsInt());
     }
 
     /** Returns the mode of the flag or the key, which applies unless the setting has one. */
@@ -39,17 +39,17 @@ public final class KnownThrottling implements Supplier<Throttling> {
     }
 
     /** Takes the cluster's setting, unless a newer one is known. */
-    synchronized void take(ThrottlingSetting setting) {
-        if (setting.version() > present.setting().version()) {
-            Throttling before = present;
-            present = Throttling.of(configured, setting);
-            if (present.mode() != before.mode()) {
-                tell(present.mode());
+    synchronized void update(ThrottlingSetting setting) {
+        if (setting.version() > current.setting().version()) {
+            Throttling before = current;
+            current = Throttling.of(configured, setting);
+            if (current.mode() != before.mode()) {
+                logMode(current.mode());
             }
         }
     }
 
-    private void tell(ThrottlingMode mode) {
+    private void logMode(ThrottlingMode mode) {
         if (configured == ThrottlingMode.OFF || mode == configured) {
             LOG.info("throttling is now '{}'", mode.word());
         } else {

@@ -17,7 +17,7 @@ public final class LoopThread implements LoopHost {
     private static final int NODES_OF_ONE_PROCESS = 3;
 
     private final String name;
-    private final LoopRound loops = new LoopRound();
+    private final HostedLoops loops = new HostedLoops();
     private final Parking parking = new Parking();
     private volatile @Nullable Thread thread;
 
@@ -64,7 +64,7 @@ public final class LoopThread implements LoopHost {
 
     private void run() {
         while (hasLoops()) {
-            long idleNanos = loops.turn();
+            long idleNanos = loops.runOnce();
             if (idleNanos > 0) {
                 parking.park(() -> !loops.hasWork(), idleNanos);
             }

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * What a node is started with.
  *
  * @param name for people
- * @param founders the nodes that the cluster began with, in an order that all nodes share
+ * @param initialNodes the nodes that the cluster began with, in an order that all nodes share
  * @param shards the same number on all nodes
  * @param indexes shared by all nodes of a cluster that is in one process
  * @param archive empty in a cluster without the setting
@@ -29,12 +29,12 @@ import java.util.concurrent.TimeUnit;
 public record NodePlan(
         String name,
         NodeId self,
-        List<ClusterNode> founders,
+        List<ClusterNode> initialNodes,
         int shards,
         Timing timing,
         RouterCaches caches,
         Optional<IndexProgress> indexes,
-        ClusterNews news,
+        ClusterContext clusterContext,
         MemoryBudget memory,
         Settings settings,
         Optional<ArchiveAccess> archive,
@@ -44,14 +44,14 @@ public record NodePlan(
         VectorCache vectors) {
 
     public NodePlan {
-        founders = List.copyOf(founders);
+        initialNodes = List.copyOf(initialNodes);
     }
 
     /** For a node on its own: it has the default settings, and no archive or jobs. */
     public NodePlan(
             String name,
             NodeId self,
-            List<ClusterNode> founders,
+            List<ClusterNode> initialNodes,
             int shards,
             Timing timing,
             RouterCaches caches,
@@ -59,12 +59,12 @@ public record NodePlan(
         this(
                 name,
                 self,
-                founders,
+                initialNodes,
                 shards,
                 timing,
                 caches,
                 Optional.empty(),
-                ClusterNews.NONE,
+                ClusterContext.NONE,
                 memory,
                 Settings.NONE,
                 Optional.empty(),
@@ -97,6 +97,6 @@ public record NodePlan(
     }
 
     public List<NodeId> nodeIds() {
-        return founders.stream().map(ClusterNode::node).toList();
+        return initialNodes.stream().map(ClusterNode::node).toList();
     }
 }

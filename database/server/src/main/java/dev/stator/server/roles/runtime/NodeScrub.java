@@ -9,10 +9,10 @@ import java.util.function.Function;
  * What the scrubs of a node's shards share.
  *
  * @param names returns the name of a node
- * @param witness empty if the node has no archive
+ * @param archiveReader empty if the node has no archive
  */
 public record NodeScrub(
         ScrubLimits ofEachShard,
-        Evidence evidence,
+        ScrubEvidence evidence,
         Function<NodeId, String> names,
-        Optional<NodeWitness> witness) {}
+        Optional<ScrubArchiveRunner> archiveReader) {}

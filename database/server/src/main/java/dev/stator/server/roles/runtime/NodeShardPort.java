@@ -14,13 +14,13 @@ import dev.stator.replication.LogEntry;
 import dev.stator.storageengine.changelog.ChangeVisitor;
 import dev.stator.storageengine.store.StoreView;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
-import dev.stator.storagenode.shard.port.HealingPort;
 import dev.stator.storagenode.shard.port.IncomingFile;
 import dev.stator.storagenode.shard.port.ScrubPort;
 import dev.stator.storagenode.shard.port.ShardPort;
 import dev.stator.storagenode.shard.port.SnapshotView;
 import dev.stator.storagenode.shard.port.SplitLimits;
 import dev.stator.storagenode.shard.port.SpoolPort;
+import dev.stator.storagenode.shard.port.StreamRepairPort;
 import dev.stator.storagenode.vector.VectorCache;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,8 +46,8 @@ import org.slf4j.LoggerFactory;
 final class NodeShardPort implements ShardPort {
     private static final Logger LOG = LoggerFactory.getLogger(NodeShardPort.class);
 
-    /** Its lane and account in the {@link ScanLanes}; no key of the store begins like it. */
-    private static final long CHANGE_LOG_LANE = Long.MAX_VALUE;
+    /** Its lane and account in the {@link ScanScheduler}; no key of the store begins like it. */
+    private static final long CHANGE_LOG_QUEUE = Long.MAX_VALUE;
 
     private final ShardNode node;
     private final int shardIndex;
@@ -103,12 +103,12 @@ final class NodeShardPort implements ShardPort {
 
     @Override
     public void send(Envelope envelope) {
-        clientCalls.leaving(envelope);
+        clientCalls.onSend(envelope);
         unsent.add(envelope);
     }
 
     @Override
-    public void appendLog(GroupId group, ReplicaRecord record) {
+    public void appendToWal(GroupId group, ReplicaRecord record) {
         node.log().append(shardIndex, group, record);
     }
 
@@ -141,12 +141,12 @@ final class NodeShardPort implements ShardPort {
 
     @Override
     public IncomingFile newStoreFile(Runnable failed) {
-        return new CopiedFile(node, shard, node.storeLoop()::ingest, failed);
+        return new IncomingSnapshotFile(node, shard, node.storeLoop()::ingest, failed);
     }
 
     @Override
-    public void hastenStore(Urgency urgency) {
-        node.storeLoop().hasten(urgency);
+    public void expediteStore(Urgency urgency) {
+        node.storeLoop().expedite(urgency);
     }
 
     @Override
@@ -173,8 +173,8 @@ final class NodeShardPort implements ShardPort {
 
     @Override
     public void readStore(
-            ChainedReads reads, Tenant waiter, Runnable then, Consumer<String> damaged) {
-        scans.scan(reads, waiter, then, damaged);
+            ChainedReads reads, Tenant tenant, Runnable then, Consumer<String> damaged) {
+        scans.scan(reads, tenant, then, damaged);
     }
 
     @Override
@@ -213,8 +213,8 @@ final class NodeShardPort implements ShardPort {
         };
     }
 
-    private void copy(Read read, Runnable then, Consumer<String> damaged) {
-        Read reading =
+    private void copy(DiskRead read, Runnable then, Consumer<String> damaged) {
+        DiskRead reading =
                 () -> {
                     read.run();
                     shard.execute(then);
@@ -225,39 +225,39 @@ final class NodeShardPort implements ShardPort {
     // ---- The change log
 
     @Override
-    public void keepInLog(GroupId group, LogEntry entry) {
+    public void appendToChangeLog(GroupId group, LogEntry entry) {
         node.storeLoop().log(group, entry);
     }
 
     @Override
-    public void logBegins(GroupId group, long lsn) {
+    public void recordChangeLogGap(GroupId group, long lsn) {
         node.changes().beginAt(group, lsn, wallClockMillis());
     }
 
     @Override
-    public HealingPort healing() {
+    public StreamRepairPort streamRepair() {
         return node.changes().repair();
     }
 
     @Override
-    public long logKeptUntilMillis() {
+    public long changeLogExpiryMillis() {
         return node.changes().keptUntilMillis();
     }
 
     @Override
-    public void readLog(
+    public void readChangeLog(
             GroupId group, long afterLsn, long toLsn, LogCollector collector, LongConsumer then) {
-        Read reading =
+        DiskRead reading =
                 () -> {
                     ChangeVisitor visitor = ChangeVisitor.of(collector);
                     long completeFrom = node.changes().read(group, afterLsn, toLsn, visitor);
                     loop.execute(() -> then.accept(completeFrom));
                 };
-        node.readers().scan(CHANGE_LOG_LANE, CHANGE_LOG_LANE, () -> scans.read(reading, _ -> {}));
+        node.readers().scan(CHANGE_LOG_QUEUE, CHANGE_LOG_QUEUE, () -> scans.read(reading, _ -> {}));
     }
 
     @Override
-    public boolean keepInBacklog(GroupId group, List<LogEntry> entries) {
+    public boolean appendToBacklog(GroupId group, List<LogEntry> entries) {
         return node.backlog().keep(group, entries, wallClockMillis());
     }
 
@@ -269,7 +269,7 @@ final class NodeShardPort implements ShardPort {
     @Override
     public void readBacklog(
             GroupId group, long afterLsn, long toLsn, LogCollector collector, Runnable then) {
-        Read reading =
+        DiskRead reading =
                 () -> {
                     node.backlog().read(group, afterLsn, toLsn, ChangeVisitor.of(collector));
                     loop.execute(then);
@@ -278,7 +278,7 @@ final class NodeShardPort implements ShardPort {
     }
 
     @Override
-    public void flushLog(Runnable then) {
+    public void flushChangeLog(Runnable then) {
         node.storeLoop().flushChanges(() -> loop.execute(then));
     }
 
@@ -311,22 +311,22 @@ final class NodeShardPort implements ShardPort {
 
     @Override
     public boolean isWithdrawn() {
-        return node.news().isWithdrawn();
+        return node.clusterContext().isWithdrawn();
     }
 
     @Override
     public boolean mayLead() {
-        return node.news().mayLead();
+        return node.clusterContext().mayLead();
     }
 
     @Override
     public long disputedMillis() {
-        return node.news().disputedMillis();
+        return node.clusterContext().disputedMillis();
     }
 
     @Override
     public long wallClockMillis() {
-        return node.news().leaderMillis();
+        return node.clusterContext().leaderMillis();
     }
 
     @Override
@@ -336,8 +336,8 @@ final class NodeShardPort implements ShardPort {
 
     @Override
     public void indexProgressed(
-            TableId index, GroupId source, long recordedBytes, long takenBytes) {
-        node.indexes().ifPresent(all -> all.progressed(index, source, recordedBytes, takenBytes));
+            TableId index, GroupId source, long recordedBytes, long appliedBytes) {
+        node.indexes().ifPresent(all -> all.progressed(index, source, recordedBytes, appliedBytes));
     }
 
     @Override
@@ -364,12 +364,12 @@ final class NodeShardPort implements ShardPort {
     // ---- Log lines
 
     @Override
-    public void serves(GroupId group, boolean serves) {
+    public void servingChanged(GroupId group, boolean serves) {
         LOG.debug(serves ? "{} is led here" : "{} is led here no more", group);
     }
 
     @Override
-    public void repairsIndex(GroupId source, TableId index, boolean repairs) {
+    public void indexRepairChanged(GroupId source, TableId index, boolean repairs) {
         if (repairs) {
             LOG.warn(
                     "partition {} repairs the index {} from its items: changes were lost",

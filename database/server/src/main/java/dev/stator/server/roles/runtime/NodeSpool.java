@@ -12,7 +12,7 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.server.roles.archive.ArchiveAccess;
 import dev.stator.server.roles.archive.StepThread;
 import dev.stator.storageengine.disk.Disk;
-import dev.stator.storagenode.shard.port.SpoolIntake;
+import dev.stator.storagenode.shard.port.SpoolSink;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -38,12 +38,12 @@ public final class NodeSpool implements AutoCloseable {
     private final String name;
     private final SpoolDirectory directory;
     private final IntSupplier featureLevel;
-    private final long settleLagMicros;
+    private final long closeLagMicros;
     private final Spool spool;
     private final Uploader uploader;
-    private final LocationCheck place;
+    private final LocationCheck locationCheck;
     private final StepThread uploads;
-    private final ClusterNews news;
+    private final ClusterContext clusterContext;
 
     /**
      * Holds one write at most, and one flush for each replica. Its thread starts with the first.
@@ -51,21 +51,21 @@ public final class NodeSpool implements AutoCloseable {
     private final ExecutorService writer;
 
     /**
-     * @param run the random name of the node's present run
+     * @param incarnationName the random name of the node's present run
      * @param shards a live list, which has all shards by the {@link #start}
      */
     public NodeSpool(
             NodePlan plan,
             SpoolDirectory directory,
-            long run,
+            long incarnationName,
             IntSupplier featureLevel,
             List<? extends Uploader.Shard> shards) {
         ArchiveAccess archive = plan.archive().orElseThrow();
         this.name = plan.name();
-        this.news = plan.news();
+        this.clusterContext = plan.clusterContext();
         this.directory = directory;
         this.featureLevel = featureLevel;
-        this.settleLagMicros = TimeUnit.MILLISECONDS.toMicros(archive.settleLagMillis());
+        this.closeLagMicros = TimeUnit.MILLISECONDS.toMicros(archive.closeLagMillis());
         this.writer =
                 new ThreadPoolExecutor(
                         1,
@@ -80,7 +80,7 @@ public final class NodeSpool implements AutoCloseable {
                         name + "-upload",
                         this::upload,
                         cause -> LOG.error("{} uploads nothing more to the archive", name, cause));
-        Host host = new Host();
+        NodeSpoolHost host = new NodeSpoolHost();
         this.spool = Spool.open(host, options(plan, archive, directory));
         Uploader.Setup setup =
                 new Uploader.Setup(
@@ -88,10 +88,10 @@ public final class NodeSpool implements AutoCloseable {
                         archive.seal(),
                         archive.cluster().toString(),
                         plan.self(),
-                        run,
+                        incarnationName,
                         TimeUnit.MILLISECONDS.toNanos(archive.uploadPeriodMillis()),
-                        settleLagMicros);
-        this.place =
+                        closeLagMicros);
+        this.locationCheck =
                 new LocationCheck(
                         epoch -> new Epoch(setup.store(), setup.seal(), setup.cluster(), epoch),
                         archive.location());
@@ -117,7 +117,9 @@ public final class NodeSpool implements AutoCloseable {
     private long upload() throws IOException {
         try {
             return Math.ceilDiv(
-                    Math.min(uploader.step(System.nanoTime()), place.step(System.nanoTime())),
+                    Math.min(
+                            uploader.step(System.nanoTime()),
+                            locationCheck.step(System.nanoTime())),
                     TimeUnit.MILLISECONDS.toNanos(1));
         } catch (RuntimeException | OutOfMemoryError e) {
             throw new IOException(e.toString(), e);
@@ -125,29 +127,29 @@ public final class NodeSpool implements AutoCloseable {
     }
 
     /** Takes the orders of auto-admin. It does not wait. */
-    public void obey(ArchiveOrders orders) {
+    public void apply(ArchiveOrders orders) {
         uploader.apply(orders);
-        if (place.apply(orders)) {
+        if (locationCheck.apply(orders)) {
             uploads.wake();
         }
     }
 
     /** Returns the present state, to any thread. It does not wait. */
     public ArchiveReport report() {
-        return place.withError(uploader.report());
+        return locationCheck.withError(uploader.report());
     }
 
-    SpoolIntake intake() {
+    SpoolSink sink() {
         return spool;
     }
 
-    long settleLagMicros() {
-        return settleLagMicros;
+    long closeLagMicros() {
+        return closeLagMicros;
     }
 
     /** Makes durable what the spool was given, on the caller's thread. */
     public void flush() {
-        orLog(spool::flush);
+        runOrLog(spool::flush);
     }
 
     /** The same on the spool's thread, which then runs the completion. */
@@ -158,7 +160,7 @@ public final class NodeSpool implements AutoCloseable {
         });
     }
 
-    private void orLog(Runnable work) {
+    private void runOrLog(Runnable work) {
         try {
             work.run();
         } catch (RuntimeException e) {
@@ -175,10 +177,10 @@ public final class NodeSpool implements AutoCloseable {
         uploads.close();
 
         writer.shutdown();
-        orLog(spool::close);
+        runOrLog(spool::close);
     }
 
-    private final class Host implements SpoolHost {
+    private final class NodeSpoolHost implements SpoolHost {
         @Override
         public Optional<Disk> existingDirectory() throws IOException {
             return directory.openIfPresent();
@@ -201,12 +203,12 @@ public final class NodeSpool implements AutoCloseable {
 
         @Override
         public long wallClockMillis() {
-            return news.leaderMillis();
+            return clusterContext.leaderMillis();
         }
 
         @Override
         public void wantsWrite() {
-            writer.execute(() -> orLog(spool::write));
+            writer.execute(() -> runOrLog(spool::write));
         }
 
         @Override

@@ -34,7 +34,7 @@ public record OwnReplicas(
         switch (request) {
             case AdminRequest.DescribeScrubs(List<GroupId> groups, ScrubOrder order) -> {
                 if (order.files()) {
-                    files.want();
+                    files.request();
                 }
                 boolean isOn = featureLevel.getAsInt() >= FeatureLevel.SCRUB;
                 gather(
@@ -60,26 +60,27 @@ public record OwnReplicas(
     @SuppressWarnings("FutureReturnValueIgnored") // A reply that fails is one that does not come.
     private <T> void gather(
             Function<ShardRunner, CompletableFuture<List<T>>> ask, Consumer<List<T>> then) {
-        List<CompletableFuture<List<T>>> told = shards.stream().map(ask).toList();
-        CompletableFuture.allOf(told.toArray(CompletableFuture<?>[]::new))
+        List<CompletableFuture<List<T>>> results = shards.stream().map(ask).toList();
+        CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
                 .thenRun(() ->
-                        then.accept(told.stream().flatMap(each -> each.join().stream()).toList()));
+                        then.accept(
+                                results.stream().flatMap(each -> each.join().stream()).toList()));
     }
 
     private AdminResponse counts(List<ReplicaStatus> replicas) {
         Member logReplica = new Member(self, Member.Role.LOG);
-        int whole = 0;
+        int intact = 0;
         int damaged = 0;
         int leads = 0;
         for (ReplicaStatus replica : replicas) {
             switch (replica.content()) {
-                case INTACT, LACKS_RECORDS -> whole++;
+                case INTACT, LACKS_RECORDS -> intact++;
                 case INCOMPLETE ->
-                        whole += replica.configuration().all().contains(logReplica) ? 1 : 0;
+                        intact += replica.configuration().all().contains(logReplica) ? 1 : 0;
                 case DAMAGED, STOPPED -> damaged++;
             }
             leads += replica.serves() ? 1 : 0;
         }
-        return new AdminResponse.ReplicaCounts(replicas.size(), whole, damaged, leads);
+        return new AdminResponse.ReplicaCounts(replicas.size(), intact, damaged, leads);
     }
 }

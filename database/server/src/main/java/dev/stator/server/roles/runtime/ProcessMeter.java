@@ -4,8 +4,8 @@ import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.router.metering.MeterBook;
-import dev.stator.router.metering.Reading;
+import dev.stator.router.metering.MeterReading;
+import dev.stator.router.metering.MeterRegistry;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  */
 public final class ProcessMeter {
     /** A router that takes longer is left out with what it has counted in the last second. */
-    private static final long PATIENCE_MILLIS = 500;
+    private static final long TIMEOUT_MILLIS = 500;
 
     /**
      * Beyond this, the table whose items have not expired for the longest time starts from zero.
@@ -31,7 +31,7 @@ public final class ProcessMeter {
 
     private final long process = ThreadLocalRandom.current().nextLong();
     private final Collection<RouterRunner> routers;
-    private final MeterBook book;
+    private final MeterRegistry registry;
     private final SequencedMap<TableId, Long> expired = new LinkedHashMap<>();
 
     /**
@@ -40,35 +40,35 @@ public final class ProcessMeter {
      */
     public ProcessMeter(Collection<RouterRunner> routers, long historyBytes) {
         this.routers = routers;
-        this.book = new MeterBook(historyBytes);
+        this.registry = new MeterRegistry(historyBytes);
     }
 
-    public void add(List<Reading> readings) {
-        synchronized (book) {
-            book.add(readings, System.currentTimeMillis());
+    public void add(List<MeterReading> readings) {
+        synchronized (registry) {
+            registry.add(readings, System.currentTimeMillis());
         }
     }
 
     /**
      * Returns the counts since the start. It waits for the routers, so none of them may call it.
      */
-    public List<Reading> totals() {
-        handedOver().join();
-        synchronized (book) {
-            return book.totals();
+    public List<MeterReading> totals() {
+        collectReadings().join();
+        synchronized (registry) {
+            return registry.totals();
         }
     }
 
     /** Answers a router on another thread, since the sums of many tables take some time. */
     @SuppressWarnings("FutureReturnValueIgnored") // A reply that fails is one that does not come.
-    void describe(AdminRequest.DescribeConsumption asked, Consumer<AdminResponse> reply) {
-        handedOver().thenRunAsync(() -> reply.accept(recent(asked)));
+    void describe(AdminRequest.DescribeConsumption request, Consumer<AdminResponse> reply) {
+        collectReadings().thenRunAsync(() -> reply.accept(recent(request)));
     }
 
     /** Returns the counts of the last seconds, as far as the routers have handed them over. */
-    public AdminResponse.Consumed recent(AdminRequest.DescribeConsumption asked) {
-        synchronized (book) {
-            return book.recent(asked, process, System.currentTimeMillis());
+    public AdminResponse.Consumed recent(AdminRequest.DescribeConsumption request) {
+        synchronized (registry) {
+            return registry.recent(request, process, System.currentTimeMillis());
         }
     }
 
@@ -78,26 +78,28 @@ public final class ProcessMeter {
      */
     @SuppressWarnings("FutureReturnValueIgnored") // A reply that fails is one that does not come.
     public void describe(
-            MonitorCall.DescribeTableMetrics asked,
+            MonitorCall.DescribeTableMetrics request,
             long uptimeSeconds,
             Consumer<AdminResponse> reply) {
-        handedOver().thenRunAsync(() -> reply.accept(history(asked, uptimeSeconds)));
+        collectReadings().thenRunAsync(() -> reply.accept(history(request, uptimeSeconds)));
     }
 
     private AdminResponse.TableMetrics history(
-            MonitorCall.DescribeTableMetrics asked, long uptimeSeconds) {
-        synchronized (book) {
+            MonitorCall.DescribeTableMetrics request, long uptimeSeconds) {
+        synchronized (registry) {
             return new AdminResponse.TableMetrics(
-                    uptimeSeconds, book.isFull(), book.history(asked, System.currentTimeMillis()));
+                    uptimeSeconds,
+                    registry.isFull(),
+                    registry.history(request, System.currentTimeMillis()));
         }
     }
 
-    private CompletableFuture<Void> handedOver() {
+    private CompletableFuture<Void> collectReadings() {
         return CompletableFuture.allOf(
                         routers.stream()
-                                .map(RouterRunner::handOver)
+                                .map(RouterRunner::requestReadings)
                                 .toArray(CompletableFuture<?>[]::new))
-                .orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(_ -> null);
     }
 

@@ -11,15 +11,15 @@ import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.NodeId;
-import dev.stator.router.metering.Reading;
+import dev.stator.router.metering.MeterReading;
 import dev.stator.router.operations.ApiRequest;
-import dev.stator.router.operations.context.Peers;
+import dev.stator.router.operations.context.RemoteRegions;
 import dev.stator.router.operations.context.TriggerRules;
 import dev.stator.router.routing.Authorizer;
 import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
+import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
-import dev.stator.router.routing.RouterPlace;
 import dev.stator.server.config.JavaProperty;
 import dev.stator.server.network.transport.Transport;
 import io.netty.channel.EventLoop;
@@ -51,14 +51,14 @@ public final class RouterRunner {
     private static final long IDLE_TICK_NANOS = MILLISECONDS.toNanos(1_000);
 
     private static final long LATE_FLUSH_NANOS = MILLISECONDS.toNanos(2_000);
-    private static final long HAND_OVER_NANOS = MILLISECONDS.toNanos(900);
+    private static final long PUBLISH_NANOS = MILLISECONDS.toNanos(900);
 
     private final EventLoop loop;
     private final LongSupplier clock;
     private final LongSupplier wallMillis;
     private final Router router;
-    private final Consumer<List<Reading>> meter;
-    private long handedOverAtNanos;
+    private final Consumer<List<MeterReading>> meter;
+    private long publishedAtNanos;
 
     /** Messages for the router; from any thread. */
     private final Queue<Envelope> received = new ConcurrentLinkedQueue<>();
@@ -85,18 +85,18 @@ public final class RouterRunner {
      * @param meter takes what the router has counted, about once a second
      */
     public RouterRunner(
-            RouterPlace place,
+            RouterEnvironment place,
             RouterLimits limits,
             Authorizer authorizer,
             Transport transport,
             EventLoop loop,
             RouterClocks clocks,
-            Consumer<List<Reading>> meter) {
+            Consumer<List<MeterReading>> meter) {
         this.meter = meter;
         this.loop = loop;
         this.clock = clocks.nanos();
         this.wallMillis = clocks.wallMillis();
-        this.handedOverAtNanos = clock.getAsLong();
+        this.publishedAtNanos = clock.getAsLong();
         this.router =
                 new Router(
                         place,
@@ -120,9 +120,9 @@ public final class RouterRunner {
     }
 
     /** To be called before the first request. */
-    public RouterRunner using(TriggerRules rules, Function<Executor, Peers> link) {
+    public RouterRunner using(TriggerRules rules, Function<Executor, RemoteRegions> link) {
         router.use(rules);
-        router.use(link.apply(answer -> execute(() -> contained(answer))));
+        router.use(link.apply(answer -> execute(() -> runGuarded(answer))));
         return this;
     }
 
@@ -146,26 +146,26 @@ public final class RouterRunner {
 
     private void tick() {
         idle = false;
-        contained(() -> router.tick(clock.getAsLong(), wallMillis.getAsLong()));
-        if (clock.getAsLong() - handedOverAtNanos >= HAND_OVER_NANOS) {
-            contained(this::handReadingsOver);
+        runGuarded(() -> router.tick(clock.getAsLong(), wallMillis.getAsLong()));
+        if (clock.getAsLong() - publishedAtNanos >= PUBLISH_NANOS) {
+            runGuarded(this::publishReadings);
         }
         scheduleTick();
     }
 
-    private void handReadingsOver() {
-        handedOverAtNanos = clock.getAsLong();
-        List<Reading> readings = router.collectReadings();
+    private void publishReadings() {
+        publishedAtNanos = clock.getAsLong();
+        List<MeterReading> readings = router.collectReadings();
         if (!readings.isEmpty()) {
             meter.accept(readings);
         }
     }
 
     /** Has the router hand its readings over now; from any thread. */
-    CompletableFuture<Boolean> handOver() {
+    CompletableFuture<Boolean> requestReadings() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         execute(() -> {
-            contained(this::handReadingsOver);
+            runGuarded(this::publishReadings);
             done.complete(true);
         });
         return done;
@@ -176,7 +176,7 @@ public final class RouterRunner {
      * the router sends leaves at the end of this turn of the event loop, with all else that the
      * turn sends.
      */
-    private void contained(Runnable event) {
+    private void runGuarded(Runnable event) {
         try {
             event.run();
         } catch (RuntimeException e) {
@@ -196,7 +196,7 @@ public final class RouterRunner {
     private void flush() {
         flushScheduled = false;
         isFlushLate = clock.getAsLong() - flushWantedAtNanos > LATE_FLUSH_NANOS;
-        contained(router::flush);
+        runGuarded(router::flush);
     }
 
     private void execute(Runnable event) {
@@ -220,34 +220,34 @@ public final class RouterRunner {
         long nowNanos = clock.getAsLong();
         for (Envelope next = received.poll(); next != null; next = received.poll()) {
             Envelope envelope = next;
-            contained(() -> router.receive(envelope, nowNanos));
+            runGuarded(() -> router.receive(envelope, nowNanos));
         }
     }
 
     /** A message of this router will certainly not arrive; from any thread. */
     public void undelivered(Envelope envelope) {
-        execute(() -> contained(() -> router.undelivered(envelope, clock.getAsLong())));
+        execute(() -> runGuarded(() -> router.undelivered(envelope, clock.getAsLong())));
     }
 
     /** The connection to a node was lost; from any thread. */
     public void disconnected(NodeId node) {
-        execute(() -> contained(() -> router.disconnected(node, clock.getAsLong())));
+        execute(() -> runGuarded(() -> router.disconnected(node, clock.getAsLong())));
     }
 
     /** See {@link Router#giveUp}; from any thread. */
     public void giveUp(NodeId node, long ageNanos) {
-        execute(() -> contained(() -> router.giveUp(node, ageNanos, clock.getAsLong())));
+        execute(() -> runGuarded(() -> router.giveUp(node, ageNanos, clock.getAsLong())));
     }
 
     /** The cluster has these nodes from now on; from any thread. */
-    public void know(List<ClusterNode> nodes) {
-        execute(() -> contained(() -> router.onNodes(nodes)));
+    public void setNodes(List<ClusterNode> nodes) {
+        execute(() -> runGuarded(() -> router.onNodes(nodes)));
     }
 
     /** Asks the control plane; from any thread. */
     public void administer(AdminRequest request, Consumer<AdminResponse> then) {
         execute(() ->
-                contained(() ->
+                runGuarded(() ->
                         router.administer(
                                 request, then, clock.getAsLong(), wallMillis.getAsLong())));
     }
@@ -255,18 +255,18 @@ public final class RouterRunner {
     /** Writes a batch of a loader; from any thread. */
     public void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then) {
         execute(() ->
-                contained(() ->
+                runGuarded(() ->
                         router.load(table, rows, then, clock.getAsLong(), wallMillis.getAsLong())));
     }
 
     /** Tells whether a MemDS node answers; from any thread. */
     public void askMemDs(Consumer<Boolean> then) {
-        execute(() -> contained(() -> router.askMemDs(then, clock.getAsLong())));
+        execute(() -> runGuarded(() -> router.probeMemDs(then, clock.getAsLong())));
     }
 
     /** Runs a request; to be called on the event loop. */
     public void run(ApiRequest request, Caller caller, Router.Requester requester) {
-        contained(() ->
+        runGuarded(() ->
                 router.start(
                         requester, request, caller, clock.getAsLong(), wallMillis.getAsLong()));
     }

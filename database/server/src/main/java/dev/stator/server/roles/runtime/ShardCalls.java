@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * Brings the calls of clients from any thread to a shard's {@link ClientCalls}, and runs them from
  * there. But for {@link #offer} and the counters, the shard's loop owns it.
  */
-final class ShardCalls implements EventLoop.Calls {
+final class ShardCalls implements EventLoop.CallSource {
     private final Queue<Arrival> inbox = new ConcurrentLinkedQueue<>();
 
     /** The memory of the calls in the inbox and in the queue. */
@@ -73,7 +73,7 @@ final class ShardCalls implements EventLoop.Calls {
     }
 
     /** See {@link ClientCalls#onSend}. */
-    void leaving(Envelope envelope) {
+    void onSend(Envelope envelope) {
         queue.onSend(envelope);
     }
 

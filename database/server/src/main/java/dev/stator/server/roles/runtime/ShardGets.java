@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by the shard's loop.
  */
 final class ShardGets {
-    static final int GETS_OF_A_READER_MAX = 32;
+    static final int GETS_PER_READER_MAX = 32;
 
     /** For how long a reader is to be busy with its gets, of which the last one waits so long. */
     private static final long READER_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     /** While most looks into memory fail, one get in so many looks. */
-    static final int LOOK_EVERY = 32;
+    static final int PROBE_EVERY = 32;
 
     /** The weight of the latest look or get in the averages of the recent ones. */
     private static final double LATEST_WEIGHT = 1.0 / 32;
@@ -44,13 +44,13 @@ final class ShardGets {
     private final Supplier<StoreReaders> readers;
     private final EventLoop loop;
     private final Consumer<Throwable> onFailure;
-    private final List<Get> unsent = new ArrayList<>();
-    private double failedLooks;
+    private final List<PendingGet> unsent = new ArrayList<>();
+    private double missRate;
     private double getNanos;
-    private int unlooked;
+    private int skippedProbes;
 
     /** Handed to a reader, which fills it in, and back. */
-    private static final class Get {
+    private static final class PendingGet {
         private final byte[] key;
         private final Consumer<byte @Nullable []> then;
         private final Consumer<String> damaged;
@@ -58,7 +58,7 @@ final class ShardGets {
         private @Nullable String damage;
         private long tookNanos;
 
-        Get(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged) {
+        PendingGet(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged) {
             this.key = key;
             this.then = then;
             this.damaged = damaged;
@@ -87,9 +87,9 @@ final class ShardGets {
 
     /** One of the two is called by the loop, never from within this call. */
     void get(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged) {
-        Get get = new Get(key, then, damaged);
+        PendingGet get = new PendingGet(key, then, damaged);
         try {
-            if (isLookDue() && isInMemory(get)) {
+            if (isProbeDue() && isInMemory(get)) {
                 loop.execute(get::complete);
             } else {
                 unsent.add(get);
@@ -99,15 +99,15 @@ final class ShardGets {
         }
     }
 
-    private boolean isLookDue() {
-        if (failedLooks > 0.5 && ++unlooked < LOOK_EVERY) {
+    private boolean isProbeDue() {
+        if (missRate > 0.5 && ++skippedProbes < PROBE_EVERY) {
             return false;
         }
-        unlooked = 0;
+        skippedProbes = 0;
         return true;
     }
 
-    private boolean isInMemory(Get get) throws IOException {
+    private boolean isInMemory(PendingGet get) throws IOException {
         boolean isKnown = true;
         try {
             switch (store.get().getFromMemory(get.key)) {
@@ -117,15 +117,15 @@ final class ShardGets {
         } catch (CorruptStoreException e) {
             get.damage = String.valueOf(e.getMessage());
         }
-        failedLooks += ((isKnown ? 0 : 1) - failedLooks) * LATEST_WEIGHT;
+        missRate += ((isKnown ? 0 : 1) - missRate) * LATEST_WEIGHT;
         return isKnown;
     }
 
     /** Hands the gets since the last call to the readers; to be called after each batch. */
     void send() {
-        int each = (int) Math.clamp(READER_NANOS / getNanos, 1, GETS_OF_A_READER_MAX);
+        int each = (int) Math.clamp(READER_NANOS / getNanos, 1, GETS_PER_READER_MAX);
         for (int from = 0; from < unsent.size(); from += each) {
-            List<Get> gets =
+            List<PendingGet> gets =
                     List.copyOf(unsent.subList(from, Math.min(from + each, unsent.size())));
             readers.get().get(() -> readOrReport(gets));
         }
@@ -134,7 +134,7 @@ final class ShardGets {
 
     // ---- By a reader
 
-    private void readOrReport(List<Get> gets) {
+    private void readOrReport(List<PendingGet> gets) {
         try {
             read(gets);
         } catch (IOException e) {
@@ -144,10 +144,10 @@ final class ShardGets {
         }
     }
 
-    private void read(List<Get> gets) throws IOException {
-        List<Get> done = new ArrayList<>(gets.size());
+    private void read(List<PendingGet> gets) throws IOException {
+        List<PendingGet> done = new ArrayList<>(gets.size());
         long bytes = 0;
-        for (Get get : gets) {
+        for (PendingGet get : gets) {
             read(get);
             done.add(get);
             bytes += get.value == null ? 0 : get.value.length;
@@ -162,7 +162,7 @@ final class ShardGets {
         }
     }
 
-    private void read(Get get) throws IOException {
+    private void read(PendingGet get) throws IOException {
         long beganNanos = System.nanoTime();
         try {
             get.value = store.get().get(get.key);
@@ -172,14 +172,14 @@ final class ShardGets {
         get.tookNanos = System.nanoTime() - beganNanos;
     }
 
-    private void deliver(List<Get> done, long bytes) {
+    private void deliver(List<PendingGet> done, long bytes) {
         readers.get().deliver(loop, bytes, () -> complete(done));
     }
 
     // ---- By the loop again
 
-    private void complete(List<Get> done) {
-        for (Get get : done) {
+    private void complete(List<PendingGet> done) {
+        for (PendingGet get : done) {
             // A reader that has once lost its processor for long says little of the disk.
             getNanos += ((double) Math.min(get.tookNanos, READER_NANOS) - getNanos) * LATEST_WEIGHT;
             get.complete();

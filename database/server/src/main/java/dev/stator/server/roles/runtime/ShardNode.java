@@ -54,7 +54,7 @@ public interface ShardNode extends Transport {
 
     void itemExpired(TableId table);
 
-    ClusterNews news();
+    ClusterContext clusterContext();
 
     void fail(Throwable cause);
 }

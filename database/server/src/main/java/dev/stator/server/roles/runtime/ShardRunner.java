@@ -19,8 +19,8 @@ import dev.stator.storagenode.shard.ReplicaStatus;
 import dev.stator.storagenode.shard.StorageShard;
 import dev.stator.storagenode.shard.port.ShardSetup;
 import dev.stator.storagenode.shard.recovery.LoggedReplicas;
-import dev.stator.storagenode.shard.spool.Bases;
-import dev.stator.storagenode.shard.spool.Marks;
+import dev.stator.storagenode.shard.spool.FullCopies;
+import dev.stator.storagenode.shard.spool.Watermarks;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * loop runs, no other thread touches the shard. The shard's effects leave through {@link
  * NodeShardPort}, which the runner releases after each batch of tasks.
  */
-public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
+public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
     private final ShardNode node;
     private final EventLoop loop;
     private volatile boolean isStarted;
@@ -51,7 +51,7 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
     private final ShardCalls clientCalls;
 
     /** Waits for others to lead; null where this shard is to stay. Owned by the loop. */
-    private @Nullable Runnable handedOver;
+    private @Nullable Runnable onTransferred;
 
     public ShardRunner(ShardNode node, ShardSetup setup, EventLoop loop) {
         this.node = node;
@@ -60,7 +60,9 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
         // dropped.
         this.clientCalls =
                 new ShardCalls(
-                        node.incomingBytesMax() / 2, this::take, refusal -> port().send(refusal));
+                        node.incomingBytesMax() / 2,
+                        this::dispatch,
+                        refusal -> port().send(refusal));
         loop.runLast(clientCalls);
         this.port = new NodeShardPort(node, setup.index(), loop, this::resume, clientCalls);
         this.shard = new StorageShard(setup, port, loop.nowNanos());
@@ -126,7 +128,7 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
             return; // It comes again; the directory is to have the level before the WAL has this.
         }
         if (envelope.message() instanceof Message.BetweenNodes) {
-            loop.executeFirst(() -> take(envelope));
+            loop.executeFirst(() -> dispatch(envelope));
         } else if (envelope.message() instanceof Message.PartitionCall call) {
             Arrival arrival = new Arrival(envelope, call, wireBytes, System.nanoTime());
             if (!(call.hasDeadline() ? offer(arrival) : offer(envelope, wireBytes))) {
@@ -138,22 +140,22 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
     }
 
     private boolean offer(Arrival call) {
-        boolean isTaken =
+        boolean isAccepted =
                 (call.wireBytes() == 0 || loop.offeredBytes() < bytesBesideCalls())
                         && clientCalls.offer(call);
         loop.wake();
-        return isTaken;
+        return isAccepted;
     }
 
     private boolean offer(Envelope envelope, int wireBytes) {
-        return loop.offer(() -> take(envelope), wireBytes, bytesBesideCalls());
+        return loop.offer(() -> dispatch(envelope), wireBytes, bytesBesideCalls());
     }
 
     private long bytesBesideCalls() {
         return node.incomingBytesMax() - clientCalls.bytes();
     }
 
-    private void take(Envelope envelope) {
+    private void dispatch(Envelope envelope) {
         if (envelope.message() instanceof Message.MessageBatch(var messages)) {
             for (Message message : messages) {
                 shard.onMessage(
@@ -164,7 +166,7 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
         }
     }
 
-    public void know(List<ClusterNode> nodes) {
+    public void setNodes(List<ClusterNode> nodes) {
         loop.execute(() -> shard.onNodes(nodes));
     }
 
@@ -211,8 +213,8 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
     }
 
     /** Lets others lead all its groups, and then runs this; whoever asks here is sent to them. */
-    public void handOver(Runnable then) {
-        loop.execute(() -> handedOver = then);
+    public void transferLeaderships(Runnable then) {
+        loop.execute(() -> onTransferred = then);
     }
 
     /** What it hosts, told between other tasks. */
@@ -222,9 +224,9 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
 
     /** The same of those of these groups that the shard has. */
     CompletableFuture<List<ReplicaStatus>> status(List<GroupId> groups) {
-        CompletableFuture<List<ReplicaStatus>> told = new CompletableFuture<>();
-        loop.execute(() -> told.complete(statusNow(groups)));
-        return told;
+        CompletableFuture<List<ReplicaStatus>> result = new CompletableFuture<>();
+        loop.execute(() -> result.complete(statusNow(groups)));
+        return result;
     }
 
     private List<ReplicaStatus> statusNow(List<GroupId> groups) {
@@ -235,9 +237,9 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
 
     /** Tells of each replica whether it lacks a leader. */
     public ReplicaWalk<Boolean> leaderless(
-            Predicate<NodeId> isSilent, Predicate<NodeId> isRelayed) {
+            Predicate<NodeId> isUnresponsive, Predicate<NodeId> isRelayed) {
         Function<GroupId, Boolean> lacks =
-                id -> shard.isLeaderless(id, isSilent, isRelayed, loop.nowNanos());
+                id -> shard.isLeaderless(id, isUnresponsive, isRelayed, loop.nowNanos());
         return new ReplicaWalk<>(loop::execute, shard, ids -> ids.stream().map(lacks).toList());
     }
 
@@ -249,22 +251,23 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
 
     /** Passes an order on, and returns the scrubs of those of these groups that the shard has. */
     CompletableFuture<List<ScrubReport>> scrubs(List<GroupId> groups, ScrubOrder order) {
-        CompletableFuture<List<ScrubReport>> told = new CompletableFuture<>();
-        loop.execute(() -> told.complete(shard.scrubs(groups, order, loop.nowNanos())));
-        return told;
+        CompletableFuture<List<ScrubReport>> result = new CompletableFuture<>();
+        loop.execute(() -> result.complete(shard.scrubs(groups, order, loop.nowNanos())));
+        return result;
     }
 
     @Override
-    public void collectWatermarks(Marks.Order order, Runnable then) {
+    public void collectWatermarks(Watermarks.Order order, Runnable then) {
         loop.execute(() -> {
-            shard.mark(order, loop.nowNanos());
+            shard.emitWatermarks(order, loop.nowNanos());
             then.run();
         });
     }
 
     @Override
-    public void orderFullCopies(List<ArchiveOrders.FullCopyOrder> orders, Bases.Listener listener) {
-        resume(() -> shard.orderBases(orders, listener));
+    public void orderFullCopies(
+            List<ArchiveOrders.FullCopyOrder> orders, FullCopies.Listener listener) {
+        resume(() -> shard.orderFullCopies(orders, listener));
     }
 
     private void resume(Runnable then) {
@@ -289,10 +292,11 @@ public final class ShardRunner implements EventLoop.Owner, Uploader.Shard {
         if (!isStarted) {
             isStarted = shard.isStarted();
         }
-        Runnable done = handedOver != null && shard.handOver(nowNanos) ? handedOver : null;
+        Runnable done =
+                onTransferred != null && shard.transferLeaderships(nowNanos) ? onTransferred : null;
         port.release();
         if (done != null) {
-            handedOver = null;
+            onTransferred = null;
             done.run();
         }
     }

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /** Runs a shard's scans of the store on the readers' threads, and brings their ends to its loop. */
 final class ShardScans {
     /** Decoded items of short attributes take about so many times their stored size. */
-    private static final int DECODED_TIMES = 4;
+    private static final int DECODED_SIZE_FACTOR = 4;
 
     private final Supplier<? extends StoreReader> store;
     private final Supplier<StoreReaders> readers;
@@ -37,19 +37,19 @@ final class ShardScans {
     }
 
     void scan(StoreScan scan, Runnable then, Consumer<String> damaged) {
-        Read reading = () -> readers.get().deliver(loop, scanNow(store.get(), scan), then);
+        DiskRead reading = () -> readers.get().deliver(loop, scanNow(store.get(), scan), then);
         readers.get().scan(tableOf(scan.range()), scan.account(), () -> read(reading, damaged));
     }
 
-    void scan(ChainedReads reads, Tenant waiter, Runnable then, Consumer<String> damaged) {
+    void scan(ChainedReads reads, Tenant tenant, Runnable then, Consumer<String> damaged) {
         long deadlineNanos =
-                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waiter.timeLeftMillis());
-        Read reading =
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(tenant.timeLeftMillis());
+        DiskRead reading =
                 () -> {
-                    boolean isLate = waiter.hasDeadline() && System.nanoTime() - deadlineNanos >= 0;
+                    boolean isLate = tenant.hasDeadline() && System.nanoTime() - deadlineNanos >= 0;
                     readers.get().deliver(loop, isLate ? 0 : store.get().read(reads), then);
                 };
-        readers.get().scan(tableOf(reads.range()), waiter.account(), () -> read(reading, damaged));
+        readers.get().scan(tableOf(reads.range()), tenant.account(), () -> read(reading, damaged));
     }
 
     /** The first bytes of a key name its table or index. */
@@ -70,13 +70,13 @@ final class ShardScans {
         } else {
             reader.scanReverse(scan.range(), visitor);
         }
-        return bytes[0] * DECODED_TIMES;
+        return bytes[0] * DECODED_SIZE_FACTOR;
     }
 
     /**
      * Reads on the calling thread. Damage goes to the loop, and any other failure stops the node.
      */
-    void read(Read read, Consumer<String> damaged) {
+    void read(DiskRead read, Consumer<String> damaged) {
         try {
             read.run();
         } catch (CorruptStoreException e) {

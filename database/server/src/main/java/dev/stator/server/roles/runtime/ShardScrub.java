@@ -31,7 +31,7 @@ final class ShardScrub implements ScrubPort {
 
     /** Runs a read on a copier, and then one of the completions as an event of the shard. */
     interface Copier {
-        void copy(Read read, Runnable then, Consumer<String> damaged);
+        void copy(DiskRead read, Runnable then, Consumer<String> damaged);
     }
 
     private final ShardNode node;
@@ -155,7 +155,7 @@ final class ShardScrub implements ScrubPort {
             if (node.diskIsFull()) {
                 throw new IOException("the disk is full");
             }
-            String file = scrub.evidence().keep(group, lsn, rows);
+            String file = scrub.evidence().save(group, lsn, rows);
             LOG.warn(
                     "the replica of partition {} is about to be repaired; its differing rows ({}) are saved in {}",
                     group.value(),
@@ -173,7 +173,7 @@ final class ShardScrub implements ScrubPort {
 
     @Override
     public Optional<ArchiveCopy> archive() {
-        return scrub.witness().map(witness -> witness.copyFor(shard));
+        return scrub.archiveReader().map(archiveReader -> archiveReader.copyFor(shard));
     }
 
     @Override

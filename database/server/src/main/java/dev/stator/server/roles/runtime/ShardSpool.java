@@ -2,8 +2,8 @@ package dev.stator.server.roles.runtime;
 
 import dev.stator.storagenode.shard.port.ScrubPort;
 import dev.stator.storagenode.shard.port.SnapshotView;
-import dev.stator.storagenode.shard.port.SpoolIntake;
 import dev.stator.storagenode.shard.port.SpoolPort;
+import dev.stator.storagenode.shard.port.SpoolSink;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  */
 record ShardSpool(NodeSpool spool, ScrubPort views, Executor shard) implements SpoolPort {
     @Override
-    public SpoolIntake intake() {
-        return spool.intake();
+    public SpoolSink sink() {
+        return spool.sink();
     }
 
     @Override
@@ -26,8 +26,8 @@ record ShardSpool(NodeSpool spool, ScrubPort views, Executor shard) implements S
     }
 
     @Override
-    public long settleLagMicros() {
-        return spool.settleLagMicros();
+    public long closeLagMicros() {
+        return spool.closeLagMicros();
     }
 
     @Override

@@ -22,16 +22,16 @@ public final class SharedClock implements Supplier<LongSupplier> {
     static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** A look at the clock is noted at most this often, so that threads seldom meet here. */
-    private static final long NOTED_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long SAMPLE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Supplier<LongSupplier> realClocks;
-    private volatile Look last;
+    private volatile ClockSample last;
 
     /**
      * @param realNanos of the last look that was noted
-     * @param lostNanos by how much this clock is behind the real one
+     * @param skippedNanos by how much this clock is behind the real one
      */
-    private record Look(long realNanos, long lostNanos) {}
+    private record ClockSample(long realNanos, long skippedNanos) {}
 
     /**
      * Goes by a clock that stands still while the machine is suspended, unlike {@link
@@ -46,7 +46,7 @@ public final class SharedClock implements Supplier<LongSupplier> {
      */
     public SharedClock(Supplier<LongSupplier> realClocks) {
         this.realClocks = realClocks;
-        this.last = new Look(realClocks.get().getAsLong(), 0);
+        this.last = new ClockSample(realClocks.get().getAsLong(), 0);
     }
 
     /** A view of this clock for one thread. */
@@ -59,17 +59,19 @@ public final class SharedClock implements Supplier<LongSupplier> {
     private long nanos(LongSupplier real) {
         // Before the real clock: whoever is held up in between returns a time that has passed, and
         // never one that has not come.
-        Look known = last;
+        ClockSample known = last;
         long now = real.getAsLong();
-        return now - known.realNanos() <= NOTED_AFTER_NANOS ? now - known.lostNanos() : note(real);
+        return now - known.realNanos() <= SAMPLE_EVERY_NANOS
+                ? now - known.skippedNanos()
+                : sample(real);
     }
 
-    private synchronized long note(LongSupplier real) {
-        Look known = last;
+    private synchronized long sample(LongSupplier real) {
+        ClockSample known = last;
         long now = real.getAsLong();
         long pause = Math.max(0, now - known.realNanos());
-        long lost = known.lostNanos() + Math.max(0, pause - PAUSE_NANOS_MAX);
-        last = new Look(known.realNanos() + pause, lost);
-        return known.realNanos() + pause - lost;
+        long skipped = known.skippedNanos() + Math.max(0, pause - PAUSE_NANOS_MAX);
+        last = new ClockSample(known.realNanos() + pause, skipped);
+        return known.realNanos() + pause - skipped;
     }
 }

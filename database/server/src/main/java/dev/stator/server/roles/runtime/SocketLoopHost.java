@@ -16,13 +16,13 @@ public final class SocketLoopHost implements LoopHost {
     private static final Logger LOG = LoggerFactory.getLogger(SocketLoopHost.class);
 
     /** A question, its answer, what comes of that, and that there is nothing more. */
-    private static final int TURNS_OF_A_TICK = 4;
+    private static final int TURNS_PER_TICK = 4;
 
     /** How long busy loops keep the sockets waiting. Netty's own bound is as long as a lease. */
     private static final long BUSY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final io.netty.channel.EventLoop sockets;
-    private final LoopRound loops = new LoopRound();
+    private final HostedLoops loops = new HostedLoops();
     private final Runnable turn = this::turn;
     private final AtomicBoolean turnScheduled = new AtomicBoolean();
 
@@ -74,12 +74,12 @@ public final class SocketLoopHost implements LoopHost {
             return;
         }
         turnScheduled.set(false);
-        long idleNanos = loops.turn();
+        long idleNanos = loops.runOnce();
         isBusy = idleNanos == 0;
-        goOn(idleNanos);
+        scheduleNext(idleNanos);
     }
 
-    private void goOn(long idleNanos) {
+    private void scheduleNext(long idleNanos) {
         if (idleNanos == 0) {
             wake();
         } else if (!loops.isEmpty()) {
@@ -102,11 +102,11 @@ public final class SocketLoopHost implements LoopHost {
     /** What a tick begins is mostly messages between the loops: sockets wait a few turns. */
     private void tick() {
         tick = null;
-        long idleNanos = loops.turn();
-        for (int i = 1; i < TURNS_OF_A_TICK && idleNanos == 0; i++) {
-            idleNanos = loops.turn();
+        long idleNanos = loops.runOnce();
+        for (int i = 1; i < TURNS_PER_TICK && idleNanos == 0; i++) {
+            idleNanos = loops.runOnce();
         }
-        goOn(idleNanos);
+        scheduleNext(idleNanos);
     }
 
     /** The new one may tick before all others. */

@@ -12,7 +12,10 @@ import java.util.Optional;
  * @param budgetBytes the spool's size unless a setting gives it
  */
 public record SpoolDirectory(
-        Disk dataDirectory, Room room, Optional<FreeSpace> freeSpace, long budgetBytes) {
+        Disk dataDirectory,
+        DiskFullRetry diskFullRetry,
+        Optional<FreeSpace> freeSpace,
+        long budgetBytes) {
     public static final String NAME = "spool";
 
     Optional<Disk> openIfPresent() throws IOException {
@@ -22,7 +25,7 @@ public record SpoolDirectory(
     }
 
     Disk create() throws IOException {
-        room.withoutWaiting().prepareWrites(); // The feature level is recorded first.
+        diskFullRetry.withoutWaiting().prepareWrites(); // The feature level is recorded first.
         return dataDirectory.subdirectory(NAME);
     }
 

@@ -41,7 +41,7 @@ import java.util.function.Consumer;
  * <p>Nothing is lost by writing late, since the log has it, and single items are in memory until
  * the store has them. So what comes is {@linkplain PendingBatches kept together} for a while, and
  * an item that is written often meanwhile is written once. Ranges of keys are read from the store
- * alone, and {@linkplain #hasten hasten} it; where they are read now and then, what they wait for
+ * alone, and {@linkplain #expedite hasten} it; where they are read now and then, what they wait for
  * is kept short.
  *
  * <p>A flush covers what was written before it began, and its positions are told by the writing
@@ -62,7 +62,7 @@ public final class StoreLoop implements AutoCloseable {
     private static final long FLUSH_AFTER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** How often a flush that waits for room looks for it. */
-    private static final long ROOM_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long SPACE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** How long what was given waits for more. */
     static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
@@ -73,7 +73,7 @@ public final class StoreLoop implements AutoCloseable {
     /** From the last write on, where a client waits: many small writes cost more than a few. */
     private static final long GATHER_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private static final long WANTED_REMEMBERED_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long RECENT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** How long writes go on when it is closed; the log has the rest. */
     private static final long CLOSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
@@ -87,10 +87,14 @@ public final class StoreLoop implements AutoCloseable {
     private static final long OVERHEAD_BYTES = 300;
 
     /** The longest time between two looks at the age of the change log's files. */
-    private static final long TIDY_AFTER_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long CLEANUP_AFTER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** What the node writes to; closed with the loop. */
-    public record Stores(PartitionStore items, ChangeLog changes, Backlog backlog, Room room) {}
+    public record Stores(
+            PartitionStore items,
+            ChangeLog changes,
+            Backlog backlog,
+            DiskFullRetry diskFullRetry) {}
 
     /**
      * When the store is written and flushed, and how far it may be behind.
@@ -103,14 +107,14 @@ public final class StoreLoop implements AutoCloseable {
      * @param groupUnflushedBytes the same for one group
      * @param memtableBytes the store is flushed before it has been written so much
      */
-    public record Bounds(
+    public record StoreBounds(
             long gatherNanos,
             long unwrittenBytes,
             long unflushedBytes,
             long groupUnflushedBytes,
             long memtableBytes) {
-        public static Bounds of(MemoryBudget memory) {
-            return new Bounds(
+        public static StoreBounds of(MemoryBudget memory) {
+            return new StoreBounds(
                     GATHER_NANOS_MAX,
                     memory.unwrittenBytes(),
                     memory.unflushedBytes(),
@@ -136,7 +140,7 @@ public final class StoreLoop implements AutoCloseable {
         void flushed(Map<Long, Long> lsns);
 
         /** Whether the disk has room for what is in memory; else a flush waits. */
-        default boolean hasRoomToFlush() {
+        default boolean hasSpaceToFlush() {
             return true;
         }
 
@@ -152,29 +156,29 @@ public final class StoreLoop implements AutoCloseable {
         int shards();
     }
 
-    private sealed interface Task {}
+    private sealed interface StoreTask {}
 
-    private record Apply(int shard, StoreBatch batch, long bytes) implements Task {}
+    private record Apply(int shard, StoreBatch batch, long bytes) implements StoreTask {}
 
-    private record Ingest(StoreFile file) implements Task {}
+    private record Ingest(StoreFile file) implements StoreTask {}
 
-    private record Flush(Runnable then) implements Task {}
+    private record Flush(Runnable then) implements StoreTask {}
 
-    private record View(Consumer<StoreView> then) implements Task {}
+    private record OpenView(Consumer<StoreView> then) implements StoreTask {}
 
     /** A flush has ended. */
-    private record Flushed(Map<Long, Long> lsns, List<Runnable> askedFor) implements Task {}
+    private record Flushed(Map<Long, Long> lsns, List<Runnable> callbacks) implements StoreTask {}
 
-    private record Disown(int shard, StoreRanges damage) implements Task {}
+    private record Disown(int shard, StoreRanges damage) implements StoreTask {}
 
     private final PartitionStore store;
     private final ChangeLog changes;
     private final Backlog backlog;
-    private final Room room;
-    private final Bounds bounds;
+    private final DiskFullRetry diskFullRetry;
+    private final StoreBounds bounds;
     private final Listener listener;
     private final Consumer<Throwable> onFailure;
-    private final ConcurrentLinkedQueue<Task> tasks = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<StoreTask> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicLong unwrittenBytes = new AtomicLong();
     private final Parking parking = new Parking();
     private final Thread thread;
@@ -197,7 +201,7 @@ public final class StoreLoop implements AutoCloseable {
     private long dueNanos;
 
     private long lastWriteNanos = System.nanoTime();
-    private long wantedNowNanos = lastWriteNanos - WANTED_REMEMBERED_NANOS;
+    private long wantedNowNanos = lastWriteNanos - RECENT_WAIT_NANOS;
 
     /** Of what is pending, as it was given. */
     private long pendingBytes;
@@ -206,10 +210,10 @@ public final class StoreLoop implements AutoCloseable {
     private boolean unflushed;
 
     private boolean flushing;
-    private final List<Runnable> flushesAskedFor = new ArrayList<>();
+    private final List<Runnable> flushCallbacks = new ArrayList<>();
 
     /** What was given since the last flush began; see {@link #unflushedBytes}. */
-    private long givenSinceFlush;
+    private long submittedSinceFlush;
 
     /** The sizes of the entries among that, by group, and the largest such sum. */
     private final Map<Long, Long> entryBytesSinceFlush = new HashMap<>();
@@ -217,7 +221,7 @@ public final class StoreLoop implements AutoCloseable {
     private long longestLogBytes;
     private long writtenSinceFlush;
     private long lastFlushNanos = lastWriteNanos;
-    private long lastTidyNanos = lastWriteNanos;
+    private long lastCleanupNanos = lastWriteNanos;
 
     /** What each shard has disowned last; one that has not started has no entry. */
     private final Map<Integer, StoreRanges> disowned = new TreeMap<>();
@@ -225,13 +229,13 @@ public final class StoreLoop implements AutoCloseable {
     public StoreLoop(
             String name,
             Stores stores,
-            Bounds bounds,
+            StoreBounds bounds,
             Listener listener,
             Consumer<Throwable> onFailure) {
         this.store = stores.items();
         this.changes = stores.changes();
         this.backlog = stores.backlog();
-        this.room = stores.room();
+        this.diskFullRetry = stores.diskFullRetry();
         this.bounds = bounds;
         this.listener = listener;
         this.onFailure = onFailure;
@@ -267,7 +271,7 @@ public final class StoreLoop implements AutoCloseable {
      * thread.
      */
     void view(Consumer<StoreView> then) {
-        submit(new View(then));
+        submit(new OpenView(then));
         LockSupport.unpark(thread);
     }
 
@@ -316,7 +320,7 @@ public final class StoreLoop implements AutoCloseable {
      */
     void flushChanges(Runnable then) {
         flusher.execute(() ->
-                orReport(() -> {
+                runOrReport(() -> {
                     changes.flush();
                     backlog.flush(listener.spareBytes());
                     then.run();
@@ -329,7 +333,7 @@ public final class StoreLoop implements AutoCloseable {
     }
 
     /** Somebody waits for what was given so far. */
-    void hasten(Urgency urgency) {
+    void expedite(Urgency urgency) {
         switch (urgency) {
             case NOW -> {
                 wantedNow = true;
@@ -339,34 +343,34 @@ public final class StoreLoop implements AutoCloseable {
         }
     }
 
-    private void submit(Task task) {
+    private void submit(StoreTask task) {
         tasks.add(task);
         parking.wake();
     }
 
     private void run() {
-        orReport(() -> {
+        runOrReport(() -> {
             try (store;
                     changes;
                     backlog;
                     flusher) {
-                orReport(this::work); // Before the store is closed, which others would notice.
+                runOrReport(this::work); // Before the store is closed, which others would notice.
             }
         });
     }
 
     private void work() throws IOException {
         while (!closed) {
-            turn();
+            runOnce();
         }
         writeAll(); // So that the next start has less to do.
     }
 
-    private interface Work {
+    private interface StoreAction {
         void run() throws IOException;
     }
 
-    private void orReport(Work work) {
+    private void runOrReport(StoreAction work) {
         try {
             work.run();
         } catch (IOException e) {
@@ -376,7 +380,7 @@ public final class StoreLoop implements AutoCloseable {
         }
     }
 
-    private void turn() throws IOException {
+    private void runOnce() throws IOException {
         long now = System.nanoTime();
         // Looked at before the tasks are taken: whoever waits has given them before it said so.
         boolean isWantedNow = wantedNow;
@@ -408,9 +412,9 @@ public final class StoreLoop implements AutoCloseable {
         }
         if (flushDue) {
             beginFlush(now);
-        } else if (now - lastTidyNanos >= TIDY_AFTER_NANOS) {
-            lastTidyNanos = now;
-            flusher.execute(() -> orReport(this::tidy));
+        } else if (now - lastCleanupNanos >= CLEANUP_AFTER_NANOS) {
+            lastCleanupNanos = now;
+            flusher.execute(() -> runOrReport(this::cleanUp));
         }
         if (!full) {
             sleep();
@@ -428,9 +432,9 @@ public final class StoreLoop implements AutoCloseable {
             long untilFlush = lastFlushNanos + FLUSH_AFTER_NANOS - System.nanoTime();
             parking.park(
                     () -> tasks.isEmpty() && !closed,
-                    listener.hasRoomToFlush()
+                    listener.hasSpaceToFlush()
                             ? (untilFlush > 0 ? untilFlush : FLUSH_AFTER_NANOS)
-                            : ROOM_LOOK_NANOS);
+                            : SPACE_POLL_NANOS);
         } else {
             long left = dueNanos - System.nanoTime();
             if (left > 0 && !closed) {
@@ -441,22 +445,22 @@ public final class StoreLoop implements AutoCloseable {
 
     /** Returns whether there may be more of them than are written together. */
     private boolean takeTasks(long now) throws IOException {
-        for (Task task = tasks.poll(); task != null; task = tasks.poll()) {
+        for (StoreTask task = tasks.poll(); task != null; task = tasks.poll()) {
             switch (task) {
                 case Apply apply -> {
-                    take(apply, now);
+                    handle(apply, now);
                     if (pending.sizeBytes() >= bounds.writeBytes()) {
                         return true;
                     }
                 }
                 case Ingest(StoreFile file) -> ingestNow(file);
-                case Flush(Runnable then) -> flushesAskedFor.add(then);
-                case View(Consumer<StoreView> then) -> {
+                case Flush(Runnable then) -> flushCallbacks.add(then);
+                case OpenView(Consumer<StoreView> then) -> {
                     write();
                     then.accept(store.view());
                 }
-                case Flushed flushed -> take(flushed);
-                case Disown disown -> take(disown);
+                case Flushed flushed -> handle(flushed);
+                case Disown disown -> handle(disown);
             }
         }
         return false;
@@ -464,16 +468,16 @@ public final class StoreLoop implements AutoCloseable {
 
     private void ingestNow(StoreFile file) throws IOException {
         write();
-        room.inStore(() -> store.ingest(file));
+        diskFullRetry.runOnStore(() -> store.ingest(file));
     }
 
-    private void take(Flushed flushed) {
+    private void handle(Flushed flushed) {
         flushing = false;
         listener.flushed(flushed.lsns());
-        flushed.askedFor().forEach(Runnable::run);
+        flushed.callbacks().forEach(Runnable::run);
     }
 
-    private void take(Disown disown) throws IOException {
+    private void handle(Disown disown) throws IOException {
         write(); // The position that voids a replica, or the removal of one, comes first.
         StoreRanges damage = disown.damage();
         disowned.put(disown.shard(), damage);
@@ -481,20 +485,20 @@ public final class StoreLoop implements AutoCloseable {
                 && disowned.size() == listener.shards()
                 && disowned.values().stream().allMatch(damage::equals)
                 && damage.equals(store.damage())) {
-            room.inStore(() -> store.forget(damage));
+            diskFullRetry.runOnStore(() -> store.forget(damage));
             unflushed = true;
         }
     }
 
-    private void take(Apply apply, long now) {
+    private void handle(Apply apply, long now) {
         if (pending.isEmpty()) {
-            boolean soon = now - wantedNowNanos < WANTED_REMEMBERED_NANOS;
+            boolean soon = now - wantedNowNanos < RECENT_WAIT_NANOS;
             dueNanos = now + (soon ? GATHER_NANOS_SOON : bounds.gatherNanos());
         }
         pendingBytes += apply.bytes();
         StoreBatch batch = apply.batch();
         pending.add(batch);
-        givenSinceFlush += unflushedBytes(apply);
+        submittedSinceFlush += unflushedBytes(apply);
         longestLogBytes =
                 Math.max(
                         longestLogBytes,
@@ -523,7 +527,7 @@ public final class StoreLoop implements AutoCloseable {
         }
         writtenSinceFlush += pending.sizeBytes();
         List<StoreBatch> batches = pending.take();
-        room.inStore(() -> store.write(batches));
+        diskFullRetry.runOnStore(() -> store.write(batches));
         lastWriteNanos = System.nanoTime();
         unwrittenBytes.addAndGet(-pendingBytes);
         if (keepsUp()) {
@@ -547,61 +551,61 @@ public final class StoreLoop implements AutoCloseable {
     }
 
     private boolean flushDue(long now) {
-        boolean longAgo =
+        boolean isOverdue =
                 now - lastFlushNanos >= FLUSH_AFTER_NANOS && (unflushed || !changes.isFlushed());
         boolean due =
-                givenSinceFlush >= bounds.unflushedBytes()
+                submittedSinceFlush >= bounds.unflushedBytes()
                         || longestLogBytes >= bounds.groupUnflushedBytes()
                         || writtenSinceFlush + pending.sizeBytes()
                                 >= bounds.flushAfterWrittenBytes()
-                        || longAgo
-                        || !flushesAskedFor.isEmpty();
-        return due && !flushing && listener.hasRoomToFlush();
+                        || isOverdue
+                        || !flushCallbacks.isEmpty();
+        return due && !flushing && listener.hasSpaceToFlush();
     }
 
     private void beginFlush(long now) {
         flushing = true;
         unflushed = false;
         lastFlushNanos = now;
-        givenSinceFlush = 0;
+        submittedSinceFlush = 0;
         entryBytesSinceFlush.clear();
         longestLogBytes = 0;
         writtenSinceFlush = 0;
-        List<Runnable> askedFor = List.copyOf(flushesAskedFor);
-        flushesAskedFor.clear();
-        boolean mayBeWhole = disowned.size() == listener.shards() && store.damage().isEmpty();
-        flusher.execute(() -> flush(askedFor, mayBeWhole));
+        List<Runnable> callbacks = List.copyOf(flushCallbacks);
+        flushCallbacks.clear();
+        boolean mayBeIntact = disowned.size() == listener.shards() && store.damage().isEmpty();
+        flusher.execute(() -> flush(callbacks, mayBeIntact));
     }
 
     /** By the flushing thread. */
-    private void flush(List<Runnable> askedFor, boolean mayBeWhole) {
-        orReport(() -> {
+    private void flush(List<Runnable> callbacks, boolean mayBeIntact) {
+        runOrReport(() -> {
             Map<Long, Long> lsns = new TreeMap<>();
-            SortedMap<Long, StorePosition> positions = room.forStore(store::flush);
+            SortedMap<Long, StorePosition> positions = diskFullRetry.callStore(store::flush);
             positions.forEach((group, position) -> lsns.put(group, position.appliedLsn()));
-            if (mayBeWhole && store.wasReplaced() && isWhole(positions.values())) {
+            if (mayBeIntact && store.wasReplaced() && isIntact(positions.values())) {
                 store.onAllReplicasIntact();
             }
             changes.flush();
             listener.flushSpool();
-            submit(new Flushed(lsns, askedFor));
-            tidy();
+            submit(new Flushed(lsns, callbacks));
+            cleanUp();
         });
     }
 
     /** A file is sealed by writing it again; where there is no room for that, old ones still go. */
-    private void tidy() throws IOException {
+    private void cleanUp() throws IOException {
         Set<Long> hosted = store.appliedPositions().keySet();
         long now = System.currentTimeMillis();
         backlog.cleanUp(now, listener.spareBytes()); // First: the others may wait for its room.
-        if (listener.hasRoomToFlush()) {
+        if (listener.hasSpaceToFlush()) {
             changes.cleanUp(now, hosted::contains);
         } else {
             changes.deleteOld(now, hosted::contains);
         }
     }
 
-    private static boolean isWhole(Collection<StorePosition> positions) {
+    private static boolean isIntact(Collection<StorePosition> positions) {
         return positions.stream().noneMatch(StorePosition::isNoStore);
     }
 

@@ -14,16 +14,16 @@ import java.util.concurrent.TimeUnit;
  * wait.
  */
 public final class StoreReaders {
-    private static final int GET_THREADS_OF_A_PROCESSOR = 4;
+    private static final int GET_THREADS_PER_PROCESSOR = 4;
     private static final int GET_THREADS_MAX = 64;
-    private static final int SCAN_THREADS_OF_A_PROCESSOR = 2;
+    private static final int SCAN_THREADS_PER_PROCESSOR = 2;
     private static final int SCAN_THREADS_MIN = 4;
     private static final int SCAN_THREADS_MAX = 32;
     private static final int KIB_SHIFT = 10;
 
     private final ExecutorService getThreads;
     private final ExecutorService scanThreads;
-    private final ScanLanes scans;
+    private final ScanScheduler scans;
     private final int resultKibMax;
     private final Semaphore resultKib;
 
@@ -34,16 +34,16 @@ public final class StoreReaders {
     public StoreReaders(String name, int processors, long resultBytes) {
         int scanners =
                 Math.clamp(
-                        (long) processors * SCAN_THREADS_OF_A_PROCESSOR,
+                        (long) processors * SCAN_THREADS_PER_PROCESSOR,
                         SCAN_THREADS_MIN,
                         SCAN_THREADS_MAX);
-        int getters = Math.min(processors * GET_THREADS_OF_A_PROCESSOR, GET_THREADS_MAX);
+        int getters = Math.min(processors * GET_THREADS_PER_PROCESSOR, GET_THREADS_MAX);
         this.getThreads = threads(getters, name + "-read-");
         this.scanThreads = threads(scanners, name + "-scan-");
         this.scans =
-                new ScanLanes(
+                new ScanScheduler(
                         scanThreads,
-                        new ScanLanes.Threads(
+                        new ScanScheduler.ThreadLimits(
                                 scanners,
                                 scanners / 2,
                                 Math.clamp(processors / 2, 1, scanners / 2)),
@@ -61,9 +61,9 @@ public final class StoreReaders {
         getThreads.execute(gets);
     }
 
-    /** See {@link ScanLanes}. */
-    void scan(long lane, long account, Runnable scan) {
-        scans.execute(lane, account, scan);
+    /** See {@link ScanScheduler}. */
+    void scan(long queueId, long account, Runnable scan) {
+        scans.execute(queueId, account, scan);
     }
 
     /** By a reader: has a loop take what was read, and waits while too much does. */

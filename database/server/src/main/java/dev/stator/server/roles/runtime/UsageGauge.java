@@ -10,12 +10,12 @@ import java.util.function.LongSupplier;
 /** Measures how full and how busy a node is. By any thread. */
 public final class UsageGauge {
     /** What was so long ago weighs a third of the present, so that a burst makes no node busy. */
-    static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(10);
+    static final long DECAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Optional<FreeSpace> disk;
     private final LongSupplier busyNanos;
     private final LongSupplier clock;
-    private long lookedAtNanos;
+    private long measuredAtNanos;
     private long busyBeforeNanos;
     private double load;
 
@@ -27,7 +27,7 @@ public final class UsageGauge {
         this.disk = disk;
         this.busyNanos = busyNanos;
         this.clock = clock;
-        this.lookedAtNanos = clock.getAsLong();
+        this.measuredAtNanos = clock.getAsLong();
     }
 
     public static UsageGauge of(Optional<FreeSpace> disk, List<EventLoop> shards) {
@@ -43,18 +43,18 @@ public final class UsageGauge {
         return shards.stream().map(EventLoop::thread).distinct().count();
     }
 
-    public NodeUsage look() {
+    public NodeUsage measure() {
         DiskSpace space = disk.map(FreeSpace::space).orElse(new DiskSpace(0, 0));
         return new NodeUsage(space.freeBytes(), space.totalBytes(), loadPercent());
     }
 
     private synchronized int loadPercent() {
-        long passedNanos = clock.getAsLong() - lookedAtNanos;
+        long passedNanos = clock.getAsLong() - measuredAtNanos;
         if (passedNanos > 0) {
             long workedNanos = busyNanos.getAsLong() - busyBeforeNanos;
-            double weight = 1 - Math.exp(-(double) passedNanos / MEMORY_NANOS);
+            double weight = 1 - Math.exp(-(double) passedNanos / DECAY_NANOS);
             load += weight * ((double) workedNanos / passedNanos - load);
-            lookedAtNanos += passedNanos;
+            measuredAtNanos += passedNanos;
             busyBeforeNanos += workedNanos;
         }
         return Math.clamp(Math.round(100 * load), 0, 100);

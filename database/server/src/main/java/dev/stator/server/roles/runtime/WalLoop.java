@@ -43,9 +43,9 @@ public final class WalLoop implements RecordLog {
      * comes within a fraction of a millisecond, and a write of its own costs as much as a small
      * one.
      */
-    private static final long SETTLE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long SYNC_POINT_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private static final long NOT_ASKED = -1;
+    private static final long NOT_REQUESTED = -1;
 
     private record Append(int shard, GroupId group, ReplicaRecord record) {}
 
@@ -62,7 +62,7 @@ public final class WalLoop implements RecordLog {
     private int segmentsAtReclaim;
 
     /** What the disk had free when the log was asked to shrink. */
-    private final AtomicLong shrinkWithinBytes = new AtomicLong(NOT_ASKED);
+    private final AtomicLong shrinkWithinBytes = new AtomicLong(NOT_REQUESTED);
 
     public WalLoop(
             String name,
@@ -108,8 +108,8 @@ public final class WalLoop implements RecordLog {
                 for (Append next = appends.poll(); next != null; next = appends.poll()) {
                     batch.add(next);
                 }
-                if (shrinkWithinBytes.get() != NOT_ASKED) {
-                    shrinkWithin(shrinkWithinBytes.getAndSet(NOT_ASKED));
+                if (shrinkWithinBytes.get() != NOT_REQUESTED) {
+                    shrinkWithin(shrinkWithinBytes.getAndSet(NOT_REQUESTED));
                 }
                 if (batch.isEmpty()) {
                     idle();
@@ -133,7 +133,7 @@ public final class WalLoop implements RecordLog {
 
     /** Sleeps until there is more; where that is not soon, settles the log first. */
     private void idle() throws IOException {
-        parking.park(this::hasNothingToDo, SETTLE_AFTER_NANOS);
+        parking.park(this::hasNothingToDo, SYNC_POINT_AFTER_NANOS);
         if (hasNothingToDo()) {
             wal.writeSyncPoint();
             parking.park(this::hasNothingToDo, Long.MAX_VALUE);
@@ -141,7 +141,7 @@ public final class WalLoop implements RecordLog {
     }
 
     private boolean hasNothingToDo() {
-        return appends.isEmpty() && !closed && shrinkWithinBytes.get() == NOT_ASKED;
+        return appends.isEmpty() && !closed && shrinkWithinBytes.get() == NOT_REQUESTED;
     }
 
     private void write(List<Append> batch) throws IOException {

@@ -16,9 +16,9 @@ import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 /**
  * Signs the calls of a target by Signature Version 4, if it has a key.
  *
- * @param usualRegion counts unless the target names one
+ * @param defaultRegion counts unless the target names one
  */
-record CallSignature(CallTarget target, String service, String usualRegion) {
+record CallSignature(CallTarget target, String service, String defaultRegion) {
     /**
      * Returns the URL to post to. A signed query is sent in the encoding that is signed, since
      * verifiers disagree on what a plus sign or a bare slash in it stands for.
@@ -61,7 +61,7 @@ record CallSignature(CallTarget target, String service, String usualRegion) {
                                 .putProperty(AwsV4HttpSigner.SERVICE_SIGNING_NAME, service)
                                 .putProperty(
                                         AwsV4HttpSigner.REGION_NAME,
-                                        target.region().orElse(usualRegion)))
+                                        target.region().orElse(defaultRegion)))
                 .request()
                 .forEachHeader((name, values) -> headers.put(name, values.getFirst()));
     }

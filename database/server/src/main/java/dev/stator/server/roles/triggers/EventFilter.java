@@ -28,13 +28,13 @@ public final class EventFilter {
     private int steps;
 
     /** The work that nobody has accounted for yet, parsing included. */
-    private int untakenSteps;
+    private int unreportedSteps;
 
     /** Takes patterns without a {@linkplain #problemOf problem}. */
     EventFilter(List<String> patterns) {
         this.patterns = patterns.stream().map(PatternReader::read).toList();
         chars = patterns.stream().mapToInt(String::length).sum();
-        untakenSteps = STEPS_PER_PARSED_CHAR * chars;
+        unreportedSteps = STEPS_PER_PARSED_CHAR * chars;
     }
 
     int chars() {
@@ -43,8 +43,8 @@ public final class EventFilter {
 
     /** Returns the steps since the last call. */
     int takeSteps() {
-        int taken = untakenSteps;
-        untakenSteps = 0;
+        int taken = unreportedSteps;
+        unreportedSteps = 0;
         return taken;
     }
 
@@ -65,7 +65,7 @@ public final class EventFilter {
                 patterns.isEmpty()
                         || patterns.stream().anyMatch(pattern -> matches(pattern, event))
                         || steps > STEPS_MAX;
-        untakenSteps += steps;
+        unreportedSteps += steps;
         return passes;
     }
 
@@ -85,7 +85,7 @@ public final class EventFilter {
                     all.parts().stream().allMatch(part -> matches(part, value));
             case EventPattern.Any(var parts) ->
                     parts.stream().anyMatch(part -> matches(part, value));
-            case EventPattern.Member(String name, EventPattern inner) ->
+            case EventPattern.MemberPattern(String name, EventPattern inner) ->
                     matchesMember(name, inner, value);
             case EventPattern.Leaf leaf -> matchesLeaves(leaf, value);
         };
@@ -102,7 +102,9 @@ public final class EventFilter {
             if (outer != null) {
                 return matches(
                         PatternReader.all(
-                                List.of(new EventPattern.Member(name.substring(dot + 1), inner))),
+                                List.of(
+                                        new EventPattern.MemberPattern(
+                                                name.substring(dot + 1), inner))),
                         outer);
             }
         }

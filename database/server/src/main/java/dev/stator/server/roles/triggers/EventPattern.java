@@ -16,7 +16,7 @@ sealed interface EventPattern {
     /** {@code $or}. */
     record Any(List<EventPattern> parts) implements EventPattern {}
 
-    record Member(String name, EventPattern value) implements EventPattern {}
+    record MemberPattern(String name, EventPattern value) implements EventPattern {}
 
     /**
      * Any test accepts any leaf. A test gets a string, a boolean or a double.

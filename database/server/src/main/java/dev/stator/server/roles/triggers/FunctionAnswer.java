@@ -31,7 +31,7 @@ import tools.jackson.core.util.JsonRecyclerPools;
  * Decides what one answer of a function means. It keeps nothing of the body but the identifiers of
  * failed records. Clients see the causes, so none quotes the answer.
  */
-final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
+final class FunctionAnswer implements ClientConnection.AnswerReader<Invocation> {
     /** As in Lambda. */
     static final int BYTES_MAX = 6 << 20;
 
@@ -120,10 +120,11 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
         PushbackInputStream all = new PushbackInputStream(body, PEEK_BYTES);
         int from = text.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length() : 0;
         all.unread(start, from, start.length - from);
-        WatchedBody watched = new WatchedBody(all, List.of(ERROR_TYPE, ERROR_MESSAGE, TIMEOUT));
-        scan(watched);
-        watched.transferTo(OutputStream.nullOutputStream());
-        return outcome(watched);
+        SearchingStream searched =
+                new SearchingStream(all, List.of(ERROR_TYPE, ERROR_MESSAGE, TIMEOUT));
+        scan(searched);
+        searched.transferTo(OutputStream.nullOutputStream());
+        return outcome(searched);
     }
 
     /**
@@ -149,13 +150,13 @@ final class FunctionAnswer implements ClientConnection.Reader<Invocation> {
         return hasError && refusal == null ? FUNCTION_ERROR : answer;
     }
 
-    private Invocation outcome(WatchedBody body) {
+    private Invocation outcome(SearchingStream body) {
         // An error need not be valid JSON, for example with a line break in its message.
         if ((hasErrorType && hasErrorMessage)
-                || (isUnreadable && (body.hasShown(ERROR_TYPE) || body.hasShown(ERROR_MESSAGE)))) {
+                || (isUnreadable && (body.hasFound(ERROR_TYPE) || body.hasFound(ERROR_MESSAGE)))) {
             return FUNCTION_ERROR;
         }
-        if (hasErrorMessage && body.hasShown(TIMEOUT)) {
+        if (hasErrorMessage && body.hasFound(TIMEOUT)) {
             return FUNCTION_TIMEOUT;
         }
         if (reportsItemFailures && !isValid) {

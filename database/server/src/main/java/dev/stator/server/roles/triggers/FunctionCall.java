@@ -28,7 +28,7 @@ final class FunctionCall implements ClientConnection.Upload {
             Pattern.compile(".*/2015-03-31/functions/[^/]+/invocations/?");
     private static final Map<String, String> HEADERS =
             Map.of("Content-Type", "application/json", "X-Amz-Invocation-Type", "RequestResponse");
-    private static final Invocation CUT_OFF =
+    private static final Invocation ABORTED =
             new Invocation.NotStarted(
                     "the function did not take the event while others waited for memory");
 
@@ -42,7 +42,7 @@ final class FunctionCall implements ClientConnection.Upload {
     private final Deque<byte[]> parts;
 
     private @Nullable Thread thread;
-    private boolean isCutOff;
+    private boolean isAborted;
 
     /**
      * @param sent is run by the call's thread
@@ -58,9 +58,9 @@ final class FunctionCall implements ClientConnection.Upload {
     }
 
     /** Ends the call, unless the function may get the complete event. Any thread may call it. */
-    synchronized void cutOff() {
+    synchronized void abort() {
         if (!parts.isEmpty()) {
-            isCutOff = true;
+            isAborted = true;
             parts.clear();
             if (thread != null) {
                 thread.interrupt();
@@ -68,8 +68,8 @@ final class FunctionCall implements ClientConnection.Upload {
         }
     }
 
-    private synchronized boolean isCutOff() {
-        return isCutOff;
+    private synchronized boolean isAborted() {
+        return isAborted;
     }
 
     private synchronized byte @Nullable [] nextPart() {
@@ -106,8 +106,8 @@ final class FunctionCall implements ClientConnection.Upload {
      */
     Invocation run(ClientConnection connection, Consumer<String> details) {
         synchronized (this) {
-            if (isCutOff) {
-                return CUT_OFF;
+            if (isAborted) {
+                return ABORTED;
             }
             thread = Thread.currentThread();
         }
@@ -134,12 +134,12 @@ final class FunctionCall implements ClientConnection.Upload {
             }
             return outcome;
         } catch (IOException e) {
-            if (isCutOff()) {
-                return CUT_OFF;
+            if (isAborted()) {
+                return ABORTED;
             }
             details.accept(e.toString());
             if (!connection.hasConnected()) {
-                return new Invocation.NotStarted(Unreached.causeOf("the function", e));
+                return new Invocation.NotStarted(ConnectFailures.causeOf("the function", e));
             }
             if (answer.refusal().isPresent()) {
                 return answer.refusal().get(); // Only the body of the refusal is broken.

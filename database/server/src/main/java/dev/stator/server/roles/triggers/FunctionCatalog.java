@@ -4,7 +4,7 @@ import dev.stator.protocol.alarms.AlarmKind;
 import dev.stator.protocol.alarms.Condition;
 import dev.stator.server.config.CallTarget;
 import dev.stator.server.config.ConfigException;
-import dev.stator.server.config.FileWatch;
+import dev.stator.server.config.FileMonitor;
 import dev.stator.server.config.FunctionEntry;
 import dev.stator.server.config.Functions;
 import dev.stator.server.config.QueueEntry;
@@ -29,12 +29,12 @@ import javax.net.ssl.SSLSocketFactory;
  */
 public final class FunctionCatalog {
     /** An entry with the way to its server. After a reload, it equals none of before. */
-    record Reached<T>(T entry, Dialer dialer) {}
+    record Dialable<T>(T entry, Dialer dialer) {}
 
     /**
      * @param ofEndpoint reaches the functions that are not listed
      */
-    private record InForce(
+    private record LoadedFunctions(
             Functions functions, Map<CallTarget, Dialer> dialers, Optional<Dialer> ofEndpoint) {
         Dialer dialerOf(CallTarget target) {
             return Optional.ofNullable(dialers.get(target)).or(() -> ofEndpoint).orElseThrow();
@@ -42,7 +42,7 @@ public final class FunctionCatalog {
     }
 
     private final Settings settings;
-    private volatile InForce inForce;
+    private volatile LoadedFunctions inForce;
 
     /** The files of the last reading, up to the one at which it has failed. */
     private volatile List<Path> files = List.of();
@@ -58,10 +58,10 @@ public final class FunctionCatalog {
     }
 
     /** Returns a watch that is not started yet; empty if no file can change. */
-    Optional<FileWatch> watch() {
+    Optional<FileMonitor> newMonitor() {
         return files.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new FileWatch(() -> files, this::reload));
+                : Optional.of(new FileMonitor(() -> files, this::reload));
     }
 
     /** Replaces everything. An invalid file throws and changes nothing. */
@@ -71,19 +71,19 @@ public final class FunctionCatalog {
             conditions = List.of();
         } catch (ConfigException refused) {
             // Only the place leaves the node: the rest may quote a part of a secret.
-            String place = refused.line().split(": ", 2)[0];
+            String position = refused.line().split(": ", 2)[0];
             conditions =
                     List.of(
                             new Condition(
                                     AlarmKind.FUNCTIONS_INVALID,
                                     "",
                                     "the earlier functions and queues stay in force; the node's log names the fault in "
-                                            + place));
+                                            + position));
             throw refused;
         }
     }
 
-    private InForce load() {
+    private LoadedFunctions load() {
         Set<Path> opened = new LinkedHashSet<>();
         try {
             settings.get(Setting.FUNCTIONS_FILE).ifPresent(opened::add);
@@ -98,7 +98,7 @@ public final class FunctionCatalog {
                                         authorities.computeIfAbsent(file, _ -> trustOf(target)));
                 dialers.put(target, dialerOf(target, trust));
             }
-            return new InForce(
+            return new LoadedFunctions(
                     functions,
                     dialers,
                     settings.get(Setting.LAMBDA_ENDPOINT)
@@ -138,18 +138,18 @@ public final class FunctionCatalog {
         return inForce.functions.queuesOf(accountId);
     }
 
-    Optional<Reached<FunctionEntry>> function(String accountId, String name) {
-        InForce now = inForce;
+    Optional<Dialable<FunctionEntry>> function(String accountId, String name) {
+        LoadedFunctions now = inForce;
         return now.functions
                 .find(accountId, name)
-                .map(entry -> new Reached<>(entry, now.dialerOf(entry.target())));
+                .map(entry -> new Dialable<>(entry, now.dialerOf(entry.target())));
     }
 
-    Optional<Reached<QueueEntry>> queue(String accountId, String arn) {
-        InForce now = inForce;
+    Optional<Dialable<QueueEntry>> queue(String accountId, String arn) {
+        LoadedFunctions now = inForce;
         return now.functions
                 .findQueue(accountId, arn)
-                .map(entry -> new Reached<>(entry, now.dialerOf(entry.target())));
+                .map(entry -> new Dialable<>(entry, now.dialerOf(entry.target())));
     }
 
     /** Returns a condition while the files are not in force as they are now. */

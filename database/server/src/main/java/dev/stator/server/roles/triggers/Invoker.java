@@ -18,7 +18,7 @@ import dev.stator.server.config.QueueEntry;
 import dev.stator.server.network.outbound.ClientConnection;
 import dev.stator.server.network.outbound.IdleConnections;
 import dev.stator.server.roles.buckets.Buckets;
-import dev.stator.server.roles.triggers.FunctionCatalog.Reached;
+import dev.stator.server.roles.triggers.FunctionCatalog.Dialable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -69,7 +69,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
     private final AtomicInteger running = new AtomicInteger();
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("trigger-call").factory());
-    private final IdleConnections<Reached<FunctionEntry>> idle;
+    private final IdleConnections<Dialable<FunctionEntry>> idle;
     private final ParsedFilters filters = new ParsedFilters();
 
     /** The functions, buckets and queues of which a failure was logged lately. */
@@ -106,7 +106,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
     public Runnable invoke(
             Mapping mapping, List<Bytes> records, Runnable sent, Consumer<Invocation> then) {
         String name = mapping.settings().functionName();
-        Reached<FunctionEntry> function =
+        Dialable<FunctionEntry> function =
                 functions.function(mapping.accountId(), name).orElse(null);
         if (function == null) {
             inLoop(() -> then.accept(new Invocation.NotStarted("the function is not configured")));
@@ -123,10 +123,10 @@ final class Invoker implements FunctionPort, AutoCloseable {
                     idle.keep(function, connection);
                     then.accept(outcome);
                 });
-        return call::cutOff;
+        return call::abort;
     }
 
-    private static ClientConnection connectionTo(Reached<FunctionEntry> function) {
+    private static ClientConnection connectionTo(Dialable<FunctionEntry> function) {
         return new ClientConnection(
                         CallSignature.urlOf(function.entry().target()),
                         function.dialer(),
@@ -151,7 +151,8 @@ final class Invoker implements FunctionPort, AutoCloseable {
     }
 
     private Optional<String> send(String arn, FailureRecord record) {
-        Reached<QueueEntry> queue = functions.queue(record.mapping().accountId(), arn).orElse(null);
+        Dialable<QueueEntry> queue =
+                functions.queue(record.mapping().accountId(), arn).orElse(null);
         if (queue == null) {
             return Optional.of(
                     "the key 'queues' of the server's configuration does not give the queue to this account");
@@ -167,14 +168,14 @@ final class Invoker implements FunctionPort, AutoCloseable {
     static <T> T abortingAfter(Duration limit, ScheduledExecutorService timer, Supplier<T> step) {
         StoreCalls calls = new StoreCalls(System::nanoTime);
         long nanos = limit.toNanos();
-        ScheduledFuture<?> watch =
+        ScheduledFuture<?> timeout =
                 timer.scheduleWithFixedDelay(
                         () -> calls.abortAfter(nanos), nanos, nanos / 10, NANOSECONDS);
         List<T> outcome = new ArrayList<>();
         try {
             calls.run(() -> outcome.add(step.get()));
         } finally {
-            watch.cancel(false);
+            timeout.cancel(false);
         }
         return outcome.getFirst();
     }

@@ -4,7 +4,7 @@ import dev.stator.interchange.DisplayText;
 import dev.stator.server.roles.triggers.EventPattern.All;
 import dev.stator.server.roles.triggers.EventPattern.Any;
 import dev.stator.server.roles.triggers.EventPattern.Leaf;
-import dev.stator.server.roles.triggers.EventPattern.Member;
+import dev.stator.server.roles.triggers.EventPattern.MemberPattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,10 +37,10 @@ final class PatternReader {
                     .build();
 
     /** Whether it refuses what only a stored mapping may have. */
-    private final boolean isNew;
+    private final boolean isStrict;
 
-    private PatternReader(boolean isNew) {
-        this.isNew = isNew;
+    private PatternReader(boolean isStrict) {
+        this.isStrict = isStrict;
     }
 
     /** Reads the pattern of a stored mapping. */
@@ -84,7 +84,7 @@ final class PatternReader {
                                 + DisplayText.text(name)
                                 + "' must be an object or an array with values");
                 parts.add(
-                        new Member(
+                        new MemberPattern(
                                 name, value.isObject() ? object(value, depth + 1) : leaf(value)));
             }
         }
@@ -99,7 +99,7 @@ final class PatternReader {
         return switch (pattern) {
             case All all -> all.needsAbsenceOnly();
             case Any(var parts) -> parts.stream().allMatch(PatternReader::needsAbsenceOnly);
-            case Member member -> needsAbsenceOnly(member.value());
+            case MemberPattern member -> needsAbsenceOnly(member.value());
             case Leaf leaf -> leaf.tests().isEmpty();
         };
     }
@@ -159,7 +159,7 @@ final class PatternReader {
                                 || values.stream().allMatch(JsonNode::isNumber)),
                 "anything-but takes strings or numbers");
         require(
-                !isNew
+                !isStrict
                         || !operator.matches("prefix|suffix")
                         || values.stream().noneMatch(each -> each.asString().isEmpty()),
                 "anything-but takes no empty prefix or suffix");

@@ -60,7 +60,7 @@ record QueueCall(QueueEntry entry, Dialer dialer, String message) {
         } catch (IOException e) {
             details.accept(e.toString());
             if (!connection.hasConnected()) {
-                return Optional.of(Unreached.causeOf("the queue", e));
+                return Optional.of(ConnectFailures.causeOf("the queue", e));
             }
             return Optional.of(
                     e instanceof SocketTimeoutException
@@ -70,7 +70,7 @@ record QueueCall(QueueEntry entry, Dialer dialer, String message) {
     }
 
     /** Any web server may answer with status 200. Only SQS returns the message's digest. */
-    private Optional<String> problemOf(ClientConnection.Answer answer) {
+    private Optional<String> problemOf(ClientConnection.BufferedAnswer answer) {
         if (answer.status() != HttpResponseStatus.OK.code()) {
             String code = memberOf(answer, "__type");
             code = code.substring(code.lastIndexOf('#') + 1);
@@ -84,7 +84,7 @@ record QueueCall(QueueEntry entry, Dialer dialer, String message) {
                 : Optional.of("the queue's answer lacks the message's MD5OfMessageBody");
     }
 
-    private static String memberOf(ClientConnection.Answer answer, String name) {
+    private static String memberOf(ClientConnection.BufferedAnswer answer, String name) {
         try {
             JsonNode member = JSON.readTree(answer.body()).path(name);
             return member.isString() ? member.asString() : "";

@@ -10,7 +10,7 @@ import dev.stator.router.consumertable.ConsumerTable;
 import dev.stator.router.consumertable.MappingStore;
 import dev.stator.router.consumertable.RequestPort;
 import dev.stator.server.config.ClientAccess;
-import dev.stator.server.config.FileWatch;
+import dev.stator.server.config.FileMonitor;
 import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.monitoring.metrics.Scrape;
 import dev.stator.server.roles.buckets.Buckets;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Triggers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Triggers.class);
-    private static final long SEARCH_EVERY_SECONDS = 10;
+    private static final long POLL_EVERY_SECONDS = 10;
 
     /** A stop waits so long for running calls. The service and the pod get 60 s for all of it. */
     private static final long CALLS_NANOS_MAX = SECONDS.toNanos(20);
@@ -48,17 +48,17 @@ public final class Triggers implements AutoCloseable {
 
     private final ConsumerLoop loop;
     private final FunctionCatalog functions;
-    private final Optional<FileWatch> watch;
+    private final Optional<FileMonitor> fileMonitor;
     private final Optional<Buckets> buckets;
     private final long memoryBytes;
 
     private final RequestPort requests;
     private volatile boolean isStarted;
     private volatile Optional<String> node = Optional.empty();
-    private volatile @Nullable Running running;
+    private volatile @Nullable RunningConsumer running;
     private volatile TriggerReport report = new TriggerReport(List.of(), 0);
 
-    private record Running(TriggerConsumer consumer, Invoker invoker) {}
+    private record RunningConsumer(TriggerConsumer consumer, Invoker invoker) {}
 
     /**
      * It starts no thread yet.
@@ -72,7 +72,7 @@ public final class Triggers implements AutoCloseable {
             IntSupplier featureLevel,
             Function<EventLoop, Function<String, RequestPort>> router) {
         this.functions = functions;
-        this.watch = functions.watch();
+        this.fileMonitor = functions.newMonitor();
         this.buckets = buckets;
         this.memoryBytes = memory.triggerBytes();
         this.loop = new ConsumerLoop("triggers", featureLevel, router);
@@ -86,17 +86,17 @@ public final class Triggers implements AutoCloseable {
     public void start(Optional<String> node) {
         this.node = node;
         isStarted = true;
-        watch.ifPresent(FileWatch::start);
+        fileMonitor.ifPresent(FileMonitor::start);
         if (!functions.mayHaveFunctions()) {
             loop.timer()
                     .scheduleWithFixedDelay(
-                            this::search, SEARCH_EVERY_SECONDS, SEARCH_EVERY_SECONDS, SECONDS);
+                            this::pollForMappings, POLL_EVERY_SECONDS, POLL_EVERY_SECONDS, SECONDS);
         } else {
             loop.execute(this::run);
         }
     }
 
-    private void search() {
+    private void pollForMappings() {
         if (running == null && loop.featureLevel() >= FeatureLevel.TRIGGERS) {
             new MappingStore(new ConsumerTable(requests))
                     .changes(
@@ -116,13 +116,13 @@ public final class Triggers implements AutoCloseable {
             var identity = new TriggerConsumer.Identity(UUID.randomUUID().toString(), node);
             TriggerConsumer consumer =
                     new TriggerConsumer(loop, requests, invoker, identity, memoryBytes / 2);
-            running = new Running(consumer, invoker);
+            running = new RunningConsumer(consumer, invoker);
             consumer.start();
         }
     }
 
     /** Follows a changed mapping now, rather than within a second. */
-    public void look() {
+    public void refreshMappings() {
         if (isStarted) {
             loop.execute(() -> {
                 run();
@@ -143,7 +143,7 @@ public final class Triggers implements AutoCloseable {
 
     /** Returns the previous report if the loop is busy or has ended. */
     private TriggerReport report() {
-        Running parts = running;
+        RunningConsumer parts = running;
         if (parts != null) {
             report =
                     loop.ask(
@@ -161,8 +161,8 @@ public final class Triggers implements AutoCloseable {
      * Lets the running calls end, saves the cursors and gives up the leases. Another process then
      * continues at once, and repeats nothing. Call it once, while the routers still work.
      */
-    public void handOver() {
-        Running parts = running;
+    public void releaseLeases() {
+        RunningConsumer parts = running;
         if (parts == null) {
             return;
         }
@@ -189,7 +189,7 @@ public final class Triggers implements AutoCloseable {
     /** Cuts the running calls off. Call it once. */
     @Override
     public void close() {
-        watch.ifPresent(FileWatch::close);
+        fileMonitor.ifPresent(FileMonitor::close);
         loop.close(() -> Optional.ofNullable(running).ifPresent(parts -> parts.invoker.close()));
     }
 }

@@ -45,7 +45,7 @@ final class AuditFiles {
     private static final long KEPT_FREE_BYTES = 512L << 20;
 
     /** Of a small disk a part is kept. Changes may use all but that part of what is kept. */
-    private static final int KEPT_PART = 4;
+    private static final int KEPT_DIVISOR = 4;
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
@@ -54,7 +54,7 @@ final class AuditFiles {
 
     private final Path directory;
     private final String node;
-    private final Series series;
+    private final AuditSeries series;
     private final long bytesMax;
     private final Pattern names;
     private final AtomicLong deletedBytes = new AtomicLong();
@@ -62,7 +62,7 @@ final class AuditFiles {
     /**
      * @param node empty where the process is the whole cluster
      */
-    AuditFiles(Path directory, String node, Series series, long bytesMax) {
+    AuditFiles(Path directory, String node, AuditSeries series, long bytesMax) {
         this.directory = directory;
         this.node = node;
         this.series = series;
@@ -70,7 +70,7 @@ final class AuditFiles {
         names =
                 Pattern.compile(
                         "%s-(?:[0-9]{8}|(%s)-(?:.+-)?[0-9a-f]{8})\\.jsonl"
-                                .formatted(series.word(), TIME_FORM));
+                                .formatted(series.label(), TIME_FORM));
     }
 
     /** Appends at least one of the lines, and returns how many. A failure appends none. */
@@ -82,13 +82,13 @@ final class AuditFiles {
         Optional<Instant> newest = sizes.isEmpty() ? Optional.empty() : timeOf(sizes.lastKey());
         boolean isNew = newest.isEmpty() || sizes.lastEntry().getValue() >= bytesMax / FILES;
         String name = isNew ? nameAfter(newest.orElse(Instant.EPOCH)) : sizes.lastKey();
-        long room = bytesMax / FILES - sizes.getOrDefault(name, 0L);
+        long remainingBytes = bytesMax / FILES - sizes.getOrDefault(name, 0L);
         int count = 0;
         int bytes = 0;
-        while (count < lines.size() && bytes < room) {
+        while (count < lines.size() && bytes < remainingBytes) {
             bytes += lines.get(count++).length;
         }
-        checkRoom(DiskSpace.of(directory), series, bytes);
+        checkFreeSpace(DiskSpace.of(directory), series, bytes);
         long total = bytes + sizes.values().stream().mapToLong(Long::longValue).sum();
         for (var oldest : sizes.headMap(name).entrySet()) {
             if (total > bytesMax && Files.deleteIfExists(directory.resolve(oldest.getKey()))) {
@@ -122,7 +122,7 @@ final class AuditFiles {
         long millis = Math.max(System.currentTimeMillis(), newest.toEpochMilli() + 1);
         return "%s-%s-%s%s.jsonl"
                 .formatted(
-                        series.word(),
+                        series.label(),
                         TIME.format(Instant.ofEpochMilli(millis)),
                         node.isEmpty() ? "" : node + "-",
                         HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt()));
@@ -136,9 +136,10 @@ final class AuditFiles {
                 permissions(directory, "rw-r-----"));
     }
 
-    static void checkRoom(DiskSpace space, Series series, long bytes) throws IOException {
-        long kept = Math.min(KEPT_FREE_BYTES, space.totalBytes() / KEPT_PART);
-        if (space.freeBytes() - bytes < (series == Series.CHANGES ? kept / KEPT_PART : kept)) {
+    static void checkFreeSpace(DiskSpace space, AuditSeries series, long bytes) throws IOException {
+        long kept = Math.min(KEPT_FREE_BYTES, space.totalBytes() / KEPT_DIVISOR);
+        if (space.freeBytes() - bytes
+                < (series == AuditSeries.CHANGES ? kept / KEPT_DIVISOR : kept)) {
             throw new IOException("its disk has only " + (space.freeBytes() >> 20) + " MiB free");
         }
     }
@@ -156,7 +157,7 @@ final class AuditFiles {
             while (text.hasRemaining()) {
                 file.write(text, size + text.position());
             }
-            if (series == Series.CHANGES) {
+            if (series == AuditSeries.CHANGES) {
                 file.force(false);
             }
         } catch (IOException e) {

@@ -50,11 +50,11 @@ public final class AuditLog implements AutoCloseable {
     private static final long PAUSE_MILLIS = 50;
 
     private static final long RETRY_MILLIS = 1_000;
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final long DROP_ALARM_NANOS = TimeUnit.MINUTES.toNanos(5);
     private static final String ANY = "*";
 
-    private final Map<Series, Queue> queues = new EnumMap<>(Series.class);
+    private final Map<AuditSeries, SeriesQueue> queues = new EnumMap<>(AuditSeries.class);
     private final ClientAccess access;
 
     /** The accounts in which the data calls of each table name are recorded. */
@@ -93,10 +93,10 @@ public final class AuditLog implements AutoCloseable {
         rightsFile = directory.map(RightsFile::new);
         long bytesMax = (long) settings.get(Setting.AUDIT_LOG_MIB) << 20;
         if (directory.isPresent() && settings.get(Setting.AUDIT_LOG)) {
-            for (Series series : Series.values()) {
+            for (AuditSeries series : AuditSeries.values()) {
                 AuditFiles files =
                         new AuditFiles(directory.get(), node, series, series.shareOf(bytesMax));
-                queues.put(series, new Queue(files, series.shareOf(QUEUED_BYTES_MAX)));
+                queues.put(series, new SeriesQueue(files, series.shareOf(QUEUED_BYTES_MAX)));
             }
             for (String entry : settings.get(Setting.AUDIT_TABLES)) {
                 int slash = entry.indexOf('/');
@@ -142,8 +142,8 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /** Makes the line only if there is room for it. */
-    void add(AuditedCall call, Series series, Supplier<byte[]> line) {
-        Queue queue = queues.get(series);
+    void add(AuditedCall call, AuditSeries series, Supplier<byte[]> line) {
+        SeriesQueue queue = queues.get(series);
         if (queue != null && queue.admits()) {
             try {
                 queue.add(line.get());
@@ -161,7 +161,7 @@ public final class AuditLog implements AutoCloseable {
      * of the previous run, and reads a file for that.
      */
     public synchronized void recordRights(Rights next) {
-        Queue queue = queues.get(Series.CHANGES);
+        SeriesQueue queue = queues.get(AuditSeries.CHANGES);
         if (queue == null) {
             return;
         }
@@ -198,7 +198,7 @@ public final class AuditLog implements AutoCloseable {
         boolean isWritten = true;
         for (var each : queues.entrySet()) {
             boolean isEmptied = each.getValue().write();
-            if (isEmptied && each.getKey() == Series.CHANGES && recorded != null) {
+            if (isEmptied && each.getKey() == AuditSeries.CHANGES && recorded != null) {
                 isWritten &= save(recorded, each.getValue());
             }
             isWritten &= isEmptied;
@@ -210,29 +210,29 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /** It follows the records, so that a crash between the two repeats them and loses none. */
-    private boolean save(Rights recorded, Queue changes) {
+    private boolean save(Rights recorded, SeriesQueue changes) {
         try {
             rightsFile.orElseThrow().write(recorded);
             unsavedRights.compareAndSet(recorded, null);
-            changes.failureOfRights = null;
+            changes.rightsFailure = null;
         } catch (IOException e) {
-            changes.failureOfRights = StartFailures.describe(e);
+            changes.rightsFailure = StartFailures.describe(e);
         }
-        return changes.failureOfRights == null;
+        return changes.rightsFailure == null;
     }
 
     public void addTo(Scrape all) {
-        queues.forEach((series, queue) -> queue.addTo(all, series.word()));
+        queues.forEach((series, queue) -> queue.addTo(all, series.label()));
     }
 
     public List<Condition> conditions() {
         List<Condition> all = new ArrayList<>();
         queues.forEach((series, queue) ->
-                queue.trouble()
+                queue.problem()
                         .ifPresent(text ->
                                 all.add(
                                         new Condition(
-                                                AlarmKind.AUDIT_LOG_FAILS, series.word(), text))));
+                                                AlarmKind.AUDIT_LOG_FAILS, series.label(), text))));
         return all;
     }
 
@@ -246,7 +246,7 @@ public final class AuditLog implements AutoCloseable {
         closed.countDown();
         work.release();
         try {
-            var _ = writer.join(CLOSE_PATIENCE);
+            var _ = writer.join(CLOSE_TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -257,7 +257,7 @@ public final class AuditLog implements AutoCloseable {
     }
 
     /** The lines of one series. They stay here until they are in a file. */
-    private static final class Queue {
+    private static final class SeriesQueue {
         private final AuditFiles files;
         private final long bytesMax;
         private final List<byte[]> lines = new ArrayList<>();
@@ -266,9 +266,9 @@ public final class AuditLog implements AutoCloseable {
         private long dropped;
         private long droppedAtNanos;
         private volatile @Nullable String failure;
-        private volatile @Nullable String failureOfRights;
+        private volatile @Nullable String rightsFailure;
 
-        Queue(AuditFiles files, long bytesMax) {
+        SeriesQueue(AuditFiles files, long bytesMax) {
             this.files = files;
             this.bytesMax = bytesMax;
         }
@@ -321,9 +321,9 @@ public final class AuditLog implements AutoCloseable {
             all.add(Metric.AUDIT_DELETED_BYTES, files.deletedBytes(), series);
         }
 
-        synchronized Optional<String> trouble() {
-            String ofFiles = failure;
-            String cause = ofFiles == null ? failureOfRights : ofFiles;
+        synchronized Optional<String> problem() {
+            String writeFailure = failure;
+            String cause = writeFailure == null ? rightsFailure : writeFailure;
             if (cause == null
                     && (dropped == 0 || System.nanoTime() - droppedAtNanos > DROP_ALARM_NANOS)) {
                 return Optional.empty();

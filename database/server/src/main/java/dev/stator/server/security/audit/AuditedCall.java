@@ -19,7 +19,7 @@ import dev.stator.model.table.TableName;
 import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.admin.OperatorRequest;
-import dev.stator.router.operations.globaltables.PeerRequest;
+import dev.stator.router.operations.globaltables.RemoteRequest;
 import dev.stator.server.security.signature.CallerIdentity;
 import dev.stator.server.security.sts.StsForm;
 import java.time.Instant;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * its client has gone. The first end counts, and any thread may bring it.
  */
 public final class AuditedCall {
-    private static final Set<String> NAMES_OF_TABLES =
+    private static final Set<String> TABLE_NAME_MEMBERS =
             Set.of("tableName", "sourceTableName", "targetTableName");
     private static final int LISTED_MAX = 100;
 
@@ -55,22 +55,22 @@ public final class AuditedCall {
      * @param claimedKey null unless the server knows the key: an unknown one may be a misplaced
      *     secret
      */
-    public record Origin(
+    public record RequestOrigin(
             String requestId,
             String sourceIp,
             @Nullable String userAgent,
             @Nullable String claimedKey) {}
 
     private final AuditLog log;
-    private final Origin origin;
+    private final RequestOrigin origin;
     private final Map<String, TableDescriptor> tables = new HashMap<>();
     private final Set<String> resources = new LinkedHashSet<>();
     private final Set<Json> denials = new LinkedHashSet<>();
-    private final Fields results = new Fields();
-    private Fields parameters = new Fields();
+    private final AuditFields results = new AuditFields();
+    private AuditFields parameters = new AuditFields();
     private @Nullable Operation operation;
     private @Nullable CallerIdentity caller;
-    private @Nullable String peerRegion;
+    private @Nullable String remoteRegion;
 
     /** Only of a data call that is about a recorded table. */
     private @Nullable ApiRequest dataRequest;
@@ -94,13 +94,13 @@ public final class AuditedCall {
     private @Nullable String errorCode;
     private @Nullable String errorMessage;
 
-    public AuditedCall(AuditLog log, Origin origin) {
+    public AuditedCall(AuditLog log, RequestOrigin origin) {
         this.log = log;
         this.origin = origin;
     }
 
     /** Returns whether CloudTrail counts the operation among the data events. */
-    public static boolean isOfData(Operation operation) {
+    public static boolean isDataEvent(Operation operation) {
         return operation.metering() != Metering.NONE || operation.has(Trait.READS_STREAM_SHARD);
     }
 
@@ -114,55 +114,60 @@ public final class AuditedCall {
                 || error instanceof ApiError.ExpiredToken;
     }
 
-    public synchronized void isOf(Operation asked, boolean mayWrite) {
-        operation = asked;
+    public synchronized void setOperation(Operation requested, boolean mayWrite) {
+        operation = requested;
         writes = mayWrite;
     }
 
-    public synchronized void isSignedBy(CallerIdentity signer) {
+    public synchronized void setSigner(CallerIdentity signer) {
         caller = signer;
         Principal declared = signer.declared();
         awaitsDecision = declared != null && declared.policies() != null;
     }
 
     /** Takes the JSON of a request to the control plane, and the members of its route. */
-    public synchronized void sends(byte[] body, int offset, int length, List<Json.Member> ofRoute) {
+    public synchronized void recordBody(
+            byte[] body, int offset, int length, List<Json.Member> routeMembers) {
         hasValues = ControlMembers.copy(body, offset, length, parameters);
-        ofRoute.forEach(member -> ControlMembers.copy(member, parameters));
+        routeMembers.forEach(member -> ControlMembers.copy(member, parameters));
     }
 
     /** Takes the request to assume a role. */
-    public synchronized void asks(StsForm.Assumption asked) {
+    public synchronized void recordRoleRequest(StsForm.RoleRequest request) {
         parameters
-                .put("roleArn", asked.roleArn())
-                .put("roleSessionName", asked.sessionName())
-                .put("policy", asked.policy());
+                .put("roleArn", request.roleArn())
+                .put("roleSessionName", request.sessionName())
+                .put("policy", request.policy());
         List<Json> tags = new ArrayList<>();
-        asked.tags()
+        request.tags()
                 .forEach((key, value) -> {
                     parameters.put("tag:" + key, value);
-                    tags.add(new Fields().put("key", key).put("value", Fields.text(value)).json());
+                    tags.add(
+                            new AuditFields()
+                                    .put("key", key)
+                                    .put("value", AuditFields.text(value))
+                                    .json());
                 });
         parameters.put("tags", tags);
-        asked.durationSeconds()
+        request.durationSeconds()
                 .ifPresent(it -> parameters.put("durationSeconds", new Json.Raw(it.toString())));
     }
 
     /** Takes the facts of an answer of STS. They must hold no secret. */
-    public synchronized void results(Map<String, String> facts) {
-        facts.forEach(results::put);
+    public synchronized void recordResults(Map<String, String> fields) {
+        fields.forEach(results::put);
         results.put(
                 "credentials",
-                new Fields()
-                        .put("accessKeyId", facts.get("accessKeyId"))
-                        .put("expiration", facts.get("expiration")));
+                new AuditFields()
+                        .put("accessKeyId", fields.get("accessKeyId"))
+                        .put("expiration", fields.get("expiration")));
     }
 
     /** A router is about to run this request to the control plane. */
-    public synchronized void begins(ApiRequest request) {
-        isOf(request.operation(), !request.operation().isReadOnly());
-        if (request instanceof PeerRequest(String fromRegion, RemoteCall<?> call)) {
-            peerRegion = fromRegion;
+    public synchronized void onBegin(ApiRequest request) {
+        setOperation(request.operation(), !request.operation().isReadOnly());
+        if (request instanceof RemoteRequest(String fromRegion, RemoteCall<?> call)) {
+            remoteRegion = fromRegion;
             parameters
                     .put("tableName", call.target().tableName())
                     .put("call", call.getClass().getSimpleName());
@@ -173,17 +178,17 @@ public final class AuditedCall {
                     .limit(LISTED_MAX)
                     .forEach(each ->
                             parameters.put(
-                                    ControlMembers.lowered(each.getKey()),
+                                    ControlMembers.lowerFirst(each.getKey()),
                                     new Json.Raw(each.getValue().toString())));
         }
         mayChange = writes;
-        if (mayChange && !isOfCanary()) {
+        if (mayChange && !isCanary()) {
             log.begin(this);
         }
     }
 
     /** The data call uses a table whose calls are recorded. */
-    public synchronized void uses(
+    public synchronized void onTableUse(
             ApiRequest request, String table, @Nullable TableDescriptor found) {
         dataRequest = request;
         addResource(table);
@@ -193,7 +198,7 @@ public final class AuditedCall {
     }
 
     /** Policies have allowed or denied a part of the request. */
-    public synchronized void decided(
+    public synchronized void onDecision(
             ApiRequest request, AccessRequest part, Decision decision, boolean isEnforced) {
         awaitsDecision = false;
         if (decision.allows()) {
@@ -201,12 +206,13 @@ public final class AuditedCall {
         }
         isPartlyDenied |= isEnforced;
         addResource(part.resource());
-        if (isOfData(request.operation()) && recordsDataOf(DataMembers.tableIn(part.resource()))) {
+        if (isDataEvent(request.operation())
+                && recordsDataOf(DataMembers.tableIn(part.resource()))) {
             dataRequest = request;
         }
         if (denials.size() < LISTED_MAX) {
             denials.add(
-                    new Fields()
+                    new AuditFields()
                             .put("action", part.action())
                             .put("resource", part.resource())
                             .put(
@@ -233,7 +239,7 @@ public final class AuditedCall {
     }
 
     public synchronized void answer(ApiResponse response) {
-        answer = mayChange && peerRegion == null ? response : null;
+        answer = mayChange && remoteRegion == null ? response : null;
         if (isPartlyDenied
                 && response instanceof BatchExecuteStatementResponse batch
                 && batch.isAllRefused()) {
@@ -263,7 +269,7 @@ public final class AuditedCall {
                     when !service().equals("dynamodb") ->
                     null;
             case ApiError.Validation _, ApiError.Serialization _ when hasValues -> MESSAGE_LEFT_OUT;
-            default -> isRefusal(error) || !isOfData() ? error.message() : null;
+            default -> isRefusal(error) || !isDataEvent() ? error.message() : null;
         };
     }
 
@@ -288,11 +294,11 @@ public final class AuditedCall {
     }
 
     public synchronized void end() {
-        if (!isEnded && !isOfCanary()) {
+        if (!isEnded && !isCanary()) {
             // What has run of the request stays among the data.
-            Series series = series();
-            if (isPartlyDenied && isOfData() && !DENIED.equals(errorCode)) {
-                series = errorCode == null ? series : Series.DENIALS;
+            AuditSeries series = series();
+            if (isPartlyDenied && isDataEvent() && !DENIED.equals(errorCode)) {
+                series = errorCode == null ? series : AuditSeries.DENIALS;
                 errorMessage =
                         errorCode == null
                                 ? "A part of the request was denied. The rest may have been served."
@@ -305,34 +311,34 @@ public final class AuditedCall {
         dataRequest = null;
     }
 
-    private boolean isOfCanary() {
+    private boolean isCanary() {
         return caller != null && caller.accountId().equals(CanaryAccount.ID);
     }
 
-    private Series series() {
+    private AuditSeries series() {
         if (mayChange) {
-            return Series.CHANGES;
+            return AuditSeries.CHANGES;
         } else if (errorCode == null && has(Trait.STARTS_SESSION)) {
-            return Series.SESSIONS;
+            return AuditSeries.SESSIONS;
         } else if (caller == null) {
-            return Series.UNAUTHENTICATED;
+            return AuditSeries.UNAUTHENTICATED;
         } else if (dataRequest != null && !DENIED.equals(errorCode)) {
-            return Series.DATA;
+            return AuditSeries.DATA;
         } else if (DENIED.equals(errorCode)
                 || !denials.isEmpty()
                 || (errorCode != null && awaitsDecision)) {
-            return Series.DENIALS;
+            return AuditSeries.DENIALS;
         }
         boolean isPolled = (!writes && service().equals("stator")) || has(Trait.POLLED);
-        return isPolled ? Series.MONITORING : Series.CALLS;
+        return isPolled ? AuditSeries.MONITORING : AuditSeries.CALLS;
     }
 
     private boolean has(Trait trait) {
         return operation != null && operation.has(trait);
     }
 
-    private boolean isOfData() {
-        return operation != null && isOfData(operation);
+    private boolean isDataEvent() {
+        return operation != null && isDataEvent(operation);
     }
 
     private String service() {
@@ -345,7 +351,7 @@ public final class AuditedCall {
         return log.regionFor(caller == null ? "" : caller.region());
     }
 
-    private Fields record() {
+    private AuditFields record() {
         if (answer != null) {
             ControlMembers.copyCreated(answer, results);
         }
@@ -353,13 +359,13 @@ public final class AuditedCall {
             parameters = new DataMembers(this::recordsDataOf, tables).of(dataRequest);
         }
         for (Json.Member member : parameters.members()) {
-            if (NAMES_OF_TABLES.contains(member.name()) || member.name().endsWith("Arn")) {
+            if (TABLE_NAME_MEMBERS.contains(member.name()) || member.name().endsWith("Arn")) {
                 addResource(member.value().textOr(""));
             }
         }
         ThreadLocalRandom random = ThreadLocalRandom.current();
-        return new Fields()
-                .put("eventVersion", Fields.EVENT_VERSION)
+        return new AuditFields()
+                .put("eventVersion", AuditFields.EVENT_VERSION)
                 .put("userIdentity", identity())
                 .put("eventTime", Instant.now())
                 .put(
@@ -375,7 +381,7 @@ public final class AuditedCall {
                 .put("errorMessage", errorMessage)
                 .put("requestParameters", parameters.json())
                 .put("responseElements", results.json())
-                .put("additionalEventData", new Fields().put("denials", List.copyOf(denials)))
+                .put("additionalEventData", new AuditFields().put("denials", List.copyOf(denials)))
                 .put("requestID", origin.requestId)
                 .put("eventID", new UUID(random.nextLong(), random.nextLong()).toString())
                 .put("readOnly", !writes)
@@ -384,9 +390,9 @@ public final class AuditedCall {
                         resources.stream().limit(LISTED_MAX).map(ResourceMembers::of).toList())
                 .put("eventType", "AwsApiCall")
                 .put("apiVersion", apiVersion())
-                .put("managementEvent", !isOfData())
+                .put("managementEvent", !isDataEvent())
                 .put("recipientAccountId", caller == null ? null : caller.accountId())
-                .put("eventCategory", isOfData() ? "Data" : "Management");
+                .put("eventCategory", isDataEvent() ? "Data" : "Management");
     }
 
     /** CloudTrail appends Lambda's version to the name of the event. */
@@ -401,16 +407,16 @@ public final class AuditedCall {
         };
     }
 
-    private Fields identity() {
-        Fields identity = new Fields();
+    private AuditFields identity() {
+        AuditFields identity = new AuditFields();
         if (operation == Operation.ASSUME_ROLE_WITH_WEB_IDENTITY && errorCode == null) {
             return identity.put("type", "WebIdentityUser")
                     .put("userName", results.json().member("subjectFromWebIdentityToken").text())
                     .put("identityProvider", results.json().member("provider").text());
         } else if (caller == null) {
             return identity.put("type", "Unknown").put("accessKeyId", origin.claimedKey);
-        } else if (peerRegion != null) {
-            return identity.put("type", "AWSService").put("invokedBy", peerRegion);
+        } else if (remoteRegion != null) {
+            return identity.put("type", "AWSService").put("invokedBy", remoteRegion);
         }
         Principal declared = caller.declared();
         Principal principal =
@@ -426,27 +432,27 @@ public final class AuditedCall {
         if (session == null) {
             return identity.put("userName", principal.name());
         }
-        Fields issuer =
-                new Fields()
+        AuditFields issuer =
+                new AuditFields()
                         .put("type", "Role")
                         .put("arn", principal.iamArn())
                         .put("userName", principal.name())
                         .put("principalId", principal.name())
                         .put("accountId", principal.accountId());
-        Fields attributes =
-                new Fields()
+        AuditFields attributes =
+                new AuditFields()
                         .put(
                                 "creationDate",
                                 session.claims().get(ConditionKey.TOKEN_ISSUE_TIME.iamName()))
                         .put("mfaAuthenticated", "false");
-        Fields claims = new Fields();
+        AuditFields claims = new AuditFields();
         new TreeMap<>(session.claims())
                 .forEach((key, value) -> claims.put(key, key.startsWith("aws:") ? null : value));
         return identity.put(
                 "sessionContext",
-                new Fields()
+                new AuditFields()
                         .put("sessionIssuer", issuer)
-                        .put("webIdFederationData", new Fields().put("attributes", claims))
+                        .put("webIdFederationData", new AuditFields().put("attributes", claims))
                         .put("attributes", attributes));
     }
 }

@@ -20,7 +20,7 @@ import tools.jackson.core.exc.StreamConstraintsException;
  */
 final class ControlMembers {
     /** Tokens are not listed, nor are filters, which hold values of items. */
-    private static final Set<String> LISTED =
+    private static final Set<String> ALLOWED =
             Set.of(
                     """
                     TableName TableArn IndexName ResourceArn StreamArn GlobalTableName RegionName
@@ -47,7 +47,7 @@ final class ControlMembers {
                             .split("\\s+"));
 
     /** The members that hold values of items. They are copied from no depth. */
-    private static final Set<String> OF_VALUES =
+    private static final Set<String> VALUE_MEMBERS =
             Set.of("FilterSpecification", "FilterCriteria", "ExpressionAttributeValues");
 
     /** What names the resource that a change has created. */
@@ -78,7 +78,7 @@ final class ControlMembers {
      *
      * @return whether the request has values of items, which an error may quote
      */
-    static boolean copy(byte[] body, int offset, int length, Fields into) {
+    static boolean copy(byte[] body, int offset, int length, AuditFields into) {
         boolean hasValues = false;
         Map<String, String> texts = new LinkedHashMap<>();
         int bytesMax = length > BODY_BYTES_MAX ? SHORT_BYTES_MAX : length;
@@ -88,7 +88,7 @@ final class ControlMembers {
             while (token == JsonToken.PROPERTY_NAME) {
                 String name = parser.currentName();
                 boolean isNull = parser.nextToken() == JsonToken.VALUE_NULL; // It counts as absent.
-                hasValues |= OF_VALUES.contains(name) && !isNull;
+                hasValues |= VALUE_MEMBERS.contains(name) && !isNull;
                 int from = offset + (int) parser.currentTokenLocation().getByteOffset();
                 parser.skipChildren();
                 token = parser.nextToken();
@@ -96,7 +96,7 @@ final class ControlMembers {
                 while (to > from && " \t\r\n,".indexOf(body[to - 1]) >= 0) {
                     to--;
                 }
-                if (LISTED.contains(name) && !isNull && to > from) {
+                if (ALLOWED.contains(name) && !isNull && to > from) {
                     texts.put(
                             name,
                             to - from > bytesMax
@@ -119,20 +119,20 @@ final class ControlMembers {
         }
     }
 
-    static void copy(Json.Member member, Fields into) {
+    static void copy(Json.Member member, AuditFields into) {
         if (member.name().equals("From") && member.value() instanceof Json.Text(String url)) {
             // The URL of an archive may hold a password by mistake.
             into.put("from", url.substring(url.lastIndexOf('@') + 1));
-        } else if (LISTED.contains(member.name())) {
-            boolean hasKeysOfUsers =
+        } else if (ALLOWED.contains(member.name())) {
+            boolean hasUserKeys =
                     member.name().equals("Tags") && member.value() instanceof Json.Obj;
-            into.put(lowered(member.name()), copyOf(member.value(), 1, hasKeysOfUsers));
+            into.put(lowerFirst(member.name()), copyOf(member.value(), 1, hasUserKeys));
         }
     }
 
     private static Json copyOf(Json value, int depth, boolean keepsNames) {
         return switch (value) {
-            case Json.Text(String text) -> new Json.Text(Fields.wellFormed(text));
+            case Json.Text(String text) -> new Json.Text(AuditFields.wellFormed(text));
             case Json.Raw _ -> value;
             case Json.Arr _, Json.Obj _ when depth > DEPTH_MAX -> LEFT_OUT;
             case Json.Arr(List<Json> elements) ->
@@ -141,36 +141,37 @@ final class ControlMembers {
             case Json.Obj(List<Json.Member> members) ->
                     new Json.Obj(
                             members.stream()
-                                    .filter(each -> keepsNames || !OF_VALUES.contains(each.name()))
+                                    .filter(each ->
+                                            keepsNames || !VALUE_MEMBERS.contains(each.name()))
                                     .map(each ->
                                             new Json.Member(
-                                                    Fields.wellFormed(
+                                                    AuditFields.wellFormed(
                                                             keepsNames
                                                                     ? each.name()
-                                                                    : lowered(each.name())),
+                                                                    : lowerFirst(each.name())),
                                                     copyOf(each.value(), depth + 1, false)))
                                     .toList());
         };
     }
 
-    static void copyCreated(ApiResponse response, Fields into) {
+    static void copyCreated(ApiResponse response, AuditFields into) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         JSON.write(response, body);
         Json.of(body.toByteArray()).ifPresent(json -> copyCreated(json, into));
     }
 
-    private static void copyCreated(Json json, Fields into) {
+    private static void copyCreated(Json json, AuditFields into) {
         if (json instanceof Json.Obj(List<Json.Member> members)) {
             for (Json.Member member : members) {
                 if (CREATED.contains(member.name())) {
-                    into.put(lowered(member.name()), member.value());
+                    into.put(lowerFirst(member.name()), member.value());
                 }
                 copyCreated(member.value(), into);
             }
         }
     }
 
-    static String lowered(String name) {
+    static String lowerFirst(String name) {
         return name.isEmpty() ? name : Character.toLowerCase(name.charAt(0)) + name.substring(1);
     }
 }

@@ -74,7 +74,7 @@ public final class DataMembers {
                 : nameOrArn;
     }
 
-    Fields of(ApiRequest request) {
+    AuditFields of(ApiRequest request) {
         return switch (request) {
             case GetItemRequest get ->
                     read(
@@ -101,7 +101,7 @@ public final class DataMembers {
             case ScanRequest scan -> range(scan.tableName(), scan.read());
             case SearchVectorsRequest search ->
                     read(
-                                    new Fields().put("tableName", search.tableName()),
+                                    new AuditFields().put("tableName", search.tableName()),
                                     search.projection(),
                                     search.expressionAttributes())
                             .put("indexName", search.indexName())
@@ -110,13 +110,13 @@ public final class DataMembers {
                                     search.conditionExpression().orElse(null));
             case ExecuteStatementRequest one -> statement(one.statement());
             case GetShardIteratorRequest get ->
-                    new Fields()
+                    new AuditFields()
                             .put("streamArn", get.streamArn())
                             .put("shardId", get.shardId())
                             .put("shardIteratorType", get.shardIteratorType().name());
             default -> {
                 addEntries(request);
-                yield new Fields().put("requestItems", entries);
+                yield new AuditFields().put("requestItems", entries);
             }
         };
     }
@@ -163,11 +163,11 @@ public final class DataMembers {
     }
 
     private void add(StatementText text) {
-        Fields entry = statement(text);
+        AuditFields entry = statement(text);
         add(entry.json().member("tableName").textOr(""), entry);
     }
 
-    private void add(String table, Fields entry) {
+    private void add(String table, AuditFields entry) {
         if (entries.size() < ENTRIES_MAX && isRecorded.test(tableIn(table))) {
             length += entry.json().serialize().length();
             entries.add(
@@ -181,14 +181,14 @@ public final class DataMembers {
         }
     }
 
-    private Fields batched(String table, WriteRequest write) {
+    private AuditFields batched(String table, WriteRequest write) {
         return switch (write) {
             case WriteRequest.Put(Item item) -> keyed(table, item).put("operation", "Put");
             case WriteRequest.Delete(Item key) -> keyed(table, key).put("operation", "Delete");
         };
     }
 
-    private Fields transacted(TransactWriteItem write) {
+    private AuditFields transacted(TransactWriteItem write) {
         String table = write.tableName();
         return switch (write.change()) {
             case TransactedChange.Put(Item item) -> keyed(table, item).put("operation", "Put");
@@ -206,13 +206,15 @@ public final class DataMembers {
         return new KeyMembers(tables.get(tableIn(table)), index);
     }
 
-    private Fields keyed(String table, Item item) {
-        return keysOf(table, Optional.empty()).of(item).addTo(new Fields().put("tableName", table));
+    private AuditFields keyed(String table, Item item) {
+        return keysOf(table, Optional.empty())
+                .of(item)
+                .addTo(new AuditFields().put("tableName", table));
     }
 
-    private Fields query(QueryRequest query) {
+    private AuditFields query(QueryRequest query) {
         Optional<String> expression = query.keyCondition().expression();
-        Fields entry =
+        AuditFields entry =
                 range(query.tableName(), query.read())
                         .put("keyConditionExpression", expression.orElse(null));
         try {
@@ -228,34 +230,34 @@ public final class DataMembers {
         return entry;
     }
 
-    private static Fields range(String table, RangeRead read) {
+    private static AuditFields range(String table, RangeRead read) {
         return read(
-                        new Fields().put("tableName", table),
+                        new AuditFields().put("tableName", table),
                         read.projection(),
                         read.expressionAttributes())
                 .put("indexName", read.indexName().orElse(null))
                 .put("filterExpression", read.filter().expression().orElse(null));
     }
 
-    private static Fields read(
-            Fields entry, ReadProjection projection, ExpressionAttributes attributes) {
+    private static AuditFields read(
+            AuditFields entry, ReadProjection projection, ExpressionAttributes attributes) {
         return names(
                 entry.put("projectionExpression", projection.expression().orElse(null)),
                 attributes);
     }
 
-    private static Fields write(
-            Fields entry, WriteCondition condition, ExpressionAttributes attributes) {
+    private static AuditFields write(
+            AuditFields entry, WriteCondition condition, ExpressionAttributes attributes) {
         return names(
                 entry.put("conditionExpression", condition.expression().orElse(null)), attributes);
     }
 
-    private static Fields names(Fields entry, ExpressionAttributes attributes) {
-        Fields names = new Fields();
-        int room = NAMES_LENGTH_MAX;
+    private static AuditFields names(AuditFields entry, ExpressionAttributes attributes) {
+        AuditFields names = new AuditFields();
+        int remainingChars = NAMES_LENGTH_MAX;
         for (var name : attributes.names().map(Map::entrySet).orElse(Set.of())) {
-            room -= name.getKey().length() + name.getValue().length();
-            if (room < 0) {
+            remainingChars -= name.getKey().length() + name.getValue().length();
+            if (remainingChars < 0) {
                 break;
             }
             names.put(name.getKey(), name.getValue());
@@ -263,8 +265,8 @@ public final class DataMembers {
         return entry.put("expressionAttributeNames", names);
     }
 
-    private Fields statement(StatementText text) {
-        Fields entry = new Fields();
+    private AuditFields statement(StatementText text) {
+        AuditFields entry = new AuditFields();
         try {
             Statement statement = Statement.parse(text.statement());
             Statement.Source source = statement.source();

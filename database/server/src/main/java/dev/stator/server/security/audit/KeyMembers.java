@@ -138,14 +138,16 @@ final class KeyMembers {
             key.put(name, texts.getFirst());
             return;
         }
-        int room = Math.max(0, COMPARED_VALUES_MAX - comparedValues);
+        int remaining = Math.max(0, COMPARED_VALUES_MAX - comparedValues);
         comparedValues += texts.size();
-        if (room > 0) {
+        if (remaining > 0) {
             conditions.add(
-                    new Fields()
+                    new AuditFields()
                             .put("attributeName", name)
                             .put("comparisonOperator", isNegated ? "NOT_" + operator : operator)
-                            .put("values", texts.stream().limit(room).map(Fields::text).toList())
+                            .put(
+                                    "values",
+                                    texts.stream().limit(remaining).map(AuditFields::text).toList())
                             .json());
         }
     }
@@ -160,8 +162,8 @@ final class KeyMembers {
         };
     }
 
-    Fields addTo(Fields entry) {
-        Fields values = new Fields();
+    AuditFields addTo(AuditFields entry) {
+        AuditFields values = new AuditFields();
         names.forEach(name -> values.put(name, key.get(name)));
         entry.put("key", values).put("keyConditions", conditions);
         return comparedValues > COMPARED_VALUES_MAX ? entry.put("keyConditionsCut", true) : entry;

@@ -11,7 +11,7 @@ final class ResourceMembers {
 
     /** A client may send any text as an ARN. One that cannot be read has no type or account. */
     static Json of(String arn) {
-        Fields resource = new Fields().put("ARN", arn);
+        AuditFields resource = new AuditFields().put("ARN", arn);
         String[] parts = arn.split(":", PARTS);
         if (parts.length == PARTS) {
             resource.put("accountId", parts[4]).put("type", typeOf(parts[2], parts[5]));
@@ -20,10 +20,10 @@ final class ResourceMembers {
     }
 
     private static @Nullable String typeOf(String service, String name) {
-        String[] steps = name.split("[/:]", 4);
-        return switch (service + " " + steps[0]) {
+        String[] segments = name.split("[/:]", 4);
+        return switch (service + " " + segments[0]) {
             case "dynamodb table" ->
-                    switch (steps.length < 3 ? "" : steps[2]) {
+                    switch (segments.length < 3 ? "" : segments[2]) {
                         case "stream" -> "AWS::DynamoDB::Stream";
                         case "backup" -> "AWS::DynamoDB::Backup";
                         case "export" -> "AWS::DynamoDB::Export";

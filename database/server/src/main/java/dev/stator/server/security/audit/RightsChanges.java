@@ -21,24 +21,24 @@ final class RightsChanges {
 
     RightsChanges(Rights before, Rights after) {
         acceptsAnyKey = after.acceptsAnyKey();
-        Set<Rights.Entry> entries = new TreeSet<>(before.entries().keySet());
+        Set<Rights.EntryKey> entries = new TreeSet<>(before.entries().keySet());
         entries.addAll(after.entries().keySet());
         entries.forEach(
                 entry -> compare(entry, before.entries().get(entry), after.entries().get(entry)));
     }
 
     private void compare(
-            Rights.Entry entry,
-            @Nullable Map<String, Rights.Value> before,
-            @Nullable Map<String, Rights.Value> after) {
-        Map<String, Rights.Value> old = before == null ? Map.of() : before;
-        Map<String, Rights.Value> next = after == null ? Map.of() : after;
+            Rights.EntryKey entry,
+            @Nullable Map<String, Rights.FieldValue> before,
+            @Nullable Map<String, Rights.FieldValue> after) {
+        Map<String, Rights.FieldValue> old = before == null ? Map.of() : before;
+        Map<String, Rights.FieldValue> next = after == null ? Map.of() : after;
         Set<String> names = new TreeSet<>(old.keySet());
         names.addAll(next.keySet());
         names.removeIf(name -> isSame(old.get(name), next.get(name)));
         if (!names.isEmpty()) {
             changes.add(
-                    new Fields()
+                    new AuditFields()
                             .put("section", entry.section())
                             .put("name", entry.name())
                             .put(
@@ -46,19 +46,20 @@ final class RightsChanges {
                                     before == null
                                             ? "added"
                                             : after == null ? "removed" : "changed")
-                            .put("fields", names.stream().map(Fields::text).toList())
+                            .put("fields", names.stream().map(AuditFields::text).toList())
                             .put("before", shown(old, names))
                             .put("after", shown(next, names))
                             .json());
         }
     }
 
-    private static boolean isSame(Rights.@Nullable Value one, Rights.@Nullable Value other) {
+    private static boolean isSame(
+            Rights.@Nullable FieldValue one, Rights.@Nullable FieldValue other) {
         return one != null && other != null && !one.differsFrom(other);
     }
 
-    private static Fields shown(Map<String, Rights.Value> values, Set<String> names) {
-        Fields shown = new Fields();
+    private static AuditFields shown(Map<String, Rights.FieldValue> values, Set<String> names) {
+        AuditFields shown = new AuditFields();
         values.forEach((name, value) ->
                 value.shown()
                         .filter(_ -> names.contains(name))
@@ -78,17 +79,17 @@ final class RightsChanges {
         List<byte[]> lines = new ArrayList<>();
         for (int from = 0; from < changes.size(); from += PER_RECORD_MAX) {
             int to = Math.min(changes.size(), from + PER_RECORD_MAX);
-            Fields details =
-                    new Fields()
+            AuditFields details =
+                    new AuditFields()
                             .put("cause", cause)
                             .put("acceptsAnyKey", acceptsAnyKey)
                             .put("changes", changes.subList(from, to));
             lines.add(
-                    new Fields()
-                            .put("eventVersion", Fields.EVENT_VERSION)
+                    new AuditFields()
+                            .put("eventVersion", AuditFields.EVENT_VERSION)
                             .put(
                                     "userIdentity",
-                                    new Fields()
+                                    new AuditFields()
                                             .put("type", "AWSService")
                                             .put("invokedBy", "stator"))
                             .put("eventTime", Instant.now())
@@ -96,8 +97,8 @@ final class RightsChanges {
                             .put("eventName", "ChangeRights")
                             .put("awsRegion", region)
                             .put("sourceIPAddress", "stator")
-                            .put("requestParameters", new Fields().json())
-                            .put("responseElements", new Fields().json())
+                            .put("requestParameters", new AuditFields().json())
+                            .put("responseElements", new AuditFields().json())
                             .put("requestID", requestId)
                             .put("eventID", UUID.randomUUID().toString())
                             .put("readOnly", false)

@@ -53,15 +53,15 @@ final class RightsFile {
     }
 
     private static Rights parse(Json list) {
-        SortedMap<Rights.Entry, SortedMap<String, Rights.Value>> entries = new TreeMap<>();
+        SortedMap<Rights.EntryKey, SortedMap<String, Rights.FieldValue>> entries = new TreeMap<>();
         for (Json field : list.list()) {
             entries.computeIfAbsent(
-                            new Rights.Entry(
+                            new Rights.EntryKey(
                                     field.member("section").text(), field.member("name").text()),
                             _ -> new TreeMap<>())
                     .put(
                             field.member("field").text(),
-                            new Rights.Value(
+                            new Rights.FieldValue(
                                     field.member("digest").text(),
                                     Optional.of(field.member("value")).filter(Json::isPresent)));
         }
@@ -75,16 +75,16 @@ final class RightsFile {
                 .forEach((entry, values) ->
                         values.forEach((name, value) -> fields.add(field(entry, name, value))));
         Files.createDirectories(directory, AuditFiles.permissions(directory, "rwx------"));
-        Path draft = path.resolveSibling(".rights.new");
-        Files.deleteIfExists(draft);
-        Files.createFile(draft, AuditFiles.permissions(draft, "rw-r-----"));
-        Files.write(draft, new Json.Arr(fields).serialize().getBytes(UTF_8));
-        Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
+        Path temporary = path.resolveSibling(".rights.new");
+        Files.deleteIfExists(temporary);
+        Files.createFile(temporary, AuditFiles.permissions(temporary, "rw-r-----"));
+        Files.write(temporary, new Json.Arr(fields).serialize().getBytes(UTF_8));
+        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static Json field(Rights.Entry entry, String name, Rights.Value value) {
-        Fields field =
-                new Fields()
+    private static Json field(Rights.EntryKey entry, String name, Rights.FieldValue value) {
+        AuditFields field =
+                new AuditFields()
                         .put("section", entry.section())
                         .put("name", entry.name())
                         .put("field", name);

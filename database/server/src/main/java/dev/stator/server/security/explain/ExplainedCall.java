@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * Reads who sends which request, from what an operator has asked. A method throws an {@code
  * ApiException} for a wrong one.
  */
-public record ExplainedCall(ExplainAccess asked) {
+public record ExplainedCall(ExplainAccess query) {
     private static final int REQUEST_BYTES_MAX = 1 << 20;
     private static final int SESSION_TAGS_MAX = 50;
 
@@ -42,14 +42,14 @@ public record ExplainedCall(ExplainAccess asked) {
     public ApiRequest request(ApiJson json, IntFunction<ParseMemory> memory) {
         Operation operation =
                 Arrays.stream(Operation.values())
-                        .filter(each -> each.wireName().equals(asked.operation()))
+                        .filter(each -> each.wireName().equals(query.operation()))
                         .filter(each ->
                                 each.isOfLambda() || Operation.forTarget(each.target()).isPresent())
                         .findFirst()
                         .orElseThrow(() ->
                                 ApiException.validation(
                                         "Operation must name an operation that policies decide on, such as GetItem"));
-        byte[] body = asked.request().getBytes(UTF_8);
+        byte[] body = query.request().getBytes(UTF_8);
         if (body.length > REQUEST_BYTES_MAX || !json.isWellFormed(body, 0, body.length)) {
             throw ApiException.validation(
                     "Request must be JSON of at most " + REQUEST_BYTES_MAX + " bytes");
@@ -57,27 +57,27 @@ public record ExplainedCall(ExplainAccess asked) {
         return json.read(operation, body, 0, body.length, memory.apply(body.length));
     }
 
-    public Caller.Connection connection(Caller.Connection usual) {
+    public Caller.Connection connection(Caller.Connection fallback) {
         return new Caller.Connection(
-                asked.sourceIp()
+                query.sourceIp()
                         .map(ip -> InetAddress.ofLiteral(ip).getHostAddress())
-                        .orElse(usual.sourceIp()),
-                asked.secureTransport().orElse(usual.isSecure()),
-                asked.sourceIp().isPresent() || usual.isOfClient());
+                        .orElse(fallback.sourceIp()),
+                query.secureTransport().orElse(fallback.isSecure()),
+                query.sourceIp().isPresent() || fallback.isOfClient());
     }
 
     /**
      * @param users returns those that an access key ID or an ARN stands for
      */
     public Principal principal(Sessions sessions, Function<String, List<Principal>> users) {
-        Matcher session = SESSION.matcher(asked.principal());
+        Matcher session = SESSION.matcher(query.principal());
         return sessions.principalOf(
-                        asked.principal(),
+                        query.principal(),
                         session.matches() ? session.group(1) : "session",
-                        asked.subject().orElse(""),
-                        asked.sessionPolicy().orElse(""),
+                        query.subject().orElse(""),
+                        query.sessionPolicy().orElse(""),
                         sessionTags())
-                .orElseGet(() -> user(users.apply(asked.principal())));
+                .orElseGet(() -> user(users.apply(query.principal())));
     }
 
     private Principal user(List<Principal> named) {
@@ -87,9 +87,9 @@ public record ExplainedCall(ExplainAccess asked) {
                             ? "The credentials have no such access key, user or role"
                             : "The keys of this user have different rights: name one of them");
         }
-        if (asked.sessionPolicy().isPresent()
-                || asked.subject().isPresent()
-                || !asked.sessionTags().isEmpty()) {
+        if (query.sessionPolicy().isPresent()
+                || query.subject().isPresent()
+                || !query.sessionTags().isEmpty()) {
             throw ApiException.validation(
                     "Only a role has a session policy, session tags or a subject");
         }
@@ -98,7 +98,7 @@ public record ExplainedCall(ExplainAccess asked) {
 
     private Map<String, String> sessionTags() {
         Map<String, String> tags = new HashMap<>();
-        for (String tag : asked.sessionTags()) {
+        for (String tag : query.sessionTags()) {
             String[] parts = tag.split("=", 2);
             if (parts.length < 2 || tags.size() == SESSION_TAGS_MAX) {
                 throw ApiException.validation(

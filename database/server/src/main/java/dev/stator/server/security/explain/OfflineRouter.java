@@ -27,8 +27,8 @@ import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.routing.Authorizer;
 import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
+import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
-import dev.stator.router.routing.RouterPlace;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.endpoint.json.ApiJson;
 import dev.stator.server.endpoint.json.PolicyReader;
@@ -66,7 +66,7 @@ public final class OfflineRouter {
      */
     public void add(String createTable) {
         byte[] body = createTable.getBytes(StandardCharsets.UTF_8);
-        Run run = new Run(null);
+        OfflineRequest run = new OfflineRequest(null);
         run.start(
                 new ApiJson().read(Operation.CREATE_TABLE, body, 0, body.length),
                 new Caller(principal.accountId(), Caller.INTERNAL_KEY, access.regionName()));
@@ -80,8 +80,8 @@ public final class OfflineRouter {
      */
     public AccessExplanation explain(
             ApiRequest request, String accessKeyId, Caller.Connection connection) {
-        Decisions decisions = new Decisions(principal);
-        Run run = new Run(decisions);
+        DryRunDecisions decisions = new DryRunDecisions(principal);
+        OfflineRequest run = new OfflineRequest(decisions);
         unknownTables.clear();
         run.start(
                 request,
@@ -106,29 +106,30 @@ public final class OfflineRouter {
     }
 
     private Optional<TableDescriptor> find(String accountId, String name) {
-        AdminRequest.CreateTable made =
+        AdminRequest.CreateTable created =
                 accountId.equals(principal.accountId()) ? tables.get(name) : null;
-        if (made == null) {
+        if (created == null) {
             unknownTables.add(name);
             return Optional.empty();
         }
-        PolicyRevisions revisions = new PolicyRevisions(1, made.policy().isPresent() ? 1 : 0, 0, 0);
+        PolicyRevisions revisions =
+                new PolicyRevisions(1, created.policy().isPresent() ? 1 : 0, 0, 0);
         return Optional.of(
-                made.table()
+                created.table()
                         .withStatus(TableStatus.ACTIVE)
-                        .withSettings(made.table().settings().withPolicies(revisions)));
+                        .withSettings(created.table().settings().withPolicies(revisions)));
     }
 
     private Optional<Message> answerTo(Message message) {
         return switch (message) {
             case FindTable(long id, String account, String name) ->
                     Optional.of(new TableFound(id, find(account, name), true));
-            case AdminCall(long id, AdminRequest.DescribeAccess asked) ->
+            case AdminCall(long id, AdminRequest.DescribeAccess query) ->
                     Optional.of(
                             new AdminAnswer(
                                     id,
-                                    find(asked.accountId(), asked.tableName())
-                                            .filter(_ -> asked.streamLabel().isEmpty())
+                                    find(query.accountId(), query.tableName())
+                                            .filter(_ -> query.streamLabel().isEmpty())
                                             .map(table ->
                                                     new AdminResponse.Access(
                                                             Optional.of(table),
@@ -149,14 +150,14 @@ public final class OfflineRouter {
     }
 
     /** Runs one request until it waits for more than a table. */
-    private final class Run implements Router.Requester {
+    private final class OfflineRequest implements Router.Requester {
         private final List<ApiError> errors = new ArrayList<>();
-        private final @Nullable Decisions decisions;
+        private final @Nullable DryRunDecisions decisions;
 
         /**
          * @param decisions null unless it is a dry run
          */
-        Run(@Nullable Decisions decisions) {
+        OfflineRequest(@Nullable DryRunDecisions decisions) {
             this.decisions = decisions;
         }
 
@@ -165,7 +166,7 @@ public final class OfflineRouter {
             Queue<Envelope> sent = new ArrayDeque<>();
             Router router =
                     new Router(
-                            new RouterPlace(
+                            new RouterEnvironment(
                                     new Address(node.node(), Address.Role.ROUTER, 0),
                                     List.of(node),
                                     access.regionName()),

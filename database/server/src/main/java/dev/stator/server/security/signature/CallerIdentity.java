@@ -8,27 +8,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param accountId twelve digits
  * @param region the one that the request was signed for
- * @param operates whether all operators' calls are allowed
+ * @param isOperator whether all operators' calls are allowed
  * @param declared null unless the credentials name the caller
  */
 public record CallerIdentity(
         String accountId,
         String accessKeyId,
         String region,
-        boolean operates,
+        boolean isOperator,
         @Nullable Principal declared) {
     /** The account that access keys share where any is accepted. */
     public static final String ANY_ACCOUNT_ID = "123456789012";
 
     private static final int ACCOUNT_DIGITS = 12;
 
-    public CallerIdentity(String accountId, String accessKeyId, String region, boolean operates) {
-        this(accountId, accessKeyId, region, operates, null);
+    public CallerIdentity(String accountId, String accessKeyId, String region, boolean isOperator) {
+        this(accountId, accessKeyId, region, isOperator, null);
     }
 
     /** Returns whether an operator's call may be allowed. The router evaluates the policies. */
     public boolean mayOperate() {
-        return operates || (declared != null && declared.policies() != null);
+        return isOperator || (declared != null && declared.policies() != null);
     }
 
     /**

@@ -36,8 +36,8 @@ public final class CanaryKey {
         return secret;
     }
 
-    SigV4Verifier.Keys keys() {
-        return new SigV4Verifier.Keys(
+    SigV4Verifier.StrictConfig verifierConfig() {
+        return new SigV4Verifier.StrictConfig(
                 CredentialStore.of(
                         Map.of(ID, new CredentialStore.AccessKey(secret, CanaryAccount.ID))),
                 SERVICE,

@@ -23,12 +23,12 @@ final class QueryString {
     private record Parameter(String name, String value) {}
 
     static QueryString of(String uri) {
-        int question = uri.indexOf('?');
-        if (question < 0 || question == uri.length() - 1) {
+        int queryStart = uri.indexOf('?');
+        if (queryStart < 0 || queryStart == uri.length() - 1) {
             return NONE;
         }
         List<Parameter> parameters = new ArrayList<>();
-        int at = question + 1;
+        int at = queryStart + 1;
         while (at <= uri.length()) {
             int end = uri.indexOf('&', at);
             end = end < 0 ? uri.length() : end;

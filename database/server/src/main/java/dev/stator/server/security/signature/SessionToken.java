@@ -36,7 +36,7 @@ final class SessionToken {
             }
             return;
         }
-        if (given == null || !isSame(given, session.get().token())) {
+        if (given == null || !constantTimeEquals(given, session.get().token())) {
             throw invalid();
         }
         if (session.get().expires().filter(end -> !now.isBefore(end)).isPresent()) {
@@ -60,7 +60,7 @@ final class SessionToken {
     }
 
     /** Takes the same time wherever the two differ. */
-    private static boolean isSame(String given, String expected) {
+    private static boolean constantTimeEquals(String given, String expected) {
         return MessageDigest.isEqual(
                 given.getBytes(StandardCharsets.ISO_8859_1),
                 expected.getBytes(StandardCharsets.ISO_8859_1));

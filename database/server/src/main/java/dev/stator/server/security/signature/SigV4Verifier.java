@@ -24,13 +24,13 @@ public final class SigV4Verifier {
     static final String TERMINATOR = "aws4_request";
     static final String ALGORITHM = "AWS4-HMAC-SHA256";
 
-    private final @Nullable Keys keys;
-    private final @Nullable SigV4Verifier ofCanaries;
+    private final @Nullable StrictConfig config;
+    private final @Nullable SigV4Verifier canaryVerifier;
     private final ThreadLocal<SigningCrypto> crypto = ThreadLocal.withInitial(SigningCrypto::new);
 
-    private SigV4Verifier(@Nullable Keys keys, @Nullable SigV4Verifier ofCanaries) {
-        this.keys = keys;
-        this.ofCanaries = ofCanaries;
+    private SigV4Verifier(@Nullable StrictConfig config, @Nullable SigV4Verifier canaryVerifier) {
+        this.config = config;
+        this.canaryVerifier = canaryVerifier;
     }
 
     /**
@@ -40,11 +40,11 @@ public final class SigV4Verifier {
      * @param region the one that scopes must have; empty if any will do
      * @param clock tells the wall-clock time
      */
-    public record Keys(
+    public record StrictConfig(
             CredentialStore store, String service, Optional<String> region, InstantSource clock) {}
 
-    public static SigV4Verifier strict(Keys keys) {
-        return new SigV4Verifier(keys, null);
+    public static SigV4Verifier strict(StrictConfig config) {
+        return new SigV4Verifier(config, null);
     }
 
     public static SigV4Verifier permissive() {
@@ -55,13 +55,13 @@ public final class SigV4Verifier {
      * Returns a verifier that also accepts the canaries' key, and that one only with its secret.
      */
     public SigV4Verifier with(CanaryKey key) {
-        return new SigV4Verifier(keys, strict(key.keys()));
+        return new SigV4Verifier(config, strict(key.verifierConfig()));
     }
 
     /** See {@link CredentialStore#principalsNamed}. A permissive verifier knows keys only. */
     public List<Principal> principalsNamed(String name) {
-        if (keys != null) {
-            return keys.store.principalsNamed(name);
+        if (config != null) {
+            return config.store.principalsNamed(name);
         }
         String account = CallerIdentity.ofAnyKey(name, "").accountId();
         return name.contains("/") ? List.of() : List.of(Principal.user(account, name, true));
@@ -91,15 +91,16 @@ public final class SigV4Verifier {
     CallerIdentity verify(SignedMessage message, @Nullable String service, @Nullable Instant at) {
         QueryString query = QueryString.of(message.uri());
         Signature signature = Signature.of(message, query);
-        if (ofCanaries != null && signature.credential().startsWith(CanaryKey.CREDENTIAL_START)) {
-            return ofCanaries.verify(message);
+        if (canaryVerifier != null
+                && signature.credential().startsWith(CanaryKey.CREDENTIAL_START)) {
+            return canaryVerifier.verify(message);
         }
-        if (keys == null) {
+        if (config == null) {
             checkAlgorithm(signature);
             CredentialScope scope = CredentialScope.parse(signature.credential());
             return CallerIdentity.ofAnyKey(scope.accessKeyId(), scope.region());
         }
-        Instant now = at == null ? keys.clock.instant() : at;
+        Instant now = at == null ? config.clock.instant() : at;
         SigningTime.check(signature.date(), signature.expiresSeconds(), now);
         List<String> signedHeaders = CanonicalRequest.signedHeaders(signature.signedHeaders());
         if (!signedHeaders.contains("host")) {
@@ -107,12 +108,16 @@ public final class SigV4Verifier {
         }
         checkAlgorithm(signature);
         CredentialScope scope = CredentialScope.parse(signature.credential());
-        checkScope(scope, signature.date(), keys, service == null ? keys.service : service);
-        CredentialStore.AccessKey key = keys.store.find(scope.accessKeyId()).orElse(null);
+        checkScope(scope, signature.date(), config, service == null ? config.service : service);
+        CredentialStore.AccessKey key = config.store.find(scope.accessKeyId()).orElse(null);
         if (key == null) {
-            key = SessionToken.keyOf(message, query, scope.accessKeyId(), keys.store);
+            key = SessionToken.keyOf(message, query, scope.accessKeyId(), config.store);
         }
-        checkSignature(message, query, signedHeaders, new Claim(signature, scope, key.secret()));
+        checkSignature(
+                message,
+                query,
+                signedHeaders,
+                new ClaimedSignature(signature, scope, key.secret()));
         SessionToken.check(message, query, key.session(), now);
         Principal declared = key.declared();
         return new CallerIdentity(
@@ -124,17 +129,17 @@ public final class SigV4Verifier {
     }
 
     public boolean isPermissive() {
-        return keys == null;
+        return config == null;
     }
 
     /** Returns the account of an access key, without proof that a request is of it. */
     public Optional<String> accountOf(String accessKeyId) {
-        if (ofCanaries != null && accessKeyId.equals(CanaryKey.ID)) {
-            return ofCanaries.accountOf(accessKeyId);
+        if (canaryVerifier != null && accessKeyId.equals(CanaryKey.ID)) {
+            return canaryVerifier.accountOf(accessKeyId);
         }
-        return keys == null
+        return config == null
                 ? Optional.of(CallerIdentity.ofAnyKey(accessKeyId, "").accountId())
-                : keys.store.accountOf(accessKeyId);
+                : config.store.accountOf(accessKeyId);
     }
 
     private static void checkAlgorithm(Signature signature) {
@@ -146,26 +151,27 @@ public final class SigV4Verifier {
         }
     }
 
-    private static void checkScope(CredentialScope scope, String date, Keys keys, String service) {
-        List<String> wrong = new ArrayList<>(0);
+    private static void checkScope(
+            CredentialScope scope, String date, StrictConfig config, String service) {
+        List<String> errors = new ArrayList<>(0);
         boolean regionAccepted =
-                keys.region.map(scope.region()::equals).orElse(!scope.region().isEmpty());
+                config.region.map(scope.region()::equals).orElse(!scope.region().isEmpty());
         if (!regionAccepted) {
-            wrong.add(
+            errors.add(
                     "Credential should be scoped to a valid region, not '" + scope.region() + "'.");
         }
         if (!scope.service().equals(service)) {
-            wrong.add("Credential should be scoped to correct service: '" + service + "'.");
+            errors.add("Credential should be scoped to correct service: '" + service + "'.");
         }
         if (!scope.terminator().equals(TERMINATOR)) {
-            wrong.add(
+            errors.add(
                     "Credential should be scoped with a valid terminator: 'aws4_request', not '"
                             + scope.terminator()
                             + "'.");
         }
         String day = date.substring(0, 8);
         if (!scope.date().equals(day)) {
-            wrong.add(
+            errors.add(
                     "Date in Credential scope does not match YYYYMMDD from ISO-8601 version of"
                             + " date from HTTP: '"
                             + scope.date()
@@ -175,16 +181,19 @@ public final class SigV4Verifier {
                             + date
                             + "'.");
         }
-        if (!wrong.isEmpty()) {
-            throw invalid(String.join(" ", wrong));
+        if (!errors.isEmpty()) {
+            throw invalid(String.join(" ", errors));
         }
     }
 
     /** What a request claims, and the secret that proves it. */
-    private record Claim(Signature signature, CredentialScope scope, String secret) {}
+    private record ClaimedSignature(Signature signature, CredentialScope scope, String secret) {}
 
     private void checkSignature(
-            SignedMessage message, QueryString query, List<String> signedHeaders, Claim claim) {
+            SignedMessage message,
+            QueryString query,
+            List<String> signedHeaders,
+            ClaimedSignature claim) {
         SigningCrypto ownCrypto = crypto.get();
         String bodyHash =
                 ownCrypto.hexSha256(message.body(), message.bodyOffset(), message.bodyLength());
@@ -205,7 +214,7 @@ public final class SigV4Verifier {
                         claim.scope.region(),
                         claim.scope.service());
         String expected = ownCrypto.sign(stringToSign, claim.secret, keyScope);
-        if (!isSame(expected, claim.signature.hexSignature())) {
+        if (!constantTimeEquals(expected, claim.signature.hexSignature())) {
             throw invalid(
                     "The request signature we calculated does not match the signature you"
                             + " provided. Check your AWS Secret Access Key and signing method."
@@ -219,7 +228,7 @@ public final class SigV4Verifier {
     }
 
     /** Takes the same time wherever the two differ. */
-    private static boolean isSame(String expected, String given) {
+    private static boolean constantTimeEquals(String expected, String given) {
         return MessageDigest.isEqual(
                 expected.getBytes(StandardCharsets.ISO_8859_1),
                 given.getBytes(StandardCharsets.ISO_8859_1));

@@ -56,10 +56,15 @@ record Signature(
         String signature = parts.signature();
         String signedHeaders = parts.signedHeaders();
         StringBuilder missing = new StringBuilder();
-        note(credential, "Authorization header requires 'Credential' parameter. ", missing);
-        note(signature, "Authorization header requires 'Signature' parameter. ", missing);
-        note(signedHeaders, "Authorization header requires 'SignedHeaders' parameter. ", missing);
-        note(
+        appendIfMissing(
+                credential, "Authorization header requires 'Credential' parameter. ", missing);
+        appendIfMissing(
+                signature, "Authorization header requires 'Signature' parameter. ", missing);
+        appendIfMissing(
+                signedHeaders,
+                "Authorization header requires 'SignedHeaders' parameter. ",
+                missing);
+        appendIfMissing(
                 date,
                 "Authorization header requires existence of either a 'X-Amz-Date' or a 'Date'"
                         + " header. ",
@@ -84,7 +89,7 @@ record Signature(
                         QueryString.SIGNATURE,
                         "X-Amz-SignedHeaders",
                         AMZ_DATE)) {
-            note(
+            appendIfMissing(
                     query.get(name),
                     "AWS query-string parameters must include '" + name + "'. ",
                     missing);
@@ -100,7 +105,8 @@ record Signature(
                 algorithm, credential, signedHeaders, signature, date, query.get("X-Amz-Expires"));
     }
 
-    private static void note(@Nullable String value, String text, StringBuilder missing) {
+    private static void appendIfMissing(
+            @Nullable String value, String text, StringBuilder missing) {
         if (value == null) {
             missing.append(text);
         }

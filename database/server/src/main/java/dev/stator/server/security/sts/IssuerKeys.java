@@ -25,18 +25,18 @@ public final class IssuerKeys implements AutoCloseable {
     /** Within a data directory. */
     public static final String DIRECTORY = "issuer-keys";
 
-    private final FetchedKeys.Pace pace;
-    private volatile Map<String, FetchedKeys> byId = Map.of();
+    private final KeyFetcher.FetchIntervals intervals;
+    private volatile Map<String, KeyFetcher> byId = Map.of();
 
     /** Null unless it is started. */
     private @Nullable SavedKeys saved;
 
     public IssuerKeys() {
-        this(FetchedKeys.Pace.DEFAULT);
+        this(KeyFetcher.FetchIntervals.DEFAULT);
     }
 
-    IssuerKeys(FetchedKeys.Pace pace) {
-        this.pace = pace;
+    IssuerKeys(KeyFetcher.FetchIntervals intervals) {
+        this.intervals = intervals;
     }
 
     /**
@@ -48,15 +48,15 @@ public final class IssuerKeys implements AutoCloseable {
         SavedKeys files = new SavedKeys(directory);
         saved = files;
         files.keepOnly(byId.keySet());
-        byId.forEach((id, fetched) -> start(files, id, fetched));
+        byId.forEach((id, fetcher) -> start(files, id, fetcher));
     }
 
-    private void start(SavedKeys files, String id, FetchedKeys fetched) {
-        fetched.start(files.read(id), keys -> save(id, fetched, keys));
+    private void start(SavedKeys files, String id, KeyFetcher fetcher) {
+        fetcher.start(files.read(id), keys -> save(id, fetcher, keys));
     }
 
-    private synchronized void save(String id, FetchedKeys fetched, JWKSet keys) {
-        if (saved != null && fetched.equals(byId.get(id))) {
+    private synchronized void save(String id, KeyFetcher fetcher, JWKSet keys) {
+        if (saved != null && fetcher.equals(byId.get(id))) {
             saved.write(id, keys);
         }
     }
@@ -65,25 +65,25 @@ public final class IssuerKeys implements AutoCloseable {
      * Takes the issuers of a reading of the credentials. The saved keys of others stay until the
      * next start, in case the change is undone.
      */
-    public synchronized void follow(Collection<Issuer> issuers) {
-        Map<String, FetchedKeys> former = new HashMap<>(byId);
-        Map<String, FetchedKeys> present = new HashMap<>();
+    public synchronized void setIssuers(Collection<Issuer> issuers) {
+        Map<String, KeyFetcher> former = new HashMap<>(byId);
+        Map<String, KeyFetcher> current = new HashMap<>();
         for (Issuer issuer : issuers) {
             if (issuer.keys() instanceof Issuer.AtUrl source) {
                 String id = idOf(issuer, source);
-                FetchedKeys fetched = former.remove(id);
-                if (fetched == null) {
-                    fetched = new FetchedKeys(issuer.name(), source, pace);
+                KeyFetcher fetcher = former.remove(id);
+                if (fetcher == null) {
+                    fetcher = new KeyFetcher(issuer.name(), source, intervals);
                     if (saved != null) {
-                        start(saved, id, fetched);
+                        start(saved, id, fetcher);
                     }
                 }
-                fetched.reachBy(source);
-                present.put(id, fetched);
+                fetcher.updateSource(source);
+                current.put(id, fetcher);
             }
         }
-        byId = Map.copyOf(present);
-        former.values().forEach(FetchedKeys::close);
+        byId = Map.copyOf(current);
+        former.values().forEach(KeyFetcher::close);
     }
 
     /** Also names the file of the keys. */
@@ -92,7 +92,7 @@ public final class IssuerKeys implements AutoCloseable {
                 .toString();
     }
 
-    private Optional<FetchedKeys> fetchedOf(Issuer issuer) {
+    private Optional<KeyFetcher> fetcherOf(Issuer issuer) {
         return issuer.keys() instanceof Issuer.AtUrl source
                 ? Optional.ofNullable(byId.get(idOf(issuer, source)))
                 : Optional.empty();
@@ -101,35 +101,35 @@ public final class IssuerKeys implements AutoCloseable {
     JWKSet of(Issuer issuer) {
         return issuer.keys() instanceof Issuer.InFile(JWKSet keys)
                 ? keys
-                : fetchedOf(issuer).map(FetchedKeys::keys).orElseGet(JWKSet::new);
+                : fetcherOf(issuer).map(KeyFetcher::keys).orElseGet(JWKSet::new);
     }
 
     /** Completes when the issuer's keys are as new as they get for now. */
     CompletableFuture<?> refresh(Issuer issuer) {
-        return fetchedOf(issuer)
-                .map(FetchedKeys::refresh)
+        return fetcherOf(issuer)
+                .map(KeyFetcher::refresh)
                 .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
     /** Has all keys fetched and saved soon, and does not wait for that. */
     public void refreshAll() {
-        for (FetchedKeys fetched : byId.values()) {
-            var _ = fetched.refresh();
+        for (KeyFetcher fetcher : byId.values()) {
+            var _ = fetcher.refresh();
         }
     }
 
     /** Returns whether the issuer may have keys that could not be fetched. */
     boolean isFailing(Issuer issuer) {
-        return fetchedOf(issuer).filter(FetchedKeys::isFailing).isPresent();
+        return fetcherOf(issuer).filter(KeyFetcher::isFailing).isPresent();
     }
 
     public List<Condition> conditions() {
-        return byId.values().stream().flatMap(fetched -> fetched.condition().stream()).toList();
+        return byId.values().stream().flatMap(fetcher -> fetcher.condition().stream()).toList();
     }
 
     @Override
     public synchronized void close() {
         saved = null;
-        byId.values().forEach(FetchedKeys::close);
+        byId.values().forEach(KeyFetcher::close);
     }
 }

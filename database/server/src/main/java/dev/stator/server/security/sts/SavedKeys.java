@@ -38,15 +38,15 @@ final class SavedKeys {
 
     /** Returns an empty set if there is no such file. */
     JWKSet read(String name) {
-        Optional<Path> place = directory.get().filter(Files::exists);
-        if (place.isPresent()) {
-            try (FileDisk disk = FileDisk.open(place.get())) {
+        Optional<Path> path = directory.get().filter(Files::exists);
+        if (path.isPresent()) {
+            try (FileDisk disk = FileDisk.open(path.get())) {
                 return new DurableFile(disk, name)
                         .read()
                         .map(bytes -> Issuer.publicKeys(name, new String(bytes, UTF_8)))
                         .orElseGet(JWKSet::new);
             } catch (IOException | ConfigException e) {
-                LOG.warn("an issuer's keys in {} cannot be read: {}", place.get(), e.toString());
+                LOG.warn("an issuer's keys in {} cannot be read: {}", path.get(), e.toString());
             }
         }
         return new JWKSet();
@@ -54,32 +54,32 @@ final class SavedKeys {
 
     void write(String name, JWKSet keys) {
         byte[] content = keys.toString().getBytes(UTF_8);
-        Optional<Path> place = directory.get();
-        if (place.isEmpty() || Arrays.equals(content, contents.get(name))) {
+        Optional<Path> path = directory.get();
+        if (path.isEmpty() || Arrays.equals(content, contents.get(name))) {
             return;
         }
-        try (FileDisk disk = FileDisk.open(place.get())) {
+        try (FileDisk disk = FileDisk.open(path.get())) {
             new DurableFile(disk, name).replace(content);
             contents.put(name, content);
         } catch (IOException e) {
-            LOG.warn("an issuer's keys cannot be saved in {}: {}", place.get(), e.toString());
+            LOG.warn("an issuer's keys cannot be saved in {}: {}", path.get(), e.toString());
         }
     }
 
     void keepOnly(Set<String> names) {
         contents.keySet().retainAll(names);
-        Optional<Path> place = directory.get().filter(Files::exists);
-        if (place.isEmpty()) {
+        Optional<Path> path = directory.get().filter(Files::exists);
+        if (path.isEmpty()) {
             return;
         }
-        try (FileDisk disk = FileDisk.open(place.get())) {
+        try (FileDisk disk = FileDisk.open(path.get())) {
             for (String name : disk.list()) {
                 if (!names.contains(name)) {
                     disk.delete(name);
                 }
             }
         } catch (IOException e) {
-            LOG.warn("unused keys in {} cannot be deleted: {}", place.get(), e.toString());
+            LOG.warn("unused keys in {} cannot be deleted: {}", path.get(), e.toString());
         }
     }
 }

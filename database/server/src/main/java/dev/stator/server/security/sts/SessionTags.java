@@ -52,19 +52,19 @@ record SessionTags(Map<String, String> values, Set<String> transitiveKeys) {
     }
 
     /** Returns these tags, and the transitive ones of the calling session. */
-    SessionTags inheriting(SessionTags ofCaller) {
-        if (values.keySet().stream().anyMatch(ofCaller::isTransitive)) {
+    SessionTags inheriting(SessionTags callerTags) {
+        if (values.keySet().stream().anyMatch(callerTags::isTransitive)) {
             throw invalid(
                     "One of the specified transitive tag keys can't be set because it conflicts with a transitive tag key from the calling session.");
         }
-        Map<String, String> all = new TreeMap<>(ofCaller.values);
-        all.keySet().removeIf(key -> !ofCaller.isTransitive(key));
+        Map<String, String> all = new TreeMap<>(callerTags.values);
+        all.keySet().removeIf(key -> !callerTags.isTransitive(key));
         all.putAll(values);
         if (all.size() > TAGS_MAX) {
             throw invalid("A session has at most " + TAGS_MAX + " tags, with the inherited ones.");
         }
         Set<String> transitive = new HashSet<>(transitiveKeys);
-        transitive.addAll(ofCaller.transitiveKeys);
+        transitive.addAll(callerTags.transitiveKeys);
         return new SessionTags(all, transitive);
     }
 

@@ -9,9 +9,9 @@ import dev.stator.model.policy.Principal;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Credential;
 import dev.stator.server.config.CredentialRules;
+import dev.stator.server.config.IamRoles;
 import dev.stator.server.config.Identities;
 import dev.stator.server.config.Issuer;
-import dev.stator.server.config.Roles;
 import dev.stator.server.endpoint.json.PolicyReader;
 import dev.stator.server.security.signature.CredentialStore;
 import dev.stator.server.security.signature.CredentialStore.AccessKey;
@@ -38,10 +38,10 @@ import javax.crypto.SecretKey;
  * Issues and finds temporary credentials, for one reading of the credentials. Any thread may call
  * it.
  *
- * <p>No session is stored. Its token is a {@link Grant}, followed by an HMAC of that and the access
- * key ID. Its secret is another HMAC of the same, so the token holds no secret. A session has the
- * role's present policies, and holds only while the role would grant it again. A chained session
- * holds only while the sessions before it would, except that it may outlast their expiry.
+ * <p>No session is stored. Its token is a {@link SessionGrant}, followed by an HMAC of that and the
+ * access key ID. Its secret is another HMAC of the same, so the token holds no secret. A session
+ * has the role's present policies, and holds only while the role would grant it again. A chained
+ * session holds only while the sessions before it would, except that it may outlast their expiry.
  */
 public final class Sessions {
     public static final Sessions NONE = new Sessions(ClientAccess.OPEN.identities());
@@ -59,18 +59,18 @@ public final class Sessions {
     private static final int SECRET_LENGTH = 40;
     private static final Base64.Encoder BASE64 = Base64.getEncoder().withoutPadding();
 
-    private final Roles roles;
+    private final IamRoles roles;
     private final CredentialRules rules;
     private final IssuerKeys issuerKeys;
     private final Set<String> accounts;
 
     /** When the last key of each user expires, by the user's ARN. */
-    private final Map<String, Instant> userEnds = new HashMap<>();
+    private final Map<String, Instant> userExpiries = new HashMap<>();
 
     private final Map<String, AccessKey> cache = new ConcurrentHashMap<>();
     private int cachedTokenChars;
 
-    record Issued(String accessKeyId, String secret, String token, Principal principal) {
+    record IssuedCredentials(String accessKeyId, String secret, String token, Principal principal) {
         /** Without the secret and the token. */
         @Override
         public String toString() {
@@ -92,14 +92,14 @@ public final class Sessions {
                         .map(role -> role.principal().accountId())
                         .collect(Collectors.toSet());
         for (Credential key : identities.keys()) {
-            userEnds.merge(
+            userExpiries.merge(
                     key.principal().arn(),
                     key.expires().orElse(Instant.MAX),
                     BinaryOperator.maxBy(Comparator.<Instant>naturalOrder()));
         }
     }
 
-    Roles roles() {
+    IamRoles roles() {
         return roles;
     }
 
@@ -108,29 +108,30 @@ public final class Sessions {
     }
 
     /** Returns when the last key of a user expires. */
-    Instant endOf(String accountId, String user) {
-        return userEnds.getOrDefault(Principal.user(accountId, user, false).arn(), Instant.MIN);
+    Instant expiryOf(String accountId, String user) {
+        return userExpiries.getOrDefault(Principal.user(accountId, user, false).arn(), Instant.MIN);
     }
 
     /** Returns the role, if it names the caller and has not revoked sessions of that time. */
-    Optional<Roles.Role> roleFor(String roleArn, Grant.Origin caller, Instant issued) {
+    Optional<IamRoles.Role> roleFor(String roleArn, SessionGrant.Assumer caller, Instant issued) {
         return Optional.ofNullable(roles.byArn().get(roleArn))
                 .filter(role -> !issued.isBefore(role.revokedBefore()) && trusts(role, caller));
     }
 
-    private boolean trusts(Roles.Role role, Grant.Origin origin) {
-        return switch (origin) {
-            case Grant.User(String name) ->
+    private boolean trusts(IamRoles.Role role, SessionGrant.Assumer assumer) {
+        return switch (assumer) {
+            case SessionGrant.User(String name) ->
                     role.users().contains(name)
-                            && endOf(role.principal().accountId(), name).isAfter(Instant.MIN);
-            case Grant.Web web ->
+                            && expiryOf(role.principal().accountId(), name).isAfter(Instant.MIN);
+            case SessionGrant.Web web ->
                     role.trusts(web.issuer(), web.subject()) && audienceOf(web).isPresent();
-            case Grant.Chain(Grant caller) -> grantorOf(caller).filter(role::trusts).isPresent();
+            case SessionGrant.Chain(SessionGrant caller) ->
+                    roleOf(caller).filter(role::trusts).isPresent();
         };
     }
 
     /** Returns empty if the issuer or the audience is no longer listed. */
-    private Optional<String> audienceOf(Grant.Web web) {
+    private Optional<String> audienceOf(SessionGrant.Web web) {
         return Optional.ofNullable(roles.issuers().get(web.issuer()))
                 .map(Issuer::audiences)
                 .stream()
@@ -140,13 +141,13 @@ public final class Sessions {
     }
 
     /** Returns the role of a session, if it and all earlier ones of its chain still hold. */
-    private Optional<Roles.Role> grantorOf(Grant grant) {
-        return roleFor(grant.roleArn(), grant.origin(), grant.issued())
-                .filter(role -> tagObstacle(role, grant.tags()).isEmpty());
+    private Optional<IamRoles.Role> roleOf(SessionGrant grant) {
+        return roleFor(grant.roleArn(), grant.assumer(), grant.issued())
+                .filter(role -> tagRefusal(role, grant.tags()).isEmpty());
     }
 
     /** Returns why the role does not allow the tags. */
-    static Optional<String> tagObstacle(Roles.Role role, SessionTags tags) {
+    static Optional<String> tagRefusal(IamRoles.Role role, SessionTags tags) {
         if (!tags.haveOnly(role.sessionTags())) {
             return Optional.of("the role's sessionTags do not list the tag");
         }
@@ -172,7 +173,7 @@ public final class Sessions {
         return mistakes;
     }
 
-    Issued issue(Roles.Role role, Grant grant, int tokenLengthMin) {
+    IssuedCredentials issue(IamRoles.Role role, SessionGrant grant, int tokenLengthMin) {
         String text = grant.encode(tokenLengthMin - MAC_LENGTH);
         if (text.length() + MAC_LENGTH > TOKEN_LENGTH_MAX) {
             throw new StsException(
@@ -191,7 +192,8 @@ public final class Sessions {
                         + principal.accountId()
                         + HexFormat.of().withUpperCase().toHexDigits(new SecureRandom().nextLong());
         SecretKey key = roles.sessionKeys().getFirst();
-        return new Issued(id, secret(key, id, text), text + mac(key, "token", id, text), principal);
+        return new IssuedCredentials(
+                id, secret(key, id, text), text + mac(key, "token", id, text), principal);
     }
 
     /**
@@ -220,17 +222,17 @@ public final class Sessions {
         for (SecretKey key : roles.sessionKeys()) {
             if (MessageDigest.isEqual(
                     given, mac(key, "token", accessKeyId, text).getBytes(UTF_8))) {
-                Grant grant = Grant.decode(text);
+                SessionGrant grant = SessionGrant.decode(text);
                 CredentialStore.Session session =
                         new CredentialStore.Session(token, Optional.of(grant.expires()));
-                return grantorOf(grant)
+                return roleOf(grant)
                         .map(role -> principal(role, grant, text))
-                        .map(who ->
+                        .map(principal ->
                                 new AccessKey(
                                         secret(key, accessKeyId, text),
-                                        who.accountId(),
+                                        principal.accountId(),
                                         Optional.of(session),
-                                        who))
+                                        principal))
                         .map(found -> remember(accessKeyId, found, token.length()));
             }
         }
@@ -264,12 +266,12 @@ public final class Sessions {
                 .map(role ->
                         principal(
                                 role,
-                                new Grant(
+                                new SessionGrant(
                                         role.arn(),
                                         sessionName,
                                         subject.isEmpty()
-                                                ? new Grant.User("")
-                                                : new Grant.Web(role.issuer(), subject, ""),
+                                                ? new SessionGrant.User("")
+                                                : new SessionGrant.Web(role.issuer(), subject, ""),
                                         Instant.now(),
                                         Instant.MAX,
                                         policy,
@@ -277,7 +279,7 @@ public final class Sessions {
                                 ""));
     }
 
-    private Principal principal(Roles.Role role, Grant grant, String encoded) {
+    private Principal principal(IamRoles.Role role, SessionGrant grant, String encoded) {
         Policy policy =
                 grant.policy().isEmpty()
                         ? null
@@ -285,7 +287,7 @@ public final class Sessions {
                                 "the session policy", Policy.Kind.SESSION, grant.policy());
         Map<String, String> claims = new HashMap<>();
         claims.put(ConditionKey.TOKEN_ISSUE_TIME.iamName(), grant.issued().toString());
-        if (grant.origin() instanceof Grant.Web web) {
+        if (grant.assumer() instanceof SessionGrant.Web web) {
             String provider = web.issuer().replaceFirst("^https://", "");
             audienceOf(web)
                     .ifPresent(audience -> {
@@ -316,7 +318,12 @@ public final class Sessions {
             mac.init(key);
             return BASE64.encodeToString(
                     mac.doFinal(
-                            String.join("\n", Grant.formOf(grant), purpose, accessKeyId, grant)
+                            String.join(
+                                            "\n",
+                                            SessionGrant.formatOf(grant),
+                                            purpose,
+                                            accessKeyId,
+                                            grant)
                                     .getBytes(UTF_8)));
         } catch (GeneralSecurityException missing) {
             throw new IllegalStateException("every Java has HmacSHA256", missing);

@@ -44,7 +44,7 @@ public final class StsForm {
      * @param policy empty if there is none
      * @param tokenLengthMin to which the session's token is padded
      */
-    public record Assumption(
+    public record RoleRequest(
             String roleArn,
             String sessionName,
             String policy,
@@ -104,9 +104,9 @@ public final class StsForm {
     }
 
     /** Takes all parameters that are left. */
-    public Assumption assumption(Operation operation) {
-        Assumption asked =
-                new Assumption(
+    public RoleRequest roleRequest(Operation operation) {
+        RoleRequest request =
+                new RoleRequest(
                         required("RoleArn", ROLE_ARN),
                         required("RoleSessionName", SESSION_NAME),
                         optional("Policy", POLICY).orElse(""),
@@ -124,7 +124,7 @@ public final class StsForm {
                                 + operation.wireName());
             }
         });
-        return asked;
+        return request;
     }
 
     private Map<String, String> tags() {

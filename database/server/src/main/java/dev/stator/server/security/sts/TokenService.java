@@ -10,10 +10,10 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.Decision;
 import dev.stator.model.policy.Principal;
+import dev.stator.server.config.IamRoles;
 import dev.stator.server.config.Issuer;
-import dev.stator.server.config.Roles;
 import dev.stator.server.endpoint.json.PolicyWarnings;
-import dev.stator.server.security.sts.StsForm.Assumption;
+import dev.stator.server.security.sts.StsForm.RoleRequest;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -41,27 +41,27 @@ public final class TokenService {
     private static final String NO_CHAIN =
             " because a session cannot assume a role whose 'roles' do not list the session's own";
 
-    private final Supplier<Sessions> inForce;
+    private final Supplier<Sessions> currentSessions;
     private final PolicyWarnings warnings = new PolicyWarnings();
     private final WebTokenLimits limits = new WebTokenLimits(System.nanoTime());
 
     /**
      * @param members of the answer, as XML. They may hold a secret
-     * @param facts what the audit log may tell of the answer
+     * @param auditFields what the audit log may tell of the answer
      */
-    public record Answer(String members, Map<String, String> facts) {
+    public record StsResult(String members, Map<String, String> auditFields) {
         @Override
         public String toString() {
-            return facts.toString();
+            return auditFields.toString();
         }
     }
 
-    public TokenService(Supplier<Sessions> inForce) {
-        this.inForce = inForce;
+    public TokenService(Supplier<Sessions> currentSessions) {
+        this.currentSessions = currentSessions;
     }
 
-    public static Answer callerIdentity(Principal caller) {
-        return new Answer(
+    public static StsResult callerIdentity(Principal caller) {
+        return new StsResult(
                 text("Arn", caller.arn())
                         + text("UserId", caller.userId())
                         + text("Account", caller.accountId()),
@@ -71,45 +71,52 @@ public final class TokenService {
     /**
      * @param context has the condition keys of the connection and the time
      */
-    public Answer assumeRole(
-            Principal caller, AccessRequest.Context context, Assumption asked, Instant now) {
-        Sessions sessions = inForce.get();
+    public StsResult assumeRole(
+            Principal caller, AccessRequest.Context context, RoleRequest request, Instant now) {
+        Sessions sessions = currentSessions.get();
         String action = Operation.ASSUME_ROLE.action().name();
-        Optional<Grant> earlier =
-                Optional.ofNullable(caller.session()).map(own -> Grant.decode(own.grant()));
-        Grant.Origin origin =
-                earlier.<Grant.Origin>map(Grant::asCaller).orElse(new Grant.User(caller.name()));
-        Roles.Role role =
-                sessions.roleFor(asked.roleArn(), origin, now)
+        Optional<SessionGrant> callerGrant =
+                Optional.ofNullable(caller.session()).map(own -> SessionGrant.decode(own.grant()));
+        SessionGrant.Assumer assumer =
+                callerGrant
+                        .<SessionGrant.Assumer>map(SessionGrant::asCaller)
+                        .orElse(new SessionGrant.User(caller.name()));
+        IamRoles.Role role =
+                sessions.roleFor(request.roleArn(), assumer, now)
                         .filter(it -> it.principal().accountId().equals(caller.accountId()))
                         .orElseThrow(() ->
-                                denied(caller, action, asked, earlier.isEmpty() ? "" : NO_CHAIN));
-        if (earlier.filter(it -> it.chainLength() >= CHAIN_LENGTH_MAX).isPresent()) {
+                                denied(
+                                        caller,
+                                        action,
+                                        request,
+                                        callerGrant.isEmpty() ? "" : NO_CHAIN));
+        if (callerGrant.filter(it -> it.chainLength() >= CHAIN_LENGTH_MAX).isPresent()) {
             throw denied(
                     caller,
                     action,
-                    asked,
+                    request,
                     " because a chain has at most " + CHAIN_LENGTH_MAX + " roles");
         }
         SessionTags tags =
-                SessionTags.passed(asked.tags(), asked.transitiveTagKeys())
-                        .inheriting(earlier.map(Grant::tags).orElse(SessionTags.NONE));
+                SessionTags.passed(request.tags(), request.transitiveTagKeys())
+                        .inheriting(callerGrant.map(SessionGrant::tags).orElse(SessionTags.NONE));
         for (String each :
                 tags.values().isEmpty() ? List.of(action) : List.of(action, TAG_SESSION)) {
             authorize(
                     new AccessRequest(
-                            caller, each, asked.roleArn(), withTags(context, asked, role)));
+                            caller, each, request.roleArn(), withTags(context, request, role)));
         }
-        Optional<String> obstacle = Sessions.tagObstacle(role, tags);
-        if (obstacle.isPresent()) {
-            throw denied(caller, TAG_SESSION, asked, " because " + obstacle.get());
+        Optional<String> refusal = Sessions.tagRefusal(role, tags);
+        if (refusal.isPresent()) {
+            throw denied(caller, TAG_SESSION, request, " because " + refusal.get());
         }
-        Instant end = end(role, asked, origin, now);
-        if (earlier.map(Grant::firstOrigin).orElse(origin) instanceof Grant.User(String user)) {
-            Instant ofUser = sessions.endOf(caller.accountId(), user);
-            end = end.isBefore(ofUser) ? end : ofUser;
+        Instant expiry = expiryOf(role, request, assumer, now);
+        if (callerGrant.map(SessionGrant::firstAssumer).orElse(assumer)
+                instanceof SessionGrant.User(String user)) {
+            Instant userExpiry = sessions.expiryOf(caller.accountId(), user);
+            expiry = expiry.isBefore(userExpiry) ? expiry : userExpiry;
         }
-        return issue(sessions, role, grant(asked, origin, tags, now, end), asked, "");
+        return issue(sessions, role, grant(request, assumer, tags, now, expiry), request, "");
     }
 
     /**
@@ -142,14 +149,14 @@ public final class TokenService {
     }
 
     private static AccessRequest.Context withTags(
-            AccessRequest.Context context, Assumption asked, Roles.Role role) {
+            AccessRequest.Context context, RoleRequest request, IamRoles.Role role) {
         return (key, tag) ->
                 switch (key) {
-                    case REQUEST_TAG -> AccessRequest.Context.valuesIn(asked.tags(), tag);
+                    case REQUEST_TAG -> AccessRequest.Context.valuesIn(request.tags(), tag);
                     case RESOURCE_TAG ->
                             AccessRequest.Context.valuesIn(role.principal().tags(), tag);
                     case TAG_KEYS ->
-                            asked.tags().isEmpty() ? null : List.copyOf(asked.tags().keySet());
+                            request.tags().isEmpty() ? null : List.copyOf(request.tags().keySet());
                     case RESOURCE_ACCOUNT -> List.of(role.principal().accountId());
                     default -> context.valuesOf(key, tag);
                 };
@@ -158,39 +165,40 @@ public final class TokenService {
     /**
      * If the issuer's known keys do not verify the token, the answer waits for newer ones.
      *
-     * @param later does the work after such a wait
+     * @param executor does the work after such a wait
      */
-    public CompletableFuture<Answer> assumeRoleWithWebIdentity(
-            String token, String sourceIp, Assumption asked, Instant now, Executor later) {
+    public CompletableFuture<StsResult> assumeRoleWithWebIdentity(
+            String token, String sourceIp, RoleRequest request, Instant now, Executor executor) {
         return limits.run(
                 sourceIp,
-                asked.roleArn() + token,
+                request.roleArn() + token,
                 System.nanoTime(),
-                () -> assumeWith(token, asked, now, later));
+                () -> assumeWith(token, request, now, executor));
     }
 
-    private CompletableFuture<Answer> assumeWith(
-            String token, Assumption asked, Instant now, Executor later) {
-        Sessions sessions = inForce.get();
+    private CompletableFuture<StsResult> assumeWith(
+            String token, RoleRequest request, Instant now, Executor executor) {
+        Sessions sessions = currentSessions.get();
         WebToken web = WebToken.parse(token, sessions.roles().issuers());
         JWKSet tried = sessions.issuerKeys().of(web.issuer());
-        return web.verify(tried, asked.roleArn())
-                .map(who -> CompletableFuture.completedFuture(admit(sessions, who, asked, now)))
+        return web.verify(tried, request.roleArn())
+                .map(identity ->
+                        CompletableFuture.completedFuture(admit(sessions, identity, request, now)))
                 .orElseGet(() ->
                         sessions.issuerKeys()
                                 .refresh(web.issuer())
-                                .thenApplyAsync(_ -> retry(token, tried, asked, now), later));
+                                .thenApplyAsync(_ -> retry(token, tried, request, now), executor));
     }
 
     /** The credentials may have changed during the wait, so the token is read anew. */
-    private Answer retry(String token, JWKSet tried, Assumption asked, Instant now) {
-        Sessions sessions = inForce.get();
+    private StsResult retry(String token, JWKSet tried, RoleRequest request, Instant now) {
+        Sessions sessions = currentSessions.get();
         WebToken web = WebToken.parse(token, sessions.roles().issuers());
         IssuerKeys keys = sessions.issuerKeys();
         return Optional.of(keys.of(web.issuer()))
-                .filter(present -> !present.equals(tried))
-                .flatMap(present -> web.verify(present, asked.roleArn()))
-                .map(who -> admit(sessions, who, asked, now))
+                .filter(current -> !current.equals(tried))
+                .flatMap(current -> web.verify(current, request.roleArn()))
+                .map(identity -> admit(sessions, identity, request, now))
                 .orElseThrow(() ->
                         keys.isFailing(web.issuer())
                                 ? new StsException(
@@ -200,33 +208,40 @@ public final class TokenService {
                                         "The token's signature does not match the keys of its issuer"));
     }
 
-    private Answer admit(Sessions sessions, WebToken.Identity who, Assumption asked, Instant now) {
-        Issuer issuer = who.issuer();
-        Grant.Web origin =
-                new Grant.Web(
+    private StsResult admit(
+            Sessions sessions, WebToken.WebIdentity identity, RoleRequest request, Instant now) {
+        Issuer issuer = identity.issuer();
+        SessionGrant.Web assumer =
+                new SessionGrant.Web(
                         issuer.name(),
-                        who.subject(),
-                        issuer.audiences().size() == 1 ? "" : who.audience());
-        Roles.Role role =
-                sessions.roleFor(asked.roleArn(), origin, now)
+                        identity.subject(),
+                        issuer.audiences().size() == 1 ? "" : identity.audience());
+        IamRoles.Role role =
+                sessions.roleFor(request.roleArn(), assumer, now)
                         .orElseThrow(() ->
                                 deniedToToken(
                                         "sts:AssumeRoleWithWebIdentity",
-                                        "no role of that ARN names the subject " + who.subject()));
-        Optional<String> obstacle = Sessions.tagObstacle(role, who.tags());
-        if (obstacle.isPresent()) {
+                                        "no role of that ARN names the subject "
+                                                + identity.subject()));
+        Optional<String> refusal = Sessions.tagRefusal(role, identity.tags());
+        if (refusal.isPresent()) {
             throw deniedToToken(
                     TAG_SESSION,
-                    obstacle.get() + "; the token has " + who.tags().values().keySet());
+                    refusal.get() + "; the token has " + identity.tags().values().keySet());
         }
         return issue(
                 sessions,
                 role,
-                grant(asked, origin, who.tags(), now, end(role, asked, origin, now)),
-                asked,
-                text("SubjectFromWebIdentityToken", who.subject())
+                grant(
+                        request,
+                        assumer,
+                        identity.tags(),
+                        now,
+                        expiryOf(role, request, assumer, now)),
+                request,
+                text("SubjectFromWebIdentityToken", identity.subject())
                         + text("Provider", issuer.name())
-                        + text("Audience", who.audience()));
+                        + text("Audience", identity.audience()));
     }
 
     private static ApiException deniedToToken(String action, String reason) {
@@ -234,14 +249,14 @@ public final class TokenService {
                 new ApiError.AccessDenied("Not authorized to perform " + action + ": " + reason));
     }
 
-    private static Instant end(
-            Roles.Role role, Assumption asked, Grant.Origin origin, Instant now) {
-        int seconds = asked.durationSeconds().orElse(DURATION_SECONDS_DEFAULT);
+    private static Instant expiryOf(
+            IamRoles.Role role, RoleRequest request, SessionGrant.Assumer assumer, Instant now) {
+        int seconds = request.durationSeconds().orElse(DURATION_SECONDS_DEFAULT);
         if (seconds < DURATION_SECONDS_MIN) {
             throw ApiException.validation(
                     "The requested DurationSeconds must be at least " + DURATION_SECONDS_MIN);
         }
-        if (origin instanceof Grant.Chain && seconds > DURATION_SECONDS_OF_CHAINED_MAX) {
+        if (assumer instanceof SessionGrant.Chain && seconds > DURATION_SECONDS_OF_CHAINED_MAX) {
             throw ApiException.validation(
                     "The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining.");
         }
@@ -252,21 +267,29 @@ public final class TokenService {
         return now.plusSeconds(seconds);
     }
 
-    private static Grant grant(
-            Assumption asked, Grant.Origin origin, SessionTags tags, Instant now, Instant end) {
-        return new Grant(
-                asked.roleArn(),
-                asked.sessionName(),
-                origin,
+    private static SessionGrant grant(
+            RoleRequest request,
+            SessionGrant.Assumer assumer,
+            SessionTags tags,
+            Instant now,
+            Instant expiry) {
+        return new SessionGrant(
+                request.roleArn(),
+                request.sessionName(),
+                assumer,
                 now,
-                end.truncatedTo(ChronoUnit.SECONDS),
-                asked.policy(),
+                expiry.truncatedTo(ChronoUnit.SECONDS),
+                request.policy(),
                 tags);
     }
 
-    private Answer issue(
-            Sessions sessions, Roles.Role role, Grant grant, Assumption asked, String moreMembers) {
-        Sessions.Issued issued = sessions.issue(role, grant, asked.tokenLengthMin());
+    private StsResult issue(
+            Sessions sessions,
+            IamRoles.Role role,
+            SessionGrant grant,
+            RoleRequest request,
+            String moreMembers) {
+        Sessions.IssuedCredentials issued = sessions.issue(role, grant, request.tokenLengthMin());
         Principal session = issued.principal();
         Optional.ofNullable(session.session())
                 .map(Principal.Session::policy)
@@ -289,7 +312,7 @@ public final class TokenService {
                         "AssumedRoleUser",
                         text("AssumedRoleId", session.userId()),
                         text("Arn", session.arn()));
-        Map<String, String> facts =
+        Map<String, String> auditFields =
                 new TreeMap<>(
                         Map.of(
                                 "accessKeyId",
@@ -298,25 +321,27 @@ public final class TokenService {
                                 grant.expires().toString(),
                                 "assumedRoleUser",
                                 session.arn()));
-        if (grant.origin() instanceof Grant.Web web) {
-            facts.put("provider", web.issuer());
-            facts.put("subjectFromWebIdentityToken", web.subject());
+        if (grant.assumer() instanceof SessionGrant.Web web) {
+            auditFields.put("provider", web.issuer());
+            auditFields.put("subjectFromWebIdentityToken", web.subject());
         }
-        grant.tags().values().forEach((key, value) -> facts.put("principalTag:" + key, value));
+        grant.tags()
+                .values()
+                .forEach((key, value) -> auditFields.put("principalTag:" + key, value));
         int length = issued.token().length();
         String size =
                 text("SessionTokenSize", Integer.toString(length))
                         + text(
                                 "SessionTokenUtilization",
                                 Integer.toString(100 * length / Sessions.TOKEN_LENGTH_MAX));
-        return new Answer(credentials + user + size + moreMembers, facts);
+        return new StsResult(credentials + user + size + moreMembers, auditFields);
     }
 
     private static ApiException denied(
-            Principal caller, String action, Assumption asked, String reason) {
+            Principal caller, String action, RoleRequest request, String reason) {
         return new ApiException(
                 new ApiError.AccessDenied(
                         "User: %s is not authorized to perform: %s on resource: %s%s"
-                                .formatted(caller.arn(), action, asked.roleArn(), reason)));
+                                .formatted(caller.arn(), action, request.roleArn(), reason)));
     }
 }

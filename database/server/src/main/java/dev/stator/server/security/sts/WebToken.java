@@ -51,7 +51,7 @@ record WebToken(Issuer issuer, SignedJWT signed) {
     /**
      * @param audience the first of the token that its issuer's entry lists
      */
-    record Identity(Issuer issuer, String subject, String audience, SessionTags tags) {}
+    record WebIdentity(Issuer issuer, String subject, String audience, SessionTags tags) {}
 
     static WebToken parse(String token, Map<String, Issuer> issuers) {
         SignedJWT signed;
@@ -84,7 +84,7 @@ record WebToken(Issuer issuer, SignedJWT signed) {
      * @param roleArn of the role that its bearer asks for
      * @throws StsException if a claim is wrong
      */
-    Optional<Identity> verify(JWKSet keys, String roleArn) {
+    Optional<WebIdentity> verify(JWKSet keys, String roleArn) {
         // Each of the keys would be tried.
         if (signed.getHeader().getKeyID() == null && keys.size() > 1) {
             throw invalidToken("The token needs a 'kid', since its issuer has several keys");
@@ -112,7 +112,7 @@ record WebToken(Issuer issuer, SignedJWT signed) {
         return Optional.of(identity(claims, roleArn));
     }
 
-    private Identity identity(JWTClaimsSet claims, String roleArn) {
+    private WebIdentity identity(JWTClaimsSet claims, String roleArn) {
         String audience =
                 claims.getAudience().stream()
                         .filter(Objects::nonNull)
@@ -139,7 +139,7 @@ record WebToken(Issuer issuer, SignedJWT signed) {
             throw invalidToken(
                     "The target role ARN is not present in the roles claim of the identity token");
         }
-        return new Identity(issuer, subject, audience, TagClaims.in(claims.getClaims()));
+        return new WebIdentity(issuer, subject, audience, TagClaims.in(claims.getClaims()));
     }
 
     private static StsException malformed() {

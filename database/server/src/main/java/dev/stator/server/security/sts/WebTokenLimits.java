@@ -15,35 +15,38 @@ import java.util.function.Supplier;
 final class WebTokenLimits {
     private static final int REMEMBERED_MAX = 4_096;
 
-    private final UnsignedRate ofRefused;
-    private final UnsignedRate ofOthers;
+    private final UnsignedCallLimiter refusedLimiter;
+    private final UnsignedCallLimiter defaultLimiter;
 
     /** The hashes of the calls that were last refused, the oldest first. */
     private final SequencedSet<Integer> refused = new LinkedHashSet<>();
 
     WebTokenLimits(long nowNanos) {
-        ofRefused = new UnsignedRate(nowNanos);
-        ofOthers = new UnsignedRate(nowNanos);
+        refusedLimiter = new UnsignedCallLimiter(nowNanos);
+        defaultLimiter = new UnsignedCallLimiter(nowNanos);
     }
 
     /**
      * Runs a call, which fails if it is refused.
      *
-     * @param asked the role and the token
+     * @param roleAndToken the role and the token
      */
     <T> CompletableFuture<T> run(
-            String address, String asked, long nowNanos, Supplier<CompletableFuture<T>> call) {
-        int hash = asked.hashCode();
-        if (!rateOf(hash).admits(address, nowNanos)) {
+            String address,
+            String roleAndToken,
+            long nowNanos,
+            Supplier<CompletableFuture<T>> call) {
+        int hash = roleAndToken.hashCode();
+        if (!limiterOf(hash).admits(address, nowNanos)) {
             throw new ApiException(new ApiError.Throttling("Rate exceeded"));
         }
-        return CompletableFuture.completedFuture(asked)
+        return CompletableFuture.completedFuture(roleAndToken)
                 .thenCompose(_ -> call.get())
                 .whenComplete((_, failure) -> remember(hash, failure != null));
     }
 
-    private synchronized UnsignedRate rateOf(int hash) {
-        return refused.contains(hash) ? ofRefused : ofOthers;
+    private synchronized UnsignedCallLimiter limiterOf(int hash) {
+        return refused.contains(hash) ? refusedLimiter : defaultLimiter;
     }
 
     private synchronized void remember(int hash, boolean isRefused) {

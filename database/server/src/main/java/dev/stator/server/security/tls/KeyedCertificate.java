@@ -34,7 +34,7 @@ record KeyedCertificate(X509Certificate[] chain, PrivateKey key) {
                         files.key(),
                         files.keyPassword(),
                         publicKey.getAlgorithm());
-        if (!belong(key, publicKey)) {
+        if (!isKeyPair(key, publicKey)) {
             throw new ConfigException(
                     files.key() + ": is not the key of the certificate in " + files.certificate());
         }
@@ -45,7 +45,7 @@ record KeyedCertificate(X509Certificate[] chain, PrivateKey key) {
         return chain[0];
     }
 
-    private static boolean belong(PrivateKey privateKey, PublicKey publicKey) {
+    private static boolean isKeyPair(PrivateKey privateKey, PublicKey publicKey) {
         String algorithm =
                 switch (publicKey.getAlgorithm()) {
                     case "RSA" -> "SHA256withRSA";
@@ -60,7 +60,7 @@ record KeyedCertificate(X509Certificate[] chain, PrivateKey key) {
             signer.initVerify(publicKey);
             signer.update(PROBE);
             return signer.verify(signature);
-        } catch (GeneralSecurityException unlike) {
+        } catch (GeneralSecurityException mismatch) {
             return false;
         }
     }

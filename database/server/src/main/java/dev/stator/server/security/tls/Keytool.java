@@ -44,7 +44,7 @@ final class Keytool implements AutoCloseable {
     }
 
     /** Makes a key with its certificate, as the arguments say (JDK, "The keytool Command"). */
-    KeyedCertificate makeKey(String alias, List<String> arguments)
+    KeyedCertificate createKey(String alias, List<String> arguments)
             throws IOException, GeneralSecurityException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());

@@ -53,19 +53,19 @@ public final class NodeCertificate {
     private final CertificateDirectory directory;
     private final String node;
     private final TlsFiles own;
-    private volatile Loaded loaded;
+    private volatile TlsContexts loaded;
 
     /**
      * What was read last.
      *
-     * @param end of the certificate or its authority, whichever is first
+     * @param expiry of the certificate or its authority, whichever is first
      * @param serverName of the authority that vouches for this node
      * @param knownNames of all authorities that are trusted
      */
-    private record Loaded(
+    private record TlsContexts(
             SslContext accepting,
             SslContext connecting,
-            Instant end,
+            Instant expiry,
             String serverName,
             List<String> knownNames) {}
 
@@ -87,7 +87,7 @@ public final class NodeCertificate {
      *
      * @throws ConfigException if they cannot be used; then everything stays as it was
      */
-    public void read() {
+    public void reload() {
         loaded = load();
     }
 
@@ -102,10 +102,10 @@ public final class NodeCertificate {
 
     /** For one connection from here. */
     public SSLEngine connecting(ByteBufAllocator allocator) {
-        Loaded present = loaded;
-        SSLEngine engine = present.connecting().newEngine(allocator);
+        TlsContexts current = loaded;
+        SSLEngine engine = current.connecting().newEngine(allocator);
         SSLParameters parameters = engine.getSSLParameters();
-        parameters.setServerNames(List.of(new SNIHostName(present.serverName())));
+        parameters.setServerNames(List.of(new SNIHostName(current.serverName())));
         engine.setSSLParameters(parameters);
         return engine;
     }
@@ -115,10 +115,11 @@ public final class NodeCertificate {
      * authorities. That proves no more than that it may be shown this node's certificate.
      */
     public boolean isKnownServerName(String name) {
-        byte[] asked = name.getBytes(StandardCharsets.US_ASCII);
+        byte[] requested = name.getBytes(StandardCharsets.US_ASCII);
         return loaded.knownNames().stream()
                 .anyMatch(known ->
-                        MessageDigest.isEqual(known.getBytes(StandardCharsets.US_ASCII), asked));
+                        MessageDigest.isEqual(
+                                known.getBytes(StandardCharsets.US_ASCII), requested));
     }
 
     /** By its key alone, which a renewed authority keeps. */
@@ -133,7 +134,7 @@ public final class NodeCertificate {
         }
     }
 
-    private static boolean vouches(X509Certificate authority, KeyedCertificate own) {
+    private static boolean isIssuerOf(X509Certificate authority, KeyedCertificate own) {
         try {
             trust(List.of(authority)).checkServerTrusted(own.chain(), "UNKNOWN");
             return true;
@@ -143,8 +144,8 @@ public final class NodeCertificate {
     }
 
     /** When other nodes will refuse it. */
-    public Instant end() {
-        return loaded.end();
+    public Instant expiry() {
+        return loaded.expiry();
     }
 
     /** The names of nodes in the certificate that the other end of a connection has shown. */
@@ -175,11 +176,11 @@ public final class NodeCertificate {
         return names;
     }
 
-    private Loaded load() {
+    private TlsContexts load() {
         List<X509Certificate> authorities = authorities();
-        KeyedCertificate read = KeyedCertificate.read(own);
-        X509Certificate certificate = read.certificate();
-        refuseOutOfTime(certificate, own.certificate());
+        KeyedCertificate keyed = KeyedCertificate.read(own);
+        X509Certificate certificate = keyed.certificate();
+        checkValidity(certificate, own.certificate());
         if (!names(certificate).contains(node)) {
             throw new ConfigException(
                     "%s: is for %s, not for node '%s' (subject alternative name, DNS)"
@@ -187,16 +188,16 @@ public final class NodeCertificate {
         }
         X509TrustManager trust = trust(authorities);
         try { // As the other nodes will look at it.
-            trust.checkClientTrusted(read.chain(), certificate.getPublicKey().getAlgorithm());
-            trust.checkServerTrusted(read.chain(), "UNKNOWN");
+            trust.checkClientTrusted(keyed.chain(), certificate.getPublicKey().getAlgorithm());
+            trust.checkServerTrusted(keyed.chain(), "UNKNOWN");
         } catch (CertificateException refused) {
             throw new ConfigException(
                     "%s: is refused by the authority in %s: %s"
                             .formatted(own.certificate(), directory.authority(), reason(refused)));
         }
         try {
-            return new Loaded(
-                    SslContextBuilder.forServer(read.key(), read.chain())
+            return new TlsContexts(
+                    SslContextBuilder.forServer(keyed.key(), keyed.chain())
                             .sslProvider(SslProvider.JDK)
                             .protocols(PROTOCOL)
                             .trustManager(trust)
@@ -207,14 +208,14 @@ public final class NodeCertificate {
                             .sslProvider(SslProvider.JDK)
                             .protocols(PROTOCOL)
                             .trustManager(trust)
-                            .keyManager(read.key(), read.chain())
+                            .keyManager(keyed.key(), keyed.chain())
                             .endpointIdentificationAlgorithm(null) // Names are those of nodes.
                             .sessionTimeout(SESSION_SECONDS)
                             .build(),
-                    end(read, authorities),
+                    expiry(keyed, authorities),
                     serverName(
                             authorities.stream()
-                                    .filter(each -> vouches(each, read))
+                                    .filter(each -> isIssuerOf(each, keyed))
                                     .findFirst()
                                     .orElseThrow()),
                     authorities.stream().map(NodeCertificate::serverName).toList());
@@ -239,17 +240,17 @@ public final class NodeCertificate {
             }
         }
         if (valid.isEmpty()) {
-            refuseOutOfTime(all.getFirst(), file);
+            checkValidity(all.getFirst(), file);
         }
         return valid;
     }
 
-    private static void refuseOutOfTime(X509Certificate certificate, Path file) {
+    private static void checkValidity(X509Certificate certificate, Path file) {
         Instant now = Instant.now();
         Instant begin = certificate.getNotBefore().toInstant();
-        Instant end = certificate.getNotAfter().toInstant();
-        if (end.isBefore(now)) {
-            throw new ConfigException(file + ": has expired at " + end);
+        Instant expiry = certificate.getNotAfter().toInstant();
+        if (expiry.isBefore(now)) {
+            throw new ConfigException(file + ": has expired at " + expiry);
         }
         if (begin.isAfter(now)) {
             throw new ConfigException(file + ": is valid only from " + begin);
@@ -271,10 +272,10 @@ public final class NodeCertificate {
         }
     }
 
-    private static Instant end(KeyedCertificate own, List<X509Certificate> authorities) {
+    private static Instant expiry(KeyedCertificate own, List<X509Certificate> authorities) {
         X509Certificate[] chain = own.chain();
-        Instant end = chain[0].getNotAfter().toInstant();
-        Instant ofAuthority =
+        Instant expiry = chain[0].getNotAfter().toInstant();
+        Instant authorityExpiry =
                 authorities.stream()
                         .filter(authority ->
                                 authority
@@ -282,8 +283,8 @@ public final class NodeCertificate {
                                         .equals(chain[chain.length - 1].getIssuerX500Principal()))
                         .map(authority -> authority.getNotAfter().toInstant())
                         .max(Instant::compareTo)
-                        .orElse(end);
-        return end.isBefore(ofAuthority) ? end : ofAuthority;
+                        .orElse(expiry);
+        return expiry.isBefore(authorityExpiry) ? expiry : authorityExpiry;
     }
 
     private static String reason(CertificateException refused) {

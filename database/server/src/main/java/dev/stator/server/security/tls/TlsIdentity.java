@@ -21,7 +21,7 @@ public final class TlsIdentity {
 
     private final TlsFiles files;
     private volatile SslContext context;
-    private volatile Instant end;
+    private volatile Instant expiry;
 
     /**
      * Reads the files.
@@ -32,7 +32,7 @@ public final class TlsIdentity {
         this.files = files;
         KeyedCertificate own = KeyedCertificate.read(files);
         this.context = load(files, own);
-        this.end = own.certificate().getNotAfter().toInstant();
+        this.expiry = own.certificate().getNotAfter().toInstant();
     }
 
     /**
@@ -40,15 +40,15 @@ public final class TlsIdentity {
      *
      * @throws ConfigException if they cannot be used; then everything stays as it was
      */
-    public void read() {
+    public void reload() {
         KeyedCertificate own = KeyedCertificate.read(files);
         context = load(files, own);
-        end = own.certificate().getNotAfter().toInstant();
+        expiry = own.certificate().getNotAfter().toInstant();
     }
 
     /** Returns when the certificate that is offered expires. */
-    public Instant end() {
-        return end;
+    public Instant expiry() {
+        return expiry;
     }
 
     /** What the next connection is to be offered. */
@@ -59,8 +59,8 @@ public final class TlsIdentity {
     private static SslContext load(TlsFiles files, KeyedCertificate own) {
         try {
             own.certificate().checkValidity();
-        } catch (CertificateException outOfTime) {
-            LOG.warn("{}: clients will refuse it: {}", files.certificate(), outOfTime.toString());
+        } catch (CertificateException invalid) {
+            LOG.warn("{}: clients will refuse it: {}", files.certificate(), invalid.toString());
         }
         try {
             return SslContextBuilder.forServer(own.key(), own.chain())

@@ -1,11 +1,11 @@
 package dev.stator.server.startup.background;
 
-import dev.stator.server.config.PeerEntry;
+import dev.stator.server.config.RemoteRegionEntry;
 import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.endpoint.Routers;
 import dev.stator.server.roles.buckets.Buckets;
 import dev.stator.server.roles.globaltables.RegionLinks;
-import dev.stator.server.roles.globaltables.Site;
+import dev.stator.server.roles.globaltables.SiteFingerprint;
 import dev.stator.server.roles.triggers.FunctionCatalog;
 import dev.stator.server.roles.triggers.Triggers;
 import java.util.List;
@@ -29,8 +29,8 @@ public record BackgroundParts(List<BackgroundPart> all, RegionLinks link) {
     public record Environment(
             Optional<String> node,
             String region,
-            Site site,
-            List<PeerEntry> peers,
+            SiteFingerprint site,
+            List<RemoteRegionEntry> remoteRegions,
             FunctionCatalog functions,
             Optional<Buckets> buckets,
             MemoryBudget memory,
@@ -44,11 +44,11 @@ public record BackgroundParts(List<BackgroundPart> all, RegionLinks link) {
                 new RegionLinks(
                         process.region,
                         process.site,
-                        process.peers,
+                        process.remoteRegions,
                         process.memory,
                         process.featureLevel,
-                        routers::ofLink);
-        routers.use(link::peersFor);
+                        routers::linkPorts);
+        routers.useRemoteRegions(link::remoteRegionsFor);
 
         var triggers =
                 new Triggers(
@@ -56,20 +56,20 @@ public record BackgroundParts(List<BackgroundPart> all, RegionLinks link) {
                         process.buckets,
                         process.memory,
                         process.featureLevel,
-                        routers::ofTriggers);
-        routers.offering(process.functions, process.buckets, triggers::look);
+                        routers::triggerPorts);
+        routers.enableTriggers(process.functions, process.buckets, triggers::refreshMappings);
 
         List<BackgroundPart> all =
                 List.of(
                         new BackgroundPart(
                                 () -> triggers.start(process.node),
-                                triggers::handOver,
+                                triggers::releaseLeases,
                                 triggers::close,
                                 triggers::addTo,
                                 triggers::conditions),
                         new BackgroundPart(
                                 link::start,
-                                link::handOver,
+                                link::releaseLeases,
                                 link::close,
                                 link::addTo,
                                 link::conditions));

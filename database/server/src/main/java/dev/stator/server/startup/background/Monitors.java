@@ -6,14 +6,14 @@ import dev.stator.server.endpoint.ClientListener;
 import dev.stator.server.endpoint.Routers;
 import dev.stator.server.monitoring.ArchiveMetrics;
 import dev.stator.server.monitoring.CertificateMetrics;
-import dev.stator.server.monitoring.FaultWatch;
-import dev.stator.server.monitoring.HealthWatch;
+import dev.stator.server.monitoring.FaultMonitor;
+import dev.stator.server.monitoring.HealthMonitor;
 import dev.stator.server.monitoring.MetricRecorder;
 import dev.stator.server.monitoring.ProcessMetrics;
 import dev.stator.server.monitoring.ScrubMetrics;
 import dev.stator.server.monitoring.StoreMetrics;
-import dev.stator.server.monitoring.availability.Watch;
-import dev.stator.server.monitoring.availability.WatchMetrics;
+import dev.stator.server.monitoring.availability.AvailabilityMetrics;
+import dev.stator.server.monitoring.availability.ProcessMonitor;
 import dev.stator.server.monitoring.metrics.Scrape;
 import dev.stator.server.roles.archive.ProcessArchive;
 import dev.stator.server.roles.node.NodeRuntime;
@@ -42,12 +42,12 @@ public final class Monitors {
             MemoryBudget memory,
             Consumer<Scrape> networkFaults) {}
 
-    private final Watch watch;
-    private final HealthWatch health;
+    private final ProcessMonitor monitor;
+    private final HealthMonitor health;
     private final Monitored monitored;
 
-    public Monitors(Watch watch, HealthWatch health, Monitored monitored) {
-        this.watch = watch;
+    public Monitors(ProcessMonitor monitor, HealthMonitor health, Monitored monitored) {
+        this.monitor = monitor;
         this.health = health;
         this.monitored = monitored;
     }
@@ -62,12 +62,12 @@ public final class Monitors {
      */
     public void registerAlarms(Endpoint bound, long startedNanos, EventLoop loop) {
         MetricRecorder recorder = new MetricRecorder(health, bound, monitored.memory, startedNanos);
-        watch.answerMetricsWith(recorder::answer);
-        monitored.parts.forEach(part -> watch.alarms().add(part.alarms()));
-        watch.alarms().add(monitored.http.audit()::conditions);
-        watch.alarms().add(monitored.http.keys()::conditions);
-        watch.alarms().add(() -> monitored.routers.lookAtPolicies(loop));
-        watch.alarms().add(new FaultWatch(health, this::addFaults, recorder));
+        monitor.answerMetricsWith(recorder::answer);
+        monitored.parts.forEach(part -> monitor.alarms().add(part.alarms()));
+        monitor.alarms().add(monitored.http.audit()::conditions);
+        monitor.alarms().add(monitored.http.keys()::conditions);
+        monitor.alarms().add(() -> monitored.routers.checkPolicies(loop));
+        monitor.alarms().add(new FaultMonitor(health, this::addFaults, recorder));
     }
 
     /**
@@ -78,7 +78,7 @@ public final class Monitors {
     public void addTo(Scrape all, List<String> lostZones) {
         ProcessMetrics.addNodes(all, health, lostZones);
         StoreMetrics.addTo(all, monitored.nodes, monitored.memory);
-        WatchMetrics.addTo(all, watch);
+        AvailabilityMetrics.addTo(all, monitor);
         monitored.parts.forEach(part -> part.metrics().accept(all));
         addFaults(all);
     }

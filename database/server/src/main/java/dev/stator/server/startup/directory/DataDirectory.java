@@ -24,7 +24,7 @@ public final class DataDirectory implements AutoCloseable {
     private final List<Path> created;
 
     /** Is present once a run may have written to the directory. */
-    private Optional<IdentityFiles.PriorState> before = Optional.empty();
+    private Optional<IdentityFiles.PriorState> priorState = Optional.empty();
 
     private DataDirectory(FileDisk disk, List<Path> created) {
         this.disk = disk;
@@ -55,8 +55,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Saves the state that {@link #restore} needs. Call it before the first write of a run. */
-    void noteStateBeforeRun() throws IOException {
-        before = Optional.of(identityFiles().priorState());
+    void savePriorState() throws IOException {
+        priorState = Optional.of(identityFiles().priorState());
     }
 
     /**
@@ -69,8 +69,8 @@ public final class DataDirectory implements AutoCloseable {
         // A stop interrupts the start, and a file closes when an interrupted thread uses it.
         boolean wasInterrupted = Thread.interrupted();
         try {
-            if (before.isPresent()) {
-                identityFiles().undoStart(before.get(), isRefused);
+            if (priorState.isPresent()) {
+                identityFiles().undoStart(priorState.get(), isRefused);
             }
             disk.closeWithoutTrace();
             for (Path directory : created) {

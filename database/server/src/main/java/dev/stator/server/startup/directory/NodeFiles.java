@@ -8,11 +8,11 @@ import dev.stator.bootstrap.join.IdentityFiles;
 import dev.stator.replication.NodeId;
 import dev.stator.server.config.JavaProperty;
 import dev.stator.server.config.memory.MemoryBudget;
-import dev.stator.server.roles.runtime.Evidence;
+import dev.stator.server.roles.runtime.DiskFullRetry;
+import dev.stator.server.roles.runtime.DiskSpaceMonitor;
 import dev.stator.server.roles.runtime.FreeSpace;
 import dev.stator.server.roles.runtime.RecordLog;
-import dev.stator.server.roles.runtime.Room;
-import dev.stator.server.roles.runtime.SpaceKeeper;
+import dev.stator.server.roles.runtime.ScrubEvidence;
 import dev.stator.server.roles.runtime.SpoolDirectory;
 import dev.stator.server.startup.launch.StartException;
 import dev.stator.server.startup.launch.StartFailures;
@@ -53,8 +53,8 @@ import org.slf4j.LoggerFactory;
  * and is refused. So is a directory of which other nodes know later runs. A missing or damaged
  * store is refilled from the other nodes.
  *
- * <p>All checks that can refuse a directory precede {@link #beginRun}, which is the first write
- * unless the directory is empty.
+ * <p>All checks that can refuse a directory precede {@link #beginIncarnation}, which is the first
+ * write unless the directory is empty.
  *
  * <p>A node that hosts no replicas keeps only its identity and the runs. It writes no log, and its
  * empty store is in memory. Files from an earlier role stay untouched.
@@ -81,14 +81,14 @@ public final class NodeFiles implements AutoCloseable {
      * The directory for files that may be discarded. On a full disk their writes fail instead of
      * waiting.
      */
-    private final Disk failingDisk;
+    private final Disk failFastDisk;
 
-    private final Room room;
+    private final DiskFullRetry diskFullRetry;
     private final Optional<FreeSpace> freeSpace;
     private final Optional<Path> path;
     private final boolean hostReplicas;
-    private final IncarnationHistory runs;
-    private final PeerIncarnations peerRuns;
+    private final IncarnationHistory incarnations;
+    private final PeerIncarnations peerIncarnations;
     private final StoredIdentity identity;
     private final OptionalLong lastGroupLost;
 
@@ -100,23 +100,24 @@ public final class NodeFiles implements AutoCloseable {
         this.locked = locked;
         this.path = locked.map(DataDirectory::path);
         this.freeSpace = path.filter(_ -> hostReplicas).map(FreeSpace::of);
-        this.failingDisk = directory;
+        this.failFastDisk = directory;
         this.hostReplicas = hostReplicas;
-        IdentityFiles.PlannedStart run =
+        IdentityFiles.PlannedStart planned =
                 new IdentityFiles(directory)
                         .planStart(UUID.randomUUID(), new SecureRandom().nextLong());
-        NodeIdentity found = run.identity();
+        NodeIdentity found = planned.identity();
         this.identity = new StoredIdentity(directory, found);
-        this.room =
-                new Room(
+        this.diskFullRetry =
+                new DiskFullRetry(
                         path.isPresent()
                                 ? Optional.of(
                                         new SpaceReserve(path.get().resolve(RESERVE_DIRECTORY)))
                                 : Optional.empty(),
                         identity::recordLevel);
-        this.disk = new WaitingDisk(directory, room);
-        this.runs = run.incarnations();
-        this.peerRuns = PeerIncarnations.open(new WaitingDisk(directory, room.withoutWaiting()));
+        this.disk = new WaitingDisk(directory, diskFullRetry);
+        this.incarnations = planned.incarnations();
+        this.peerIncarnations =
+                PeerIncarnations.open(new WaitingDisk(directory, diskFullRetry.withoutWaiting()));
         this.lastGroupLost =
                 hostReplicas ? Replacement.lastGroupLost(directory) : OptionalLong.empty();
         this.loggedGroups =
@@ -129,7 +130,7 @@ public final class NodeFiles implements AutoCloseable {
     public static NodeFiles open(Path directory) throws IOException {
         NodeFiles files = check(directory);
         try {
-            return files.beginRun();
+            return files.beginIncarnation();
         } catch (IOException | RuntimeException e) {
             files.restore();
             files.close();
@@ -143,10 +144,12 @@ public final class NodeFiles implements AutoCloseable {
      * @param hostReplicas whether the node's roles let it host replicas
      */
     public static NodeFiles open(DataDirectory locked, boolean hostReplicas) throws IOException {
-        return check(locked, hostReplicas).beginRun();
+        return check(locked, hostReplicas).beginIncarnation();
     }
 
-    /** Locks and checks a directory. Call {@link #beginRun} before anything is opened in it. */
+    /**
+     * Locks and checks a directory. Call {@link #beginIncarnation} before anything is opened in it.
+     */
     public static NodeFiles check(Path directory) throws IOException {
         DataDirectory locked = DataDirectory.lock(directory);
         try {
@@ -159,7 +162,7 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     private static NodeFiles check(DataDirectory locked, boolean hostReplicas) throws IOException {
-        locked.noteStateBeforeRun();
+        locked.savePriorState();
         return new NodeFiles(
                 withDelays(withLosses(locked.disk())), Optional.of(locked), hostReplicas);
     }
@@ -168,9 +171,9 @@ public final class NodeFiles implements AutoCloseable {
      * Records the present run, and returns these files. On a full disk a member of a cluster waits
      * for room from here on. Any other node fails, because it can start elsewhere.
      */
-    public NodeFiles beginRun() throws IOException {
-        room.setWaiting(failingDisk.list().contains(IdentityFiles.CLUSTER_FILE));
-        room.inFiles(failingDisk, () -> runs.store(failingDisk));
+    public NodeFiles beginIncarnation() throws IOException {
+        diskFullRetry.setWaiting(failFastDisk.list().contains(IdentityFiles.CLUSTER_FILE));
+        diskFullRetry.runOnFiles(failFastDisk, () -> incarnations.store(failFastDisk));
         return this;
     }
 
@@ -201,7 +204,7 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /** Returns whether a directory is missing or holds nothing that could be lost. */
-    public static boolean isVacant(Path directory) throws StartException {
+    public static boolean isEmpty(Path directory) throws StartException {
         if (!Files.exists(directory)) {
             return true;
         }
@@ -219,7 +222,7 @@ public final class NodeFiles implements AutoCloseable {
 
     /** The same on a given disk in memory. */
     static NodeFiles inMemory(Disk disk) throws IOException {
-        return new NodeFiles(disk, Optional.empty(), true).beginRun();
+        return new NodeFiles(disk, Optional.empty(), true).beginIncarnation();
     }
 
     public NodeId nodeId() {
@@ -242,15 +245,15 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /** Returns empty if the files are in memory. */
-    public Optional<SpaceKeeper> spaceKeeper(
+    public Optional<DiskSpaceMonitor> diskSpaceMonitor(
             PartitionStore store, RecordLog log, MemoryBudget memory) {
-        return freeSpace.map(
-                free -> new SpaceKeeper(free, room, store, log, memory.memtableBytes()));
+        return freeSpace.map(free ->
+                new DiskSpaceMonitor(free, diskFullRetry, store, log, memory.memtableBytes()));
     }
 
     /** Returns the directory, for further small files such as the cluster's genesis. */
     public Disk disk() {
-        return new WaitingDisk(failingDisk, room.withoutWaiting());
+        return new WaitingDisk(failFastDisk, diskFullRetry.withoutWaiting());
     }
 
     /**
@@ -268,13 +271,13 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /** Returns where the scrub keeps the rows that it heals. On a full disk its writes fail. */
-    public Evidence evidence() {
-        return new Evidence(failingDisk, Evidence.BYTES_MAX);
+    public ScrubEvidence evidence() {
+        return new ScrubEvidence(failFastDisk, ScrubEvidence.BYTES_MAX);
     }
 
     /** Returns the runs of this node, including the present one. */
-    public IncarnationHistory runs() {
-        return runs;
+    public IncarnationHistory incarnations() {
+        return incarnations;
     }
 
     /**
@@ -295,18 +298,18 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /** Returns the known runs of other nodes. Its writes fail instead of waiting for room. */
-    public PeerIncarnations peerRuns() {
-        return peerRuns;
+    public PeerIncarnations peerIncarnations() {
+        return peerIncarnations;
     }
 
     /** See {@link IdentityFiles#markStaleCopy}. */
-    public void markForgetful(String reason) throws IOException {
+    public void markStaleCopy(String reason) throws IOException {
         new IdentityFiles(disk()).markStaleCopy(reason);
     }
 
     /** Returns the object through which writers wait for space on a full disk. */
-    public Room room() {
-        return room;
+    public DiskFullRetry diskFullRetry() {
+        return diskFullRetry;
     }
 
     /** Opens the WAL and replays it. */
@@ -325,7 +328,7 @@ public final class NodeFiles implements AutoCloseable {
         Path directory = path.get().resolve(STORE_DIRECTORY);
         RocksStoreOptions sized = StoreSizing.of(memory);
         RocksStoreOptions options = LOSES_UNSYNCED ? sized.losingUnsynced() : sized;
-        return room.forFiles(
+        return diskFullRetry.callFiles(
                 directory,
                 () ->
                         identity.recorded().initialized()
@@ -358,7 +361,8 @@ public final class NodeFiles implements AutoCloseable {
     public Backlog openBacklog(ChangeLog changes, Consumer<String> onLoss) throws IOException {
         Disk directory =
                 hostReplicas
-                        ? room.forFiles(disk, () -> failingDisk.subdirectory(BACKLOG_DIRECTORY))
+                        ? diskFullRetry.callFiles(
+                                disk, () -> failFastDisk.subdirectory(BACKLOG_DIRECTORY))
                         : new MemoryDisk();
         return Backlog.open(directory, changes, onLoss);
     }
@@ -367,7 +371,7 @@ public final class NodeFiles implements AutoCloseable {
     public SpoolDirectory spoolDirectory(MemoryBudget memory) {
         long budgetBytes =
                 areInMemory() ? memory.spoolFilesBytes() : budgetBytes(SpoolDirectory.NAME);
-        return new SpoolDirectory(failingDisk, room, freeSpace, budgetBytes);
+        return new SpoolDirectory(failFastDisk, diskFullRetry, freeSpace, budgetBytes);
     }
 
     private long changesBudgetBytes() {
@@ -378,11 +382,11 @@ public final class NodeFiles implements AutoCloseable {
 
     private long budgetBytes(String... directories) {
         try {
-            long takenBytes = 0;
+            long usedBytes = 0;
             for (String directory : directories) {
-                takenBytes += ChangesBudget.takenBytes(path.orElseThrow().resolve(directory));
+                usedBytes += ChangeLogBudget.usedBytes(path.orElseThrow().resolve(directory));
             }
-            return ChangesBudget.bytes(DiskSpace.of(path.orElseThrow()), takenBytes);
+            return ChangeLogBudget.bytes(DiskSpace.of(path.orElseThrow()), usedBytes);
         } catch (IOException e) {
             return ChangeLogOptions
                     .BUDGET_BYTES_MIN; // Unknown free space must not prevent the start.
@@ -392,7 +396,7 @@ public final class NodeFiles implements AutoCloseable {
     /** Records that WAL and store exist. After that, a missing one counts as lost. */
     public void markInitialized() throws IOException {
         if (!identity.recorded().initialized() && hostReplicas) {
-            room.inFiles(disk, identity::markInitialized);
+            diskFullRetry.runOnFiles(disk, identity::markInitialized);
         }
     }
 
@@ -409,9 +413,9 @@ public final class NodeFiles implements AutoCloseable {
     public void raise(int level) throws IOException {
         identity.raise(level);
         try {
-            room.withoutWaiting().prepareWrites();
+            diskFullRetry.withoutWaiting().prepareWrites();
         } catch (IOException e) {
-            if (!room.isLackedBy(e)) {
+            if (!diskFullRetry.isDiskFull(e)) {
                 throw e;
             }
             LOG.warn("{} records feature level {} when its disk has room", disk, level);

@@ -1,6 +1,6 @@
 package dev.stator.server.startup.directory;
 
-import dev.stator.server.roles.runtime.Room;
+import dev.stator.server.roles.runtime.DiskFullRetry;
 import dev.stator.storageengine.disk.Disk;
 import dev.stator.storageengine.disk.DiskFile;
 import dev.stator.storageengine.disk.ForwardingDisk;
@@ -16,11 +16,11 @@ import java.nio.ByteBuffer;
  * A sync is not retried, because the content of the device is unknown after a failed one.
  */
 final class WaitingDisk extends ForwardingDisk {
-    private final Room room;
+    private final DiskFullRetry diskFullRetry;
 
-    WaitingDisk(Disk disk, Room room) {
+    WaitingDisk(Disk disk, DiskFullRetry diskFullRetry) {
         super(disk);
-        this.room = room;
+        this.diskFullRetry = diskFullRetry;
     }
 
     /** Wraps a file so that its writes wait for room. */
@@ -31,12 +31,12 @@ final class WaitingDisk extends ForwardingDisk {
 
     @Override
     public DiskFile create(String name) throws IOException {
-        return room.forFiles(disk, () -> super.create(name));
+        return diskFullRetry.callFiles(disk, () -> super.create(name));
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        room.forFiles(
+        diskFullRetry.callFiles(
                 disk,
                 () -> {
                     disk.rename(from, to);
@@ -46,7 +46,8 @@ final class WaitingDisk extends ForwardingDisk {
 
     @Override
     public Disk subdirectory(String name) throws IOException {
-        return new WaitingDisk(room.forFiles(disk, () -> disk.subdirectory(name)), room);
+        return new WaitingDisk(
+                diskFullRetry.callFiles(disk, () -> disk.subdirectory(name)), diskFullRetry);
     }
 
     private final class WaitingFile extends ForwardingFile {
@@ -57,7 +58,7 @@ final class WaitingDisk extends ForwardingDisk {
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
             int start = source.position();
-            room.forFiles(
+            diskFullRetry.callFiles(
                     disk,
                     () -> {
                         file.write(source.position(start), position);

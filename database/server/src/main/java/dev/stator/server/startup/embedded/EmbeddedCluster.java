@@ -10,7 +10,7 @@ import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.endpoint.ClientListener;
 import dev.stator.server.endpoint.Routers;
 import dev.stator.server.endpoint.http.ApiHandler;
-import dev.stator.server.endpoint.http.PeerAccess;
+import dev.stator.server.endpoint.http.RemoteAccess;
 import dev.stator.server.monitoring.ProcessMetrics;
 import dev.stator.server.monitoring.metrics.MetricsEndpoint;
 import dev.stator.server.roles.buckets.Buckets;
@@ -53,8 +53,10 @@ public final class EmbeddedCluster implements RunningServer {
                                 EmbeddedConfig.ZONES.size() * plans.size(),
                                 config.data() instanceof DataLocation.Directory)
                         .withFunctions(Functions.arePossible(settings))
-                        .withPeers(!plans.getFirst().peers().isEmpty());
-        var host = new EmbeddedRegion.Host(settings, memory, Buckets.of(config), new SharedClock());
+                        .withRemoteRegions(!plans.getFirst().remoteRegions().isEmpty());
+        var shared =
+                new EmbeddedRegion.ProcessResources(
+                        settings, memory, Buckets.of(config), new SharedClock());
         this.warnings = RegionPlan.warningsOf(config);
         Thread loader =
                 Thread.ofPlatform()
@@ -64,7 +66,7 @@ public final class EmbeddedCluster implements RunningServer {
         try {
             checkListeners(config, plans);
             for (RegionPlan plan : plans) {
-                regions.add(new EmbeddedRegion(plan, host));
+                regions.add(new EmbeddedRegion(plan, shared));
             }
             EmbeddedHandler handler = new EmbeddedHandler(routersOf(settings), config);
             this.http = listen(config, memory, handler);
@@ -72,17 +74,17 @@ public final class EmbeddedCluster implements RunningServer {
             for (EmbeddedRegion region : regions) {
                 region.startNodes(http, this::allStopped);
             }
-            this.metrics = tellMetrics(settings);
+            this.metrics = serveMetrics(settings);
             for (EmbeddedRegion region : regions) {
                 region.awaitReadiness();
             }
             if (config.seed().isPresent()) {
                 regions.getFirst().seed(config.seed().get(), regions);
             }
-            handler.seeded();
+            handler.onSeeded();
             Endpoint bound = new Endpoint(config.http().host(), http.address().getPort());
             for (int i = 0; i < regions.size(); i++) {
-                regions.get(i).startWatch(http, bound, i);
+                regions.get(i).startMonitor(http, bound, i);
             }
         } catch (StartException | InterruptedException | RuntimeException e) {
             close();
@@ -115,7 +117,7 @@ public final class EmbeddedCluster implements RunningServer {
 
     private ClientListener listen(EmbeddedConfig config, MemoryBudget memory, ApiHandler handler)
             throws StartException {
-        List<PeerAccess> peers =
+        List<RemoteAccess> remoteRegions =
                 regions.stream().flatMap(region -> region.link().accesses().stream()).toList();
         List<String> names = config.settings().get(Setting.REGIONS);
         ClientListener listener =
@@ -123,8 +125,8 @@ public final class EmbeddedCluster implements RunningServer {
                         config.http(),
                         config.access(),
                         memory,
-                        new ClientListener.Served(
-                                handler, Optional.empty(), peers, names, auditLog(config)),
+                        new ClientListener.Backend(
+                                handler, Optional.empty(), remoteRegions, names, auditLog(config)),
                         Optional.empty());
         regions.forEach(region -> region.routers().follow(listener.keys()));
         Optional<Path> saved =
@@ -133,7 +135,7 @@ public final class EmbeddedCluster implements RunningServer {
                         : Optional.empty();
         listener.keys().issuerKeys().start(() -> saved);
         if (!names.isEmpty()) {
-            regions.forEach(region -> region.link().reachPeersAt(listener.ownUrl()));
+            regions.forEach(region -> region.link().reachRemotesAt(listener.ownUrl()));
         }
         return listener;
     }
@@ -146,10 +148,10 @@ public final class EmbeddedCluster implements RunningServer {
         return new AuditLog(directory, config.settings(), config.access());
     }
 
-    private Optional<MetricsEndpoint> tellMetrics(Settings settings) throws StartException {
+    private Optional<MetricsEndpoint> serveMetrics(Settings settings) throws StartException {
         ProcessMetrics own =
                 new ProcessMetrics(http, all -> regions.forEach(region -> region.addMetrics(all)));
-        regions.forEach(region -> region.diagnoseBy(own));
+        regions.forEach(region -> region.setDiagnostics(own));
         Optional<Endpoint> endpoint = settings.get(Setting.METRICS);
         return endpoint.isPresent() ? Optional.of(own.listen(endpoint.get())) : Optional.empty();
     }

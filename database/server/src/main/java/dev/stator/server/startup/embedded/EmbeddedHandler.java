@@ -1,7 +1,7 @@
 package dev.stator.server.startup.embedded;
 
 import dev.stator.model.error.ApiError;
-import dev.stator.router.operations.globaltables.PeerRequest;
+import dev.stator.router.operations.globaltables.RemoteRequest;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.endpoint.http.ApiCall;
@@ -39,18 +39,18 @@ final class EmbeddedHandler implements ApiHandler {
 
     @Override
     public void handle(ApiCall call) {
-        if (isSeeded || isBetweenRegions(call) || !takeOver(call)) {
+        if (isSeeded || isBetweenRegions(call) || !holdOrRefuse(call)) {
             routers.handle(call);
         }
     }
 
     /** The regions of this process call each other to create the seed's replicas. */
     private boolean isBetweenRegions(ApiCall call) {
-        return hasRegions && call.request() instanceof PeerRequest;
+        return hasRegions && call.request() instanceof RemoteRequest;
     }
 
     /** Refuses the call or lets it wait. Returns false if the seed has been loaded meanwhile. */
-    private synchronized boolean takeOver(ApiCall call) {
+    private synchronized boolean holdOrRefuse(ApiCall call) {
         if (isSeeded) {
             return false;
         }
@@ -58,19 +58,19 @@ final class EmbeddedHandler implements ApiHandler {
             call.fail(SEEDING);
         } else {
             waiting.add(call);
-            call.eventLoop().schedule(() -> giveUp(call), WAIT_SECONDS, TimeUnit.SECONDS);
+            call.eventLoop().schedule(() -> timeOut(call), WAIT_SECONDS, TimeUnit.SECONDS);
         }
         return true;
     }
 
-    private synchronized void giveUp(ApiCall call) {
+    private synchronized void timeOut(ApiCall call) {
         if (waiting.remove(call)) {
             call.fail(SEEDING);
         }
     }
 
     /** Releases the waiting calls, because the seed is loaded. Any thread may call it. */
-    synchronized void seeded() {
+    synchronized void onSeeded() {
         isSeeded = true;
         waiting.forEach(call -> call.eventLoop().execute(() -> routers.handle(call)));
         waiting.clear();

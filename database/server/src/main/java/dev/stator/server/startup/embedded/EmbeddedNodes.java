@@ -12,7 +12,7 @@ import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.roles.archive.ProcessArchive;
 import dev.stator.server.roles.node.LocalTransport;
 import dev.stator.server.roles.node.NodeRuntime;
-import dev.stator.server.roles.runtime.ClusterNews;
+import dev.stator.server.roles.runtime.ClusterContext;
 import dev.stator.server.roles.runtime.FreeSpace;
 import dev.stator.server.roles.runtime.IndexProgress;
 import dev.stator.server.roles.runtime.JobPorts;
@@ -22,7 +22,7 @@ import dev.stator.server.roles.runtime.NodePlan;
 import dev.stator.server.roles.runtime.ProcessMeter;
 import dev.stator.server.roles.runtime.RouterCaches;
 import dev.stator.server.startup.directory.NodeFiles;
-import dev.stator.server.startup.embedded.SideBySide.Outcome;
+import dev.stator.server.startup.embedded.ParallelOpen.OpenResult;
 import dev.stator.server.startup.launch.StartException;
 import dev.stator.server.startup.launch.StartFailures;
 import dev.stator.storageengine.disk.DirectoryLockedException;
@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
 final class EmbeddedNodes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNodes.class);
 
-    private static final long LOOK_FOR_ROOM_MILLIS = 500;
+    private static final long SPACE_POLL_MILLIS = 500;
     private static final long RAISE_LEVEL_SECONDS = 10;
 
     /**
@@ -65,7 +65,7 @@ final class EmbeddedNodes implements AutoCloseable {
      * @param threads run the loops of the nodes, which are assigned round-robin
      * @param shards the number of shards of each node
      */
-    record Shared(
+    record SharedResources(
             LocalTransport transport,
             RouterCaches caches,
             IndexProgress indexes,
@@ -79,8 +79,8 @@ final class EmbeddedNodes implements AutoCloseable {
             ProcessMeter meter) {}
 
     private final ZoneDirectories zones;
-    private final InitialCluster genesis;
-    private final Shared shared;
+    private final InitialCluster initialCluster;
+    private final SharedResources shared;
     private final VectorCache vectors;
     private final Consumer<String> allStopped;
 
@@ -90,24 +90,24 @@ final class EmbeddedNodes implements AutoCloseable {
     private final List<Thread> restarts = new ArrayList<>();
     private final CountDownLatch closing = new CountDownLatch(1);
     private final CountDownLatch levelRaised = new CountDownLatch(1);
-    private final ClusterNews news =
-            new ClusterNews.OfOneProcess(level -> {
+    private final ClusterContext clusterContext =
+            new ClusterContext.OfOneProcess(level -> {
                 if (level == FeatureLevel.HIGHEST) {
                     levelRaised.countDown();
                 }
             });
-    private int stoppedForGood;
+    private int permanentlyStopped;
 
     /**
      * @param allStopped receives the reason when the last node has stopped for good
      */
     EmbeddedNodes(
             ZoneDirectories zones,
-            InitialCluster genesis,
-            Shared shared,
+            InitialCluster initialCluster,
+            SharedResources shared,
             Consumer<String> allStopped) {
         this.zones = zones;
-        this.genesis = genesis;
+        this.initialCluster = initialCluster;
         this.shared = shared;
         this.vectors = SharedVectorCache.soft(shared.memory().vectorCacheBytes());
         this.allStopped = allStopped;
@@ -120,15 +120,16 @@ final class EmbeddedNodes implements AutoCloseable {
 
     void start() throws StartException, InterruptedException {
         List<InitialCluster.InitialNode> members =
-                genesis.members().stream()
+                initialCluster.members().stream()
                         .filter(member -> zones.files().containsKey(member.name()))
                         .toList();
         Map<InitialCluster.InitialNode, IOException> failures = new LinkedHashMap<>();
-        SideBySide.open(members, member -> open(member, filesOf(member)))
+        ParallelOpen.open(members, member -> open(member, filesOf(member)))
                 .forEach((member, outcome) -> {
                     switch (outcome) {
-                        case Outcome.Opened<NodeRuntime>(var node) -> nodes.add(node);
-                        case Outcome.Failed<NodeRuntime>(var cause) -> failures.put(member, cause);
+                        case OpenResult.Opened<NodeRuntime>(var node) -> nodes.add(node);
+                        case OpenResult.Failed<NodeRuntime>(var cause) ->
+                                failures.put(member, cause);
                     }
                 });
         for (Map.Entry<InitialCluster.InitialNode, IOException> failure : failures.entrySet()) {
@@ -136,11 +137,11 @@ final class EmbeddedNodes implements AutoCloseable {
             if (!StartFailures.isDamage(failure.getValue())) {
                 throw StartFailures.ofDirectory(zones.directory(zone), failure.getValue());
             }
-            zones.lose(zone, String.valueOf(failure.getValue().getMessage()));
+            zones.markLost(zone, String.valueOf(failure.getValue().getMessage()));
         }
-        for (InitialCluster.InitialNode member : genesis.members()) {
-            if (zones.isVacant(member.name())) {
-                fill(member);
+        for (InitialCluster.InitialNode member : initialCluster.members()) {
+            if (zones.awaitsRebuild(member.name())) {
+                rebuild(member);
             }
         }
         nodes.forEach(shared.transport()::add);
@@ -160,25 +161,26 @@ final class EmbeddedNodes implements AutoCloseable {
     /**
      * Restores the identity of a member with an emptied directory from what the other nodes know.
      */
-    private void fill(InitialCluster.InitialNode member) throws StartException {
+    private void rebuild(InitialCluster.InitialNode member) throws StartException {
         try {
             long lastGroup = nodes.stream().mapToLong(NodeRuntime::lastGroup).max().orElseThrow();
-            IncarnationHistory lastRun =
+            IncarnationHistory lastIncarnation =
                     nodes.stream()
-                            .flatMap(other -> other.lastRunOf(member.node()).stream())
+                            .flatMap(other -> other.lastIncarnationOf(member.node()).stream())
                             .max(Comparator.comparingLong(IncarnationHistory::incarnation))
                             .orElseThrow(() -> new IOException("no other zone knows it"));
-            NodeFiles files = zones.fill(member, genesis, lastRun, lastGroup);
+            NodeFiles files =
+                    zones.beginRebuild(member, initialCluster, lastIncarnation, lastGroup);
             for (NodeRuntime other : nodes) {
-                if (!other.admit(member.node(), files.runs())) {
+                if (!other.admit(member.node(), files.incarnations())) {
                     throw new IOException(other.name() + " has seen a later start of it");
                 }
             }
             NodeRuntime node = open(member, files);
             nodes.add(node);
-            zones.markUnfilled(member.name());
+            zones.markRebuilding(member.name());
         } catch (IOException e) {
-            zones.lose(member.name(), String.valueOf(e.getMessage()));
+            zones.markLost(member.name(), String.valueOf(e.getMessage()));
         }
     }
 
@@ -188,9 +190,9 @@ final class EmbeddedNodes implements AutoCloseable {
 
     private NodeRuntime open(InitialCluster.InitialNode member, NodeFiles files)
             throws IOException {
-        List<ClusterNode> cluster = genesis.nodes();
+        List<ClusterNode> cluster = initialCluster.nodes();
         // MemDS and auto-admin come last, and so share the thread of the first shard.
-        int first = genesis.members().indexOf(member) * shared.shards();
+        int first = initialCluster.members().indexOf(member) * shared.shards();
         Iterator<? extends LoopHost> threads =
                 IntStream.rangeClosed(0, shared.shards())
                         .mapToObj(loop ->
@@ -208,10 +210,10 @@ final class EmbeddedNodes implements AutoCloseable {
                         Timing.DEFAULT,
                         shared.caches(),
                         Optional.of(shared.indexes()),
-                        news,
+                        clusterContext,
                         shared.memory(),
                         shared.settings(),
-                        Optional.of(shared.archive().accessOf(genesis.clusterId())),
+                        Optional.of(shared.archive().accessOf(initialCluster.clusterId())),
                         shared.jobs(),
                         shared.throttling(),
                         shared.meter(),
@@ -223,11 +225,11 @@ final class EmbeddedNodes implements AutoCloseable {
                 files,
                 shared.transport(),
                 _ -> threads.next(),
-                cause -> stopped(member, cause));
+                cause -> onNodeFailed(member, cause));
     }
 
     /** Handles the failure of a node. It runs on a thread of that node. */
-    private synchronized void stopped(InitialCluster.InitialNode member, Throwable cause) {
+    private synchronized void onNodeFailed(InitialCluster.InitialNode member, Throwable cause) {
         shared.transport().remove(member.node());
         if (isClosing()) {
             return;
@@ -238,7 +240,7 @@ final class EmbeddedNodes implements AutoCloseable {
                     Thread.ofPlatform()
                             .daemon()
                             .name("node-" + member.name() + "-restart")
-                            .start(() -> startAgain(member)));
+                            .start(() -> restart(member)));
         } else {
             stayStopped(member, cause);
         }
@@ -249,18 +251,18 @@ final class EmbeddedNodes implements AutoCloseable {
     }
 
     private synchronized void stayStopped(InitialCluster.InitialNode member, Throwable cause) {
-        stoppedForGood++;
+        permanentlyStopped++;
         LOG.error(
                 "the node of zone {} has stopped; {} of {} continue",
                 member.zone(),
-                nodes.size() - stoppedForGood,
+                nodes.size() - permanentlyStopped,
                 nodes.size());
-        if (stoppedForGood == nodes.size()) {
+        if (permanentlyStopped == nodes.size()) {
             allStopped.accept("all nodes have stopped, the last one because of " + cause);
         }
     }
 
-    private void startAgain(InitialCluster.InitialNode member) {
+    private void restart(InitialCluster.InitialNode member) {
         NodeRuntime before =
                 nodes.stream()
                         .filter(node -> node.nodeId().equals(member.node()))
@@ -276,7 +278,7 @@ final class EmbeddedNodes implements AutoCloseable {
                     isOver = true;
                 }
             } catch (IOException | RuntimeException e) {
-                if (!mayPass(e) && !isClosing()) {
+                if (!isTransient(e) && !isClosing()) {
                     stayStopped(member, e);
                     isOver = true;
                 }
@@ -285,7 +287,7 @@ final class EmbeddedNodes implements AutoCloseable {
     }
 
     /** Returns whether a failed restart may succeed later. */
-    static boolean mayPass(Exception failure) {
+    static boolean isTransient(Exception failure) {
         // The node's predecessor may not have closed the directory yet.
         return failure instanceof DirectoryLockedException || DiskSpace.isExhaustedBy(failure);
     }
@@ -293,7 +295,7 @@ final class EmbeddedNodes implements AutoCloseable {
     /** Waits for one polling interval, and returns whether the cluster is closing. */
     private boolean awaitClosing() {
         try {
-            return closing.await(LOOK_FOR_ROOM_MILLIS, TimeUnit.MILLISECONDS);
+            return closing.await(SPACE_POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return true;
@@ -306,7 +308,7 @@ final class EmbeddedNodes implements AutoCloseable {
         try {
             for (NodeRuntime other : nodes) {
                 // The other nodes record the run, as at any start, to detect an older copy later.
-                if (other.isRunning() && !other.admit(member.node(), files.runs())) {
+                if (other.isRunning() && !other.admit(member.node(), files.incarnations())) {
                     throw new IOException(other.name() + " has seen a later start of it");
                 }
             }
@@ -350,9 +352,9 @@ final class EmbeddedNodes implements AutoCloseable {
             restart.interrupt(); // It may wait for room.
             awaitEnd(restart); // The restart may have opened a directory again.
         }
-        Set<NodeId> ofNodes = nodes.stream().map(NodeRuntime::nodeId).collect(Collectors.toSet());
+        Set<NodeId> nodeIds = nodes.stream().map(NodeRuntime::nodeId).collect(Collectors.toSet());
         zones.files().values().stream()
-                .filter(files -> !ofNodes.contains(files.nodeId()))
+                .filter(files -> !nodeIds.contains(files.nodeId()))
                 .forEach(ZoneDirectories::closeQuietly);
     }
 

@@ -13,17 +13,17 @@ import dev.stator.server.config.Settings;
 import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.endpoint.ClientListener;
 import dev.stator.server.endpoint.Routers;
-import dev.stator.server.monitoring.HealthWatch;
-import dev.stator.server.monitoring.Hearing;
-import dev.stator.server.monitoring.OutageWatch;
+import dev.stator.server.monitoring.HealthMonitor;
+import dev.stator.server.monitoring.OutageMonitor;
 import dev.stator.server.monitoring.ProcessMetrics;
+import dev.stator.server.monitoring.Reachability;
 import dev.stator.server.monitoring.availability.Diagnostics;
-import dev.stator.server.monitoring.availability.Watch;
+import dev.stator.server.monitoring.availability.ProcessMonitor;
 import dev.stator.server.monitoring.metrics.Scrape;
 import dev.stator.server.roles.archive.ProcessArchive;
 import dev.stator.server.roles.buckets.Buckets;
 import dev.stator.server.roles.globaltables.RegionLinks;
-import dev.stator.server.roles.globaltables.Site;
+import dev.stator.server.roles.globaltables.SiteFingerprint;
 import dev.stator.server.roles.node.LocalTransport;
 import dev.stator.server.roles.node.NodeRuntime;
 import dev.stator.server.roles.node.ShardCount;
@@ -65,53 +65,54 @@ final class EmbeddedRegion {
 
     private final long startedNanos = System.nanoTime();
     private final RegionPlan plan;
-    private final Host host;
+    private final ProcessResources process;
     private final ZoneDirectories zones;
     private final ProcessArchive archive;
     private final KnownThrottling throttling;
     private final IndexProgress indexes = new IndexProgress();
     private final LocalTransport transport = new LocalTransport();
-    private final DefaultEventLoop watchLoop = new DefaultEventLoop();
-    private final Watch watch;
-    private final OutageWatch outages;
-    private final InitialCluster genesis;
+    private final DefaultEventLoop monitorLoop = new DefaultEventLoop();
+    private final ProcessMonitor monitor;
+    private final OutageMonitor outages;
+    private final InitialCluster initialCluster;
     private final Routers routers;
     private final BackgroundParts background;
     private @Nullable EmbeddedNodes nodes;
-    private @Nullable HealthWatch health;
+    private @Nullable HealthMonitor health;
     private @Nullable Monitors monitors;
 
     /** What the regions of a process share. */
-    record Host(
+    record ProcessResources(
             Settings settings, MemoryBudget memory, Optional<Buckets> buckets, SharedClock clock) {}
 
     /** Opens the directories. */
-    EmbeddedRegion(RegionPlan plan, Host host) throws StartException, InterruptedException {
+    EmbeddedRegion(RegionPlan plan, ProcessResources process)
+            throws StartException, InterruptedException {
         this.plan = plan;
-        this.host = host;
-        FunctionCatalog functions = new FunctionCatalog(host.settings);
-        watch = new Watch(plan.name().orElse(NAME));
-        outages = new OutageWatch(watch.measures()::add);
-        archive = ProcessArchive.ofEmbedded(host.settings, plan.data(), host.memory);
-        throttling = new KnownThrottling(host.settings.get(Setting.THROTTLING));
+        this.process = process;
+        FunctionCatalog functions = new FunctionCatalog(process.settings);
+        monitor = new ProcessMonitor(plan.name().orElse(NAME));
+        outages = new OutageMonitor(monitor.measurements()::add);
+        archive = ProcessArchive.ofEmbedded(process.settings, plan.data(), process.memory);
+        throttling = new KnownThrottling(process.settings.get(Setting.THROTTLING));
 
         zones = new ZoneDirectories(plan.data());
-        genesis = zones.open();
+        initialCluster = zones.open();
         routers =
                 new Routers(
-                        genesis.nodes().getFirst().node(),
-                        genesis.nodes(),
+                        initialCluster.nodes().getFirst().node(),
+                        initialCluster.nodes(),
                         plan.access(),
                         true,
-                        this::sendOfRouter,
-                        () -> RouterClocks.of(host.clock.get()),
+                        this::sendFromRouter,
+                        () -> RouterClocks.of(process.clock.get()),
                         throttling,
                         () -> FeatureLevel.HIGHEST,
-                        host.memory);
-        Site site =
+                        process.memory);
+        SiteFingerprint site =
                 plan.data() instanceof DataLocation.Directory(Path root)
-                        ? Site.ofDirectory(root)
-                        : Site.unique();
+                        ? SiteFingerprint.ofDirectory(root)
+                        : SiteFingerprint.unique();
         background =
                 BackgroundParts.create(
                         routers,
@@ -119,17 +120,17 @@ final class EmbeddedRegion {
                                 Optional.empty(),
                                 plan.access().regionName(),
                                 site,
-                                plan.peers(),
+                                plan.remoteRegions(),
                                 functions,
-                                host.buckets,
-                                host.memory,
+                                process.buckets,
+                                process.memory,
                                 () -> FeatureLevel.HIGHEST));
         transport.routeRoutersTo(routers);
     }
 
-    private void sendOfRouter(Envelope envelope) {
-        if (Watch.isAsked(envelope)) {
-            watch.answer(envelope, transport);
+    private void sendFromRouter(Envelope envelope) {
+        if (ProcessMonitor.handles(envelope)) {
+            monitor.answer(envelope, transport);
         } else {
             transport.send(envelope);
         }
@@ -148,7 +149,7 @@ final class EmbeddedRegion {
         return Objects.requireNonNull(nodes).all();
     }
 
-    private HealthWatch health() {
+    private HealthMonitor health() {
         return Objects.requireNonNull(health);
     }
 
@@ -159,11 +160,14 @@ final class EmbeddedRegion {
             throws StartException, InterruptedException {
         nodes =
                 new EmbeddedNodes(
-                        zones, genesis, shared(http), reason -> allStopped.accept(named(reason)));
+                        zones,
+                        initialCluster,
+                        shared(http),
+                        reason -> allStopped.accept(named(reason)));
         nodes.start();
-        NodeList all = new NodeList(0, genesis.nodes());
-        Hearing hearing =
-                new Hearing(
+        NodeList all = new NodeList(0, initialCluster.nodes());
+        Reachability reachability =
+                new Reachability(
                         () -> all,
                         id ->
                                 nodes().stream()
@@ -171,11 +175,11 @@ final class EmbeddedRegion {
                                                 node.nodeId().equals(id) && node.isRunning()),
                         _ -> false);
         health =
-                new HealthWatch(
+                new HealthMonitor(
                         plan.name().map(name -> "the region " + name).orElse("this process"),
                         nodes(),
-                        hearing,
-                        (request, then) -> routers.administer(watchLoop, request, then));
+                        reachability,
+                        (request, then) -> routers.administer(monitorLoop, request, then));
         var monitored =
                 new Monitors.Monitored(
                         nodes(),
@@ -183,27 +187,27 @@ final class EmbeddedRegion {
                         http,
                         background.all(),
                         Optional.of(archive),
-                        host.memory,
+                        process.memory,
                         _ -> {});
-        monitors = new Monitors(watch, health(), monitored);
+        monitors = new Monitors(monitor, health(), monitored);
     }
 
     /**
      * Returns what the nodes share. All routers are in this process, so they see a changed table as
      * soon as a MemDS node confirms it.
      */
-    private EmbeddedNodes.Shared shared(ClientListener http) {
+    private EmbeddedNodes.SharedResources shared(ClientListener http) {
         int shards = ShardCount.ofEmbedded(Runtime.getRuntime().availableProcessors());
-        return new EmbeddedNodes.Shared(
+        return new EmbeddedNodes.SharedResources(
                 transport,
                 new RouterCaches(routers::tablesChanged, 0),
                 indexes,
                 nodeThreads(http.threads(), shards),
                 shards,
-                host.memory,
-                host.settings,
+                process.memory,
+                process.settings,
                 archive,
-                new JobPorts(routers.loads(watchLoop), host.buckets),
+                new JobPorts(routers.loads(monitorLoop), process.buckets),
                 throttling,
                 routers.meter());
     }
@@ -212,10 +216,10 @@ final class EmbeddedRegion {
      * Returns the threads of the nodes. HTTP takes half of the processors. If that is a single
      * thread, it runs the nodes too.
      */
-    private List<? extends LoopHost> nodeThreads(List<LoopHost> ofHttp, int shards) {
+    private List<? extends LoopHost> nodeThreads(List<LoopHost> httpThreads, int shards) {
         List<? extends LoopHost> threads =
-                ofHttp.size() == 1 ? ofHttp : LoopThread.forNodesOfOneProcess(shards);
-        return threads.stream().map(thread -> thread.withClock(host.clock)).toList();
+                httpThreads.size() == 1 ? httpThreads : LoopThread.forNodesOfOneProcess(shards);
+        return threads.stream().map(thread -> thread.withClock(process.clock)).toList();
     }
 
     void awaitReadiness() throws InterruptedException {
@@ -247,7 +251,7 @@ final class EmbeddedRegion {
         } catch (IOException | SeedException e) {
             throw new StartException(new StartFailure.Other("seed: " + StartFailures.describe(e)));
         }
-        for (int polls = 0; !regions.stream().allMatch(it -> it.indexes.lacksNothing()); polls++) {
+        for (int polls = 0; !regions.stream().allMatch(it -> it.indexes.isCaughtUp()); polls++) {
             if (polls == INDEX_POLLS_MAX) {
                 seed.report().accept("the global indexes are still catching up");
                 return;
@@ -256,25 +260,25 @@ final class EmbeddedRegion {
         }
     }
 
-    void diagnoseBy(ProcessMetrics metrics) {
-        watch.diagnoseBy(new Diagnostics(host.settings, metrics::gather));
+    void setDiagnostics(ProcessMetrics metrics) {
+        monitor.setDiagnostics(new Diagnostics(process.settings, metrics::gather));
     }
 
     /**
      * @param index of the region among those behind the listener
      */
-    void startWatch(ClientListener http, Endpoint bound, int index) {
-        http.server().countInto(index, watch.measures());
+    void startMonitor(ClientListener http, Endpoint bound, int index) {
+        http.server().countInto(index, monitor.measurements());
         outages.start(health(), _ -> false, false);
-        Objects.requireNonNull(monitors).registerAlarms(bound, startedNanos, watchLoop);
-        watch.start(
-                new Watch.Place(
-                        plan.directory().map(path -> path.resolve(Watch.DIRECTORY)),
+        Objects.requireNonNull(monitors).registerAlarms(bound, startedNanos, monitorLoop);
+        monitor.start(
+                new ProcessMonitor.MonitorContext(
+                        plan.directory().map(path -> path.resolve(ProcessMonitor.DIRECTORY)),
                         0,
                         false,
                         List::of),
-                genesis.clusterId(),
-                host.settings.get(Setting.ALARM_WEBHOOKS));
+                initialCluster.clusterId(),
+                process.settings.get(Setting.ALARM_WEBHOOKS));
     }
 
     void addMetrics(Scrape ofProcess) {
@@ -293,16 +297,16 @@ final class EmbeddedRegion {
     /** Stops what sends requests of its own, while the routers and the other regions still work. */
     void stopConsumers() {
         outages.close();
-        if (!host.settings.get(Setting.IN_MEMORY)) {
+        if (!process.settings.get(Setting.IN_MEMORY)) {
             background.all().forEach(part -> part.drain().run());
         }
         background.all().forEach(part -> part.stop().run());
-        Optional.ofNullable(health).ifPresent(HealthWatch::close);
-        watchLoop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
+        Optional.ofNullable(health).ifPresent(HealthMonitor::close);
+        monitorLoop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
     }
 
     void stopNodes() {
-        watch.close();
+        monitor.close();
         if (nodes != null) {
             nodes.close();
         } else {

@@ -32,7 +32,7 @@ final class RegionHandler implements ApiHandler {
                             "Credential should be scoped to a valid region, not '%s'. This server has the regions %s."
                                     .formatted(call.caller().region(), String.join(", ", names))));
         } else {
-            call.countsForRegion(index);
+            call.setRegion(index);
             routers.get(index).handle(call);
         }
     }

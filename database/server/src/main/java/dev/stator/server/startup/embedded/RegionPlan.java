@@ -5,7 +5,7 @@ import dev.stator.bootstrap.join.IdentityFiles;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
-import dev.stator.server.config.PeerEntry;
+import dev.stator.server.config.RemoteRegionEntry;
 import dev.stator.server.config.Setting;
 import dev.stator.server.startup.launch.StartException;
 import dev.stator.server.startup.launch.StartFailure;
@@ -23,7 +23,10 @@ import java.util.stream.Stream;
  * @param name empty without {@code --regions}
  */
 record RegionPlan(
-        Optional<String> name, DataLocation data, ClientAccess access, List<PeerEntry> peers) {
+        Optional<String> name,
+        DataLocation data,
+        ClientAccess access,
+        List<RemoteRegionEntry> remoteRegions) {
     private static final String DIRECTORY_PREFIX = "region-";
 
     static List<RegionPlan> of(EmbeddedConfig config) throws StartException {
@@ -53,7 +56,7 @@ record RegionPlan(
                                 names.stream()
                                         .filter(other -> !other.equals(name))
                                         .map(other ->
-                                                new PeerEntry(
+                                                new RemoteRegionEntry(
                                                         other,
                                                         List.of(),
                                                         secret,

@@ -10,7 +10,7 @@ import dev.stator.replication.Invariants;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.startup.directory.NodeFiles;
-import dev.stator.server.startup.embedded.SideBySide.Outcome;
+import dev.stator.server.startup.embedded.ParallelOpen.OpenResult;
 import dev.stator.server.startup.launch.StartException;
 import dev.stator.server.startup.launch.StartFailure;
 import dev.stator.server.startup.launch.StartFailures;
@@ -35,9 +35,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The directories of an embedded cluster, one for each zone. Any two hold all acknowledged data, so
- * one may be lost. A deleted or emptied directory is {@linkplain #fill filled} from the others. A
- * node whose directory is damaged or is an older copy does not start, because it may have forgotten
- * a vote.
+ * one may be lost. A deleted or emptied directory is {@linkplain #beginRebuild filled} from the
+ * others. A node whose directory is damaged or is an older copy does not start, because it may have
+ * forgotten a vote.
  */
 final class ZoneDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(ZoneDirectories.class);
@@ -50,16 +50,16 @@ final class ZoneDirectories {
     private final Map<String, String> lost = new LinkedHashMap<>();
 
     /** What damaged zones know of the others' runs. It still reveals an older copy. */
-    private final Map<String, PeerIncarnations> damagedWitnesses = new LinkedHashMap<>();
+    private final Map<String, PeerIncarnations> knownByDamagedZones = new LinkedHashMap<>();
 
     /** The zones whose directories were deleted or emptied. */
-    private final Set<String> vacant = new LinkedHashSet<>();
+    private final Set<String> awaitingRebuild = new LinkedHashSet<>();
 
     /** The zones that are still being filled from the others. */
-    private final Set<String> unfilled = new LinkedHashSet<>();
+    private final Set<String> rebuilding = new LinkedHashSet<>();
 
     /** Whether the zones have recorded their runs. Until then a start has written nothing. */
-    private boolean haveRunsBegun;
+    private boolean haveIncarnationsBegun;
 
     ZoneDirectories(DataLocation data) {
         this.data = data;
@@ -89,43 +89,44 @@ final class ZoneDirectories {
      */
     InitialCluster open() throws StartException, InterruptedException {
         refuseDirectoryOfNode();
-        InitialCluster genesis;
+        InitialCluster initialCluster;
         try {
-            genesis = openAndForm();
-            loseOlderCopies();
-            findUnfilled();
-            beginRuns(genesis);
+            initialCluster = openAndForm();
+            excludeStaleCopies();
+            findRebuilding();
+            beginIncarnations(initialCluster);
         } catch (StartException refusal) {
             List.copyOf(files.values()).reversed().forEach(NodeFiles::restore);
             throw refusal;
         }
-        introduceRuns();
-        return genesis;
+        exchangeIncarnations();
+        return initialCluster;
     }
 
     /** Marks the zones that were emptied before an earlier start and still lack replicas. */
-    private void findUnfilled() throws StartException {
+    private void findRebuilding() throws StartException {
         for (Map.Entry<String, NodeFiles> zone : files.entrySet()) {
             if (files.values().stream().anyMatch(zone.getValue()::lacksReplicasOf)) {
-                markUnfilled(zone.getKey());
+                markRebuilding(zone.getKey());
             }
         }
     }
 
-    private void beginRuns(InitialCluster genesis) throws StartException, InterruptedException {
-        Map<String, Outcome<NodeFiles>> outcomes =
-                SideBySide.open(
+    private void beginIncarnations(InitialCluster initialCluster)
+            throws StartException, InterruptedException {
+        Map<String, OpenResult<NodeFiles>> outcomes =
+                ParallelOpen.open(
                         List.copyOf(files.keySet()),
-                        zone -> Objects.requireNonNull(files.get(zone)).beginRun());
-        for (Map.Entry<String, Outcome<NodeFiles>> zone : outcomes.entrySet()) {
-            if (zone.getValue() instanceof Outcome.Failed<NodeFiles>(var cause)) {
+                        zone -> Objects.requireNonNull(files.get(zone)).beginIncarnation());
+        for (Map.Entry<String, OpenResult<NodeFiles>> zone : outcomes.entrySet()) {
+            if (zone.getValue() instanceof OpenResult.Failed<NodeFiles>(var cause)) {
                 throw StartFailures.ofDirectory(directory(zone.getKey()), cause);
             }
         }
         for (Map.Entry<String, NodeFiles> zone : files.entrySet()) {
-            writeGenesis(zone.getKey(), zone.getValue(), genesis);
+            writeInitialCluster(zone.getKey(), zone.getValue(), initialCluster);
         }
-        haveRunsBegun = true;
+        haveIncarnationsBegun = true;
     }
 
     /**
@@ -166,7 +167,7 @@ final class ZoneDirectories {
         for (String zone : EmbeddedConfig.ZONES) {
             if (formed && !has(zone, NodeIdentity.FILE_NAME)) {
                 // Opening the directory would give it a new identity.
-                loseIdentity(zone);
+                onMissingIdentity(zone);
             } else {
                 present.add(zone);
             }
@@ -175,85 +176,85 @@ final class ZoneDirectories {
         // The first directory is locked alone, so exactly one of two concurrent starts succeeds.
         int first = Math.min(1, present.size());
         openAll(present.subList(0, first), failures);
-        loseDamaged(failures, formed);
+        excludeDamaged(failures, formed);
         openAll(present.subList(first, present.size()), failures);
-        loseDamaged(failures, formed);
+        excludeDamaged(failures, formed);
         return form(formed);
     }
 
-    private void loseIdentity(String zone) throws StartException {
-        if (NodeFiles.isVacant(directory(zone))) {
-            vacant.add(zone);
+    private void onMissingIdentity(String zone) throws StartException {
+        if (NodeFiles.isEmpty(directory(zone))) {
+            awaitingRebuild.add(zone);
             refuseTooFew();
         } else {
-            lose(zone, "it has lost its identity");
+            markLost(zone, "it has lost its identity");
         }
     }
 
-    /** Returns whether the zone's directory has to be {@linkplain #fill filled}. */
-    boolean isVacant(String zone) {
-        return vacant.contains(zone);
+    /** Returns whether the zone's directory has to be {@linkplain #beginRebuild filled}. */
+    boolean awaitsRebuild(String zone) {
+        return awaitingRebuild.contains(zone);
     }
 
     /**
      * Gives a vacant directory its member's identity again. The node then fetches the data from the
      * others.
      *
-     * @param lastRun the member's latest run that the other nodes know
+     * @param lastIncarnation the member's latest run that the other nodes know
      * @param lastGroup the highest group id of which the member may have had a replica
      */
-    NodeFiles fill(
+    NodeFiles beginRebuild(
             InitialCluster.InitialNode member,
-            InitialCluster genesis,
-            IncarnationHistory lastRun,
+            InitialCluster initialCluster,
+            IncarnationHistory lastIncarnation,
             long lastGroup)
             throws IOException, StartException {
         Invariants.check(
-                isVacant(member.name()) && !files.containsKey(member.name()),
+                awaitsRebuild(member.name()) && !files.containsKey(member.name()),
                 "a zone that is not vacant is to be filled",
                 member.name(),
-                vacant);
+                awaitingRebuild);
         Path directory = directory(member.name());
         FileDisk.createDirectories(directory);
         try (Disk disk = FileDisk.open(directory)) {
             UUID node = new UUID(member.node().high(), member.node().low());
-            Replacement.prepare(disk, node, lastRun, lastGroup);
+            Replacement.prepare(disk, node, lastIncarnation, lastGroup);
         }
         NodeFiles own = NodeFiles.open(directory);
         files.put(member.name(), own);
-        writeGenesis(member.name(), own, genesis);
+        writeInitialCluster(member.name(), own, initialCluster);
         LOG.warn("{} was empty: it is rebuilt from the other zones", directory);
         return own;
     }
 
     private void openAll(List<String> zones, Map<String, IOException> failures)
             throws InterruptedException {
-        SideBySide.open(zones, this::open)
+        ParallelOpen.open(zones, this::open)
                 .forEach((zone, outcome) -> {
                     switch (outcome) {
-                        case Outcome.Opened<NodeFiles>(var own) -> files.put(zone, own);
-                        case Outcome.Failed<NodeFiles>(var cause) -> failures.put(zone, cause);
+                        case OpenResult.Opened<NodeFiles>(var own) -> files.put(zone, own);
+                        case OpenResult.Failed<NodeFiles>(var cause) -> failures.put(zone, cause);
                     }
                 });
     }
 
-    private void loseDamaged(Map<String, IOException> failures, boolean formed)
+    private void excludeDamaged(Map<String, IOException> failures, boolean formed)
             throws StartException {
         for (Map.Entry<String, IOException> failure : failures.entrySet()) {
             if (!formed || !StartFailures.isDamage(failure.getValue())) {
                 throw StartFailures.ofDirectory(directory(failure.getKey()), failure.getValue());
             }
-            keepAsWitness(failure.getKey());
-            lose(failure.getKey(), String.valueOf(failure.getValue().getMessage()));
+            readPeerIncarnations(failure.getKey());
+            markLost(failure.getKey(), String.valueOf(failure.getValue().getMessage()));
         }
         failures.clear();
     }
 
-    private void keepAsWitness(String zone) {
+    private void readPeerIncarnations(String zone) {
         try {
             FileDisk disk = FileDisk.open(directory(zone));
             try {
-                damagedWitnesses.put(zone, PeerIncarnations.open(disk));
+                knownByDamagedZones.put(zone, PeerIncarnations.open(disk));
             } finally {
                 disk.closeWithoutTrace();
             }
@@ -281,12 +282,12 @@ final class ZoneDirectories {
      *
      * @throws StartException if too few zones are left
      */
-    void lose(String zone, String reason) throws StartException {
+    void markLost(String zone, String reason) throws StartException {
         lost.put(zone, reason);
-        vacant.remove(zone);
+        awaitingRebuild.remove(zone);
         NodeFiles own = files.remove(zone);
         if (own != null) {
-            if (!haveRunsBegun) {
+            if (!haveIncarnationsBegun) {
                 own.restore();
             }
             closeQuietly(own);
@@ -296,10 +297,10 @@ final class ZoneDirectories {
     }
 
     private void refuseTooFew() throws StartException {
-        if ((lost.size() + vacant.size()) * 2 > EmbeddedConfig.ZONES.size()) {
+        if ((lost.size() + awaitingRebuild.size()) * 2 > EmbeddedConfig.ZONES.size()) {
             List<String> all = new ArrayList<>();
             lost.forEach((each, why) -> all.add(directory(each) + ": " + why));
-            vacant.forEach(each -> all.add(directory(each) + ": it has been emptied"));
+            awaitingRebuild.forEach(each -> all.add(directory(each) + ": it has been emptied"));
             throw new StartException(
                     new StartFailure.DamagedDirectory(
                             root(),
@@ -314,10 +315,10 @@ final class ZoneDirectories {
      *
      * @throws StartException if another zone is lost too, so that some data may have no copy left
      */
-    void markUnfilled(String zone) throws StartException {
-        vacant.remove(zone);
-        unfilled.add(zone);
-        if (unfilled.size() + lost.size() + vacant.size() > 1) {
+    void markRebuilding(String zone) throws StartException {
+        awaitingRebuild.remove(zone);
+        rebuilding.add(zone);
+        if (rebuilding.size() + lost.size() + awaitingRebuild.size() > 1) {
             throw new StartException(
                     new StartFailure.DamagedDirectory(
                             root(),
@@ -330,7 +331,7 @@ final class ZoneDirectories {
     /** Returns the operator's warnings about zones that are lost or not filled yet. */
     List<String> warnings() {
         List<String> all = new ArrayList<>(warningsOfLost());
-        for (String zone : unfilled) {
+        for (String zone : rebuilding) {
             all.add(
                     "zone %s was empty and gets its data from the other two. Neither may be lost before 'stator admin health --replicas' says healthy."
                             .formatted(zone));
@@ -350,7 +351,7 @@ final class ZoneDirectories {
     private InitialCluster form(boolean formed) throws StartException {
         Optional<InitialCluster> known = Optional.empty();
         for (Map.Entry<String, NodeFiles> node : files.entrySet()) {
-            Optional<InitialCluster> own = readGenesis(node.getKey(), node.getValue());
+            Optional<InitialCluster> own = readInitialCluster(node.getKey(), node.getValue());
             if (own.isPresent() && known.isPresent() && !own.equals(known)) {
                 throw new StartException(
                         new StartFailure.NotInCluster(
@@ -368,16 +369,16 @@ final class ZoneDirectories {
                                     + IdentityFiles.CLUSTER_FILE
                                     + "' are damaged"));
         }
-        InitialCluster genesis = known.orElseGet(this::newGenesis);
+        InitialCluster initialCluster = known.orElseGet(this::newInitialCluster);
         for (Map.Entry<String, NodeFiles> node : List.copyOf(files.entrySet())) {
-            if (!genesis.lists(node.getKey(), node.getValue().nodeId())) {
-                lose(node.getKey(), "it belongs to a new node, not to the one that was here");
+            if (!initialCluster.lists(node.getKey(), node.getValue().nodeId())) {
+                markLost(node.getKey(), "it belongs to a new node, not to the one that was here");
             }
         }
-        return genesis;
+        return initialCluster;
     }
 
-    private InitialCluster newGenesis() {
+    private InitialCluster newInitialCluster() {
         List<InitialCluster.InitialNode> members = new ArrayList<>();
         files.forEach((zone, node) ->
                 members.add(new InitialCluster.InitialNode(zone, zone, node.nodeId())));
@@ -388,7 +389,7 @@ final class ZoneDirectories {
      * Reads a zone's genesis. A damaged file counts as missing: the genesis never changes, and the
      * other zones have it.
      */
-    private Optional<InitialCluster> readGenesis(String zone, NodeFiles node)
+    private Optional<InitialCluster> readInitialCluster(String zone, NodeFiles node)
             throws StartException {
         try {
             return new DurableFile(node.disk(), IdentityFiles.CLUSTER_FILE)
@@ -402,11 +403,12 @@ final class ZoneDirectories {
         }
     }
 
-    private void writeGenesis(String zone, NodeFiles node, InitialCluster genesis)
+    private void writeInitialCluster(String zone, NodeFiles node, InitialCluster initialCluster)
             throws StartException {
         try {
-            if (readGenesis(zone, node).isEmpty()) {
-                new DurableFile(node.disk(), IdentityFiles.CLUSTER_FILE).replace(genesis.encode());
+            if (readInitialCluster(zone, node).isEmpty()) {
+                new DurableFile(node.disk(), IdentityFiles.CLUSTER_FILE)
+                        .replace(initialCluster.encode());
             }
         } catch (IOException e) {
             throw StartFailures.ofDirectory(directory(zone), e);
@@ -417,18 +419,19 @@ final class ZoneDirectories {
      * Gives up every directory that is an older copy, which the runs known to the other zones
      * reveal.
      */
-    private void loseOlderCopies() throws StartException {
-        Map<String, PeerIncarnations> witnesses = new LinkedHashMap<>(damagedWitnesses);
-        files.forEach((zone, own) -> witnesses.put(zone, own.peerRuns()));
+    private void excludeStaleCopies() throws StartException {
+        Map<String, PeerIncarnations> knownByZone = new LinkedHashMap<>(knownByDamagedZones);
+        files.forEach((zone, own) -> knownByZone.put(zone, own.peerIncarnations()));
         for (String zone : List.copyOf(files.keySet())) {
             NodeFiles own = Objects.requireNonNull(files.get(zone));
-            Optional<String> witness =
-                    witnesses.entrySet().stream()
-                            .filter(other -> other.getValue().isStaleCopy(idOf(own), own.runs()))
+            Optional<String> peer =
+                    knownByZone.entrySet().stream()
+                            .filter(other ->
+                                    other.getValue().isStaleCopy(idOf(own), own.incarnations()))
                             .map(Map.Entry::getKey)
                             .findFirst();
-            if (witness.isPresent()) {
-                forget(zone, witness.get());
+            if (peer.isPresent()) {
+                markStaleCopy(zone, peer.get());
             }
         }
     }
@@ -438,16 +441,17 @@ final class ZoneDirectories {
     }
 
     /** Has each zone record the runs of the others. */
-    private void introduceRuns() throws StartException {
+    private void exchangeIncarnations() throws StartException {
         for (Map.Entry<String, NodeFiles> zone : files.entrySet()) {
-            NodeFiles witness = zone.getValue();
+            NodeFiles peer = zone.getValue();
             Map<UUID, IncarnationHistory> others = new LinkedHashMap<>();
-            files.values().forEach(node -> others.put(idOf(node), node.runs()));
-            others.remove(idOf(witness));
+            files.values().forEach(node -> others.put(idOf(node), node.incarnations()));
+            others.remove(idOf(peer));
             Path directory = directory(zone.getKey());
             try {
                 Invariants.check(
-                        witness.room().forFiles(directory, () -> witness.peerRuns().admit(others)),
+                        peer.diskFullRetry()
+                                .callFiles(directory, () -> peer.peerIncarnations().admit(others)),
                         "an older copy has begun a run",
                         directory,
                         others.keySet());
@@ -457,16 +461,16 @@ final class ZoneDirectories {
         }
     }
 
-    private void forget(String zone, String witness) throws StartException {
+    private void markStaleCopy(String zone, String peer) throws StartException {
         String reason =
                 "zone %s has seen a later start of it: it was restored from an older copy, and has lost its votes"
-                        .formatted(witness);
+                        .formatted(peer);
         try {
-            Objects.requireNonNull(files.get(zone)).markForgetful(reason);
+            Objects.requireNonNull(files.get(zone)).markStaleCopy(reason);
         } catch (IOException e) {
             throw StartFailures.ofDirectory(directory(zone), e);
         }
-        lose(zone, reason);
+        markLost(zone, reason);
     }
 
     static void closeQuietly(NodeFiles files) {

@@ -5,7 +5,7 @@ import dev.stator.model.Bytes;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.Endpoint;
-import dev.stator.server.network.rpc.HelloSender;
+import dev.stator.server.network.rpc.HandshakeSender;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.PriorityQueue;
@@ -27,12 +27,12 @@ final class EntryLoop implements EntryPort {
 
     private record Timer(long atNanos, Continuation step) {}
 
-    private final HelloSender sender;
+    private final HandshakeSender sender;
     private final BlockingQueue<Continuation> events = new LinkedBlockingQueue<>();
     private final Queue<Timer> timers =
             new PriorityQueue<>((one, other) -> Long.signum(one.atNanos() - other.atNanos()));
 
-    EntryLoop(HelloSender sender) {
+    EntryLoop(HandshakeSender sender) {
         this.sender = sender;
     }
 
@@ -82,12 +82,12 @@ final class EntryLoop implements EntryPort {
     }
 
     @Override
-    public void ask(String name, String address, byte[] question, Callback<Reply> then) {
+    public void ask(String name, String address, byte[] request, Callback<Reply> then) {
         // A host name may be slow to resolve, which must not delay the other questions.
         var _ =
                 CompletableFuture.supplyAsync(
                                 Endpoint.parse(address)::resolve, Thread::startVirtualThread)
-                        .thenCompose(resolved -> sender.ask(name, resolved, question))
+                        .thenCompose(resolved -> sender.ask(name, resolved, request))
                         .thenApply(answer ->
                                 answer.<Reply>map(bytes -> new Reply.Answer(Bytes.wrap(bytes)))
                                         .orElseGet(Reply.HungUp::new))

@@ -17,7 +17,7 @@ import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.NodeEntry;
 import dev.stator.server.config.Setting;
-import dev.stator.server.network.rpc.HelloSender;
+import dev.stator.server.network.rpc.HandshakeSender;
 import dev.stator.server.network.rpc.RpcServer;
 import dev.stator.server.roles.node.NodeRuntime;
 import dev.stator.server.startup.directory.DataDirectory;
@@ -46,7 +46,8 @@ public final class NodeStart {
     private final EntryLoop loop;
     private final ClusterEntry entry;
 
-    public NodeStart(NodeConfig node, DataDirectory directory, RpcServer rpc, HelloSender hellos) {
+    public NodeStart(
+            NodeConfig node, DataDirectory directory, RpcServer rpc, HandshakeSender handshakes) {
         this.config =
                 new EntryConfig(
                         configured(node.self()),
@@ -55,10 +56,10 @@ public final class NodeStart {
                         new EntryConfig.Flags(
                                 node.mayJoin(),
                                 node.settings().get(Setting.NEW_ZONE),
-                                node.mayBeRefilled()));
+                                node.mayBeRebuilt()));
         this.directory = directory;
         this.rpc = rpc;
-        this.loop = new EntryLoop(hellos);
+        this.loop = new EntryLoop(handshakes);
         this.entry = new ClusterEntry(config, directory.identityFiles(), loop);
     }
 
@@ -73,7 +74,7 @@ public final class NodeStart {
 
     /** Waits until the start has passed its check, and begins a run in the directory. */
     public NodeFiles openFiles() throws StartException, IOException, InterruptedException {
-        rpc.onHello(message -> loop.offer(() -> entry.onMessage(message)));
+        rpc.onHandshake(message -> loop.offer(() -> entry.onMessage(message)));
         DataDirectory checked = await(then -> entry.check(() -> then.accept(directory)));
         return NodeFiles.open(checked, config.self().roles().hostReplicas());
     }
@@ -115,14 +116,14 @@ public final class NodeStart {
      *
      * @param node supplies this node's runtime, which is empty during the start
      */
-    public AutoCloseable receive(
+    public AutoCloseable startResponder(
             Entered entered,
             Supplier<Optional<NodeRuntime>> node,
             BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane) {
-        StartResponder newcomers = entry.serve(entered, new RunningMember(node, rpc, controlPlane));
-        rpc.onInquiry(name -> {
+        StartResponder responder = entry.serve(entered, new RunningMember(node, rpc, controlPlane));
+        rpc.onStartCheck(name -> {
             CompletableFuture<StartCheckMessage> answer = new CompletableFuture<>();
-            newcomers.answerStartCheck(name, answer::complete);
+            responder.answerStartCheck(name, answer::complete);
             return answer;
         });
         return Thread.ofPlatform().daemon().name("formation").start(this::runLoop)::interrupt;

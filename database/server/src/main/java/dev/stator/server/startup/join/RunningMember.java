@@ -26,7 +26,7 @@ record RunningMember(
         implements MemberPort {
     @Override
     public Optional<IncarnationHistory> lastIncarnationOf(NodeId other) {
-        return node.get().flatMap(runtime -> runtime.lastRunOf(other));
+        return node.get().flatMap(runtime -> runtime.lastIncarnationOf(other));
     }
 
     @Override

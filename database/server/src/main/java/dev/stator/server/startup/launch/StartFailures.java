@@ -42,7 +42,7 @@ public final class StartFailures {
                             new StartFailure.OtherFormat(directory, reason);
                     case DamagedFileException damaged ->
                             new StartFailure.DamagedDirectory(directory, reason);
-                    case StaleCopyException older ->
+                    case StaleCopyException stale ->
                             new StartFailure.DamagedDirectory(directory, reason);
                     case CorruptWalException corrupt ->
                             new StartFailure.DamagedDirectory(directory, reason);

@@ -23,8 +23,8 @@ import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.endpoint.AccessKeys;
 import dev.stator.server.endpoint.Routers;
-import dev.stator.server.monitoring.Hearing;
-import dev.stator.server.monitoring.availability.Watch;
+import dev.stator.server.monitoring.Reachability;
+import dev.stator.server.monitoring.availability.ProcessMonitor;
 import dev.stator.server.monitoring.canary.Canaries;
 import dev.stator.server.network.rpc.AnnouncedLevels;
 import dev.stator.server.network.rpc.RpcServer;
@@ -39,8 +39,8 @@ import dev.stator.server.roles.runtime.NodePlan;
 import dev.stator.server.roles.runtime.RouterCaches;
 import dev.stator.server.roles.runtime.RouterClocks;
 import dev.stator.server.startup.directory.NodeFiles;
+import dev.stator.server.startup.join.NodeEntryUpdater;
 import dev.stator.server.startup.join.NodeStart;
-import dev.stator.server.startup.join.OwnEntry;
 import dev.stator.storageengine.store.SharedVectorCache;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,7 +70,7 @@ import java.util.function.Consumer;
  */
 final class ClusterMember {
     /** The parts of the network that run before the node belongs to a cluster. */
-    record Connectivity(RpcServer rpc, RpcTransport.Io io, SilentNodes silentNodes) {}
+    record Connectivity(RpcServer rpc, RpcTransport.Io io, FailureDetector failureDetector) {}
 
     private record StartedRoles(NodeRuntime runtime, Optional<Canaries> canaries) {}
 
@@ -79,7 +79,7 @@ final class ClusterMember {
     private final Connectivity network;
     private final NodeFiles files;
     private final NodeId self;
-    private final InitialCluster genesis;
+    private final InitialCluster initialCluster;
     private final KnownNodes nodes;
     private final Consumer<String> stop;
     private final AnnouncedLevels levels;
@@ -107,7 +107,7 @@ final class ClusterMember {
         this.network = network;
         this.files = files;
         this.self = files.nodeId();
-        this.genesis = entered.initialCluster();
+        this.initialCluster = entered.initialCluster();
         this.nodes = entered.nodes();
         this.stop = stop;
         // The configuration may hold the level back, but not below the directory's level.
@@ -128,25 +128,26 @@ final class ClusterMember {
                                 throttling,
                                 levels::inForce,
                                 resources.memory())
-                        .across(settings.get(Setting.ZONE_ROUND_TRIP_MILLIS));
-        var place =
-                new RpcTransport.Place(
-                        genesis.clusterId(),
+                        .withRoundTrip(settings.get(Setting.ZONE_ROUND_TRIP_MILLIS));
+        var identity =
+                new RpcTransport.LocalIdentity(
+                        initialCluster.clusterId(),
                         self,
-                        files.runs(),
+                        files.incarnations(),
                         levels,
-                        ShardCount.ofNode(genesis));
+                        ShardCount.ofNode(initialCluster));
         direct =
                 new RpcTransport(
-                        place,
+                        identity,
                         Map.of(),
                         network.io,
                         envelope -> deliver(envelope, 0),
-                        new Losses());
-        var callers = new Relay.Callers(routers::undelivered, routers::giveUp);
+                        new TransportListener());
+        var callers = new Relay.Callers(routers::undelivered, routers::abandonCalls);
         relaying =
-                new RelayingTransport(self, direct, levels::inForce, network.silentNodes, callers);
-        comparison = new RouterComparison(self, genesis.clusterId(), settings, direct);
+                new RelayingTransport(
+                        self, direct, levels::inForce, network.failureDetector, callers);
+        comparison = new RouterComparison(self, initialCluster.clusterId(), settings, direct);
     }
 
     /** Starts the relay's ticks, and returns what closes the connections to other nodes. */
@@ -160,30 +161,32 @@ final class ClusterMember {
 
     /** Opens the stores. The caller passes the runtime to {@link #start}, and closes it. */
     NodeRuntime openRuntime(NodeThreads threads) throws IOException {
-        var news =
-                new NodeNews(
+        var clusterContext =
+                new NodeClusterContext(
                         levels, direct, nodes, network.io.clocks(), throttling, this::isWithdrawn);
         return new NodeRuntime(
                 new NodePlan(
                         resources.config().name(),
                         self,
-                        genesis.nodes(),
-                        ShardCount.ofNode(genesis),
+                        initialCluster.nodes(),
+                        ShardCount.ofNode(initialCluster),
                         Timing.across(settings.get(Setting.ZONE_ROUND_TRIP_MILLIS)),
                         new RouterCaches(
                                 routers::tablesChanged, TableCaching.CACHES_ELSEWHERE_NANOS),
                         Optional.empty(),
-                        news,
+                        clusterContext,
                         resources.memory(),
                         settings,
-                        resources.archive().map(opened -> opened.accessOf(genesis.clusterId())),
+                        resources
+                                .archive()
+                                .map(opened -> opened.accessOf(initialCluster.clusterId())),
                         new JobPorts(routers.loads(threads.rpc().next()), resources.buckets()),
                         throttling,
                         routers.meter(),
                         SharedVectorCache.soft(resources.memory().vectorCacheBytes())),
                 files,
                 relaying,
-                threads.ofLoops(),
+                threads.loopHosts(),
                 this::nodeFailed);
     }
 
@@ -191,29 +194,30 @@ final class ClusterMember {
      * Starts to take part in the cluster, and returns what stops the updates of this node's entry.
      */
     AutoCloseable start(NodeRuntime runtime, NodeStart entry) {
-        ClusterNode place = entry.config().entryOf(self).inRack(resources.config().self().rack());
+        ClusterNode ownEntry =
+                entry.config().entryOf(self).inRack(resources.config().self().rack());
         var host =
-                new Canaries.Host(
-                        place,
+                new Canaries.CanaryContext(
+                        ownEntry,
                         direct,
                         levels::inForce,
                         this::administer,
-                        resources.watch().measures());
+                        resources.monitor().measurements());
         Optional<Canaries> canaries =
                 settings.get(Setting.CANARIES) ? Optional.of(new Canaries(host)) : Optional.empty();
         var roles = new StartedRoles(runtime, canaries);
         started = Optional.of(roles);
         runtime.raise(levels.inForce()); // The level may have risen before the runtime existed.
-        nodes.subscribe(present -> know(present, roles, entry));
-        network.rpc.hasShards(ShardCount.ofNode(genesis));
+        nodes.subscribe(present -> setNodes(present, roles, entry));
+        network.rpc.setShards(ShardCount.ofNode(initialCluster));
         network.rpc.onMessage(
-                genesis.clusterId(),
+                initialCluster.clusterId(),
                 self,
-                direct.redialing(relaying.following(runtime::admit)),
+                direct.redialing(relaying.wrapAdmission(runtime::admit)),
                 this::receive,
                 levels);
         runtime.start();
-        return new OwnEntry(place, nodes, levels::inForce, this::administer)
+        return new NodeEntryUpdater(ownEntry, nodes, levels::inForce, this::administer)
                 .startIn(network.io.group().next());
     }
 
@@ -244,10 +248,10 @@ final class ClusterMember {
     }
 
     /** Returns a live view of which nodes this one reaches. */
-    Hearing reachability() {
-        return new Hearing(
+    Reachability reachability() {
+        return new Reachability(
                 nodes::current,
-                other -> other.equals(self) || network.silentNodes.hears(other),
+                other -> other.equals(self) || network.failureDetector.isReachable(other),
                 relaying::isRelayed);
     }
 
@@ -260,7 +264,7 @@ final class ClusterMember {
      * Returns how the credentials and audit settings of the routers differ. One thread calls it.
      */
     List<Condition> compareRouters(AccessKeys keys) {
-        return comparison.look(
+        return comparison.check(
                 keys.identities().digest(),
                 nodes.current().nodes(),
                 levels.inForce(),
@@ -272,16 +276,16 @@ final class ClusterMember {
     }
 
     /** Passes a new list of nodes to all parts, or stops the process if this node was removed. */
-    private void know(NodeList present, StartedRoles roles, NodeStart entry) {
+    private void setNodes(NodeList present, StartedRoles roles, NodeStart entry) {
         if (present.find(self).isEmpty()) {
             stop.accept("the node was taken out of the cluster");
             return;
         }
-        direct.become(entry.addressesOfOthers(present, self));
-        relaying.know(present.nodes());
-        routers.know(present.nodes());
-        roles.runtime.know(present);
-        roles.canaries.ifPresent(part -> part.know(present.nodes()));
+        direct.setPeers(entry.addressesOfOthers(present, self));
+        relaying.setNodes(present.nodes());
+        routers.setNodes(present.nodes());
+        roles.runtime.setNodes(present);
+        roles.canaries.ifPresent(part -> part.setNodes(present.nodes()));
     }
 
     /**
@@ -291,7 +295,7 @@ final class ClusterMember {
      */
     private void raise(int level) {
         runtime().ifPresent(runtime -> runtime.raise(level));
-        direct.tellLevels();
+        direct.announceLevels();
         network.io.tls().ifPresent(tls -> tls.levelInForce(level));
         levelListeners.forEach(Runnable::run);
     }
@@ -313,16 +317,16 @@ final class ClusterMember {
             routers.deliver(envelope);
         } else if (envelope.message() instanceof CanaryMessage message) {
             canaries().ifPresent(own -> own.receive(envelope.from().node(), message));
-        } else if (envelope.message() instanceof Message.OfRouterSettings told) {
-            comparison.receive(envelope.from().node(), told, System.nanoTime());
-        } else if (Watch.isAsked(envelope)) {
-            resources.watch().answer(envelope, relaying);
+        } else if (envelope.message() instanceof Message.OfRouterSettings routerSettings) {
+            comparison.receive(envelope.from().node(), routerSettings, System.nanoTime());
+        } else if (ProcessMonitor.handles(envelope)) {
+            resources.monitor().answer(envelope, relaying);
         } else {
             started.ifPresent(roles -> roles.runtime.deliver(envelope, wireBytes));
         }
     }
 
-    private final class Losses implements RpcTransport.Losses {
+    private final class TransportListener implements RpcTransport.LossListener {
         @Override
         public void undelivered(Envelope envelope) {
             relaying.undelivered(envelope);
@@ -349,14 +353,14 @@ final class ClusterMember {
         }
 
         @Override
-        public void forgetful(String reason) {
+        public void onStaleCopy(String reason) {
             runtime()
                     .ifPresent(
-                            runtime -> Thread.ofVirtual().start(() -> runtime.forgetful(reason)));
+                            runtime -> Thread.ofVirtual().start(() -> runtime.onStaleCopy(reason)));
         }
 
         @Override
-        public void duplicate(String reason) {
+        public void onDuplicateProcess(String reason) {
             stop.accept(reason + ": delete the copy that is not needed");
         }
     }

@@ -12,20 +12,20 @@ import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.endpoint.AccessKeys;
 import dev.stator.server.endpoint.ClientListener;
-import dev.stator.server.monitoring.HealthWatch;
-import dev.stator.server.monitoring.OutageWatch;
+import dev.stator.server.monitoring.HealthMonitor;
+import dev.stator.server.monitoring.OutageMonitor;
 import dev.stator.server.monitoring.ProcessMetrics;
 import dev.stator.server.monitoring.availability.Diagnostics;
-import dev.stator.server.monitoring.availability.Watch;
+import dev.stator.server.monitoring.availability.ProcessMonitor;
 import dev.stator.server.monitoring.canary.Canaries;
 import dev.stator.server.monitoring.metrics.MetricsEndpoint;
-import dev.stator.server.network.rpc.HelloSender;
+import dev.stator.server.network.rpc.HandshakeSender;
 import dev.stator.server.network.rpc.RpcMetrics;
 import dev.stator.server.network.rpc.RpcServer;
 import dev.stator.server.network.rpc.RpcTransport;
 import dev.stator.server.network.rpc.WallClocks;
 import dev.stator.server.roles.globaltables.RegionLinks;
-import dev.stator.server.roles.globaltables.Site;
+import dev.stator.server.roles.globaltables.SiteFingerprint;
 import dev.stator.server.roles.node.NodeRuntime;
 import dev.stator.server.roles.node.ShardCount;
 import dev.stator.server.roles.runtime.MonotonicClock;
@@ -79,11 +79,11 @@ final class NodeProcess implements RunningServer {
     private final int processors;
     private final NodeSecurity security;
     private final WallClocks clocks;
-    private final Watch watch;
+    private final ProcessMonitor monitor;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile Optional<String> stopReason = Optional.empty();
-    private final SilentNodes silentNodes;
+    private final FailureDetector failureDetector;
 
     /**
      * Is told of each node that is down. Nobody needs that before this one belongs to a cluster.
@@ -100,7 +100,7 @@ final class NodeProcess implements RunningServer {
     private Optional<DataDirectory> restorable = Optional.empty();
 
     /** Whether a version that keeps no history could open the directory before this run. */
-    private boolean mayFollowOlder;
+    private boolean mayFollowOlderVersion;
 
     /** It is in use also without canaries, so that their calls never pass for a client's. */
     private final CanaryKey canaryKey = CanaryKey.random();
@@ -121,9 +121,10 @@ final class NodeProcess implements RunningServer {
         this.resources = NodeResources.of(config);
         this.config = config;
         this.settings = config.settings();
-        this.watch = resources.watch();
-        this.silentNodes =
-                new SilentNodes(other -> onNodeDown.accept(other), watch.alarms()::noteFailover);
+        this.monitor = resources.monitor();
+        this.failureDetector =
+                new FailureDetector(
+                        other -> onNodeDown.accept(other), monitor.alarms()::onFailover);
         this.security = NodeSecurity.start(config);
         parts.push(security);
         try {
@@ -149,10 +150,10 @@ final class NodeProcess implements RunningServer {
         StartFailures.checkListeners(
                 config.self().http(), config.access(), settings.get(Setting.METRICS));
         NodeStart entry =
-                new NodeStart(config, directory, rpc, new HelloSender(group, security.tls()));
+                new NodeStart(config, directory, rpc, new HandshakeSender(group, security.tls()));
         NodeFiles files = entry.openFiles();
         parts.push(files);
-        mayFollowOlder =
+        mayFollowOlderVersion =
                 files.featureLevel() < FeatureLevel.MONITOR && files.lastGroupLost().isEmpty();
         security.tls().ifPresent(tls -> tls.levelInForce(files.featureLevel()));
         return run(entry, files, rpc, threads);
@@ -175,9 +176,9 @@ final class NodeProcess implements RunningServer {
         parts.push(threads);
         threads.rpc()
                 .scheduleWithFixedDelay(
-                        () -> silentNodes.tick(System.nanoTime()),
-                        SilentNodes.TICK_MILLIS,
-                        SilentNodes.TICK_MILLIS,
+                        () -> failureDetector.tick(System.nanoTime()),
+                        FailureDetector.TICK_MILLIS,
+                        FailureDetector.TICK_MILLIS,
                         TimeUnit.MILLISECONDS);
         return threads;
     }
@@ -199,18 +200,18 @@ final class NodeProcess implements RunningServer {
     private ServedPorts run(NodeStart entry, NodeFiles files, RpcServer rpc, NodeThreads threads)
             throws StartException, IOException, InterruptedException {
         ClusterEntry.Entered entered = entry.enter(files, ShardCount.offered(config, processors));
-        security.tls().ifPresent(tls -> tls.know(entered.nodes()::nameOf));
-        var network = new ClusterMember.Connectivity(rpc, io(threads.rpc()), silentNodes);
+        security.tls().ifPresent(tls -> tls.setNames(entered.nodes()::nameOf));
+        var network = new ClusterMember.Connectivity(rpc, io(threads.rpc()), failureDetector);
         var member = new ClusterMember(resources, network, files, entered, this::stop);
         onNodeDown = member::linkLost;
-        Optional<BackgroundParts> ofRouter = createBackgroundParts(member);
-        List<BackgroundPart> background = ofRouter.map(BackgroundParts::all).orElse(List.of());
-        parts.push(entry.receive(entered, member::runtime, member::administer));
+        Optional<BackgroundParts> routerParts = createBackgroundParts(member);
+        List<BackgroundPart> background = routerParts.map(BackgroundParts::all).orElse(List.of());
+        parts.push(entry.startResponder(entered, member::runtime, member::administer));
         NodeRuntime runtime = startRoles(member, entry, rpc, threads);
         ClientListener http =
-                listenForClients(member, runtime, ofRouter.map(BackgroundParts::link), threads);
+                listenForClients(member, runtime, routerParts.map(BackgroundParts::link), threads);
 
-        HealthWatch health = watchHealth(member, runtime);
+        HealthMonitor health = monitorHealth(member, runtime);
         var monitored =
                 new Monitors.Monitored(
                         List.of(runtime),
@@ -220,11 +221,11 @@ final class NodeProcess implements RunningServer {
                         resources.archive(),
                         resources.memory(),
                         all -> RpcMetrics.addTo(all, rpc, security.tls(), clocks));
-        var monitors = new Monitors(watch, health, monitored);
+        var monitors = new Monitors(monitor, health, monitored);
         Endpoint bound = new Endpoint(config.self().http().host(), http.address().getPort());
         monitors.registerAlarms(bound, startedNanos, threads.rpc().next());
         Optional<MetricsEndpoint> metrics = serveMetrics(http, monitors);
-        startWatch(http, files, entered.initialCluster(), health);
+        startMonitor(http, files, entered.initialCluster(), health);
         member.canaries().ifPresent(part -> startCanaries(part, http, health));
 
         for (BackgroundPart part : background.reversed()) {
@@ -232,7 +233,7 @@ final class NodeProcess implements RunningServer {
             parts.push(part.drain()::run);
             part.start().run();
         }
-        watchCredentials(http.keys(), member);
+        monitorCredentials(http.keys(), member);
         return new ServedPorts(http, metrics);
     }
 
@@ -245,7 +246,7 @@ final class NodeProcess implements RunningServer {
                 new BackgroundParts.Environment(
                         Optional.of(config.name()),
                         config.access().regionName(),
-                        Site.ofNodes(config.nodes()),
+                        SiteFingerprint.ofNodes(config.nodes()),
                         settings.get(Setting.PEERS),
                         resources.functions(),
                         resources.buckets(),
@@ -261,8 +262,8 @@ final class NodeProcess implements RunningServer {
         NodeRuntime runtime = member.openRuntime(threads);
         restorable = Optional.empty();
         parts.push(runtime);
-        parts.push(rpc::takeLast);
-        parts.push(runtime::handOver);
+        parts.push(rpc::drain);
+        parts.push(runtime::transferLeaderships);
         parts.push(member.start(runtime, entry));
         return runtime;
     }
@@ -281,13 +282,13 @@ final class NodeProcess implements RunningServer {
                 settings.get(Setting.AUDIT_LOG_DIR)
                         .map(all -> all.resolve(config.name()))
                         .orElse(config.self().dataDir().resolve(AuditLog.DIRECTORY));
-        parts.push(watch); // It closes after the listener, and so gets the last counts.
+        parts.push(monitor); // It closes after the listener, and so gets the last counts.
         ClientListener server =
                 ClientListener.start(
                         config.self().http(),
                         access,
                         resources.memory(),
-                        new ClientListener.Served(
+                        new ClientListener.Backend(
                                 handler,
                                 Optional.of(canaryKey),
                                 link.map(RegionLinks::accesses).orElse(List.of()),
@@ -299,9 +300,9 @@ final class NodeProcess implements RunningServer {
         return server;
     }
 
-    private HealthWatch watchHealth(ClusterMember member, NodeRuntime runtime) {
-        HealthWatch health =
-                new HealthWatch(
+    private HealthMonitor monitorHealth(ClusterMember member, NodeRuntime runtime) {
+        HealthMonitor health =
+                new HealthMonitor(
                         "node '%s'".formatted(config.name()),
                         List.of(runtime),
                         member.reachability(),
@@ -321,7 +322,7 @@ final class NodeProcess implements RunningServer {
                             monitors.addTo(all, List.of());
                             ProcessMetrics.addRoles(all, config.self());
                         });
-        watch.diagnoseBy(new Diagnostics(settings, own::gather));
+        monitor.setDiagnostics(new Diagnostics(settings, own::gather));
         if (!settings.has(Setting.METRICS)) {
             return Optional.empty();
         }
@@ -330,35 +331,42 @@ final class NodeProcess implements RunningServer {
         return Optional.of(endpoint);
     }
 
-    private void startWatch(
-            ClientListener server, NodeFiles files, InitialCluster genesis, HealthWatch health) {
-        server.server().countInto(watch.measures());
-        watch.alarmOnSilences();
-        boolean isRestart = files.runs().incarnation() > 1;
+    private void startMonitor(
+            ClientListener server,
+            NodeFiles files,
+            InitialCluster initialCluster,
+            HealthMonitor health) {
+        server.server().countInto(monitor.measurements());
+        monitor.alarmOnOutages();
+        boolean isRestart = files.incarnations().incarnation() > 1;
         parts.push(
-                new OutageWatch(watch.measures()::add)
-                        .start(health, silentNodes::isSilent, isRestart));
-        watch.start(
-                new Watch.Place(
-                        Optional.of(config.self().dataDir().resolve(Watch.DIRECTORY)),
-                        files.runs().incarnation(),
-                        mayFollowOlder,
-                        health::unheard),
-                genesis.clusterId(),
+                new OutageMonitor(monitor.measurements()::add)
+                        .start(health, failureDetector::isUnresponsive, isRestart));
+        monitor.start(
+                new ProcessMonitor.MonitorContext(
+                        Optional.of(config.self().dataDir().resolve(ProcessMonitor.DIRECTORY)),
+                        files.incarnations().incarnation(),
+                        mayFollowOlderVersion,
+                        health::unreachable),
+                initialCluster.clusterId(),
                 settings.get(Setting.ALARM_WEBHOOKS));
     }
 
-    private void startCanaries(Canaries part, ClientListener server, HealthWatch health) {
+    private void startCanaries(Canaries part, ClientListener server, HealthMonitor health) {
         parts.push(part);
-        watch.alarms().add(part::conditions);
-        part.start(server.address(), config.access().tls().isPresent(), canaryKey, health::note);
+        monitor.alarms().add(part::conditions);
+        part.start(
+                server.address(),
+                config.access().tls().isPresent(),
+                canaryKey,
+                health::recordEvent);
     }
 
-    private void watchCredentials(AccessKeys keys, ClusterMember member) {
+    private void monitorCredentials(AccessKeys keys, ClusterMember member) {
         member.onHigherLevel(keys.issuerKeys()::refreshAll); // They may not have been saved so far.
         keys.issuerKeys().start(() -> issuerKeysDirectory(member.featureLevel()));
         if (resources.isRouter()) {
-            watch.alarms().add(() -> member.compareRouters(keys));
+            monitor.alarms().add(() -> member.compareRouters(keys));
         }
     }
 

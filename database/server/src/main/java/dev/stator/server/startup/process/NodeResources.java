@@ -5,7 +5,7 @@ import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.config.memory.MemoryBudget;
-import dev.stator.server.monitoring.availability.Watch;
+import dev.stator.server.monitoring.availability.ProcessMonitor;
 import dev.stator.server.roles.archive.ProcessArchive;
 import dev.stator.server.roles.buckets.Buckets;
 import dev.stator.server.roles.node.ProcessMemory;
@@ -20,7 +20,7 @@ record NodeResources(
         NodeConfig config,
         FunctionCatalog functions,
         MemoryBudget memory,
-        Watch watch,
+        ProcessMonitor monitor,
         Optional<Buckets> buckets,
         Optional<ProcessArchive> archive) {
     static NodeResources of(NodeConfig config) throws StartException {
@@ -31,12 +31,12 @@ record NodeResources(
         MemoryBudget memory =
                 ProcessMemory.budget(1, config.self().roles().hostReplicas())
                         .withFunctions(functions.mayHaveFunctions())
-                        .withPeers(isRouter && settings.has(Setting.PEERS));
+                        .withRemoteRegions(isRouter && settings.has(Setting.PEERS));
         return new NodeResources(
                 config,
                 functions,
                 memory,
-                new Watch(config.name()),
+                new ProcessMonitor(config.name()),
                 Buckets.of(config),
                 ProcessArchive.ofNode(settings));
     }

@@ -1,6 +1,6 @@
 package dev.stator.server.startup.process;
 
-import dev.stator.server.config.FileWatch;
+import dev.stator.server.config.FileMonitor;
 import dev.stator.server.config.NodeConfig;
 import dev.stator.server.config.RpcTlsConfig;
 import dev.stator.server.config.Setting;
@@ -21,9 +21,9 @@ final class NodeSecurity implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
 
     /** The log warns once a day during this many days before the expiry. */
-    static final int DAYS_TOLD = 30;
+    static final int WARNING_DAYS = 30;
 
-    private static final Duration TELL_EVERY = Duration.ofDays(1);
+    private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
 
     private final Optional<RpcTls> tls;
     private final Runnable stop;
@@ -49,23 +49,23 @@ final class NodeSecurity implements AutoCloseable {
         RpcTlsConfig files = configured.get();
         NodeCertificate certificate =
                 new NodeCertificate(files.certificates(), config.name(), files.keyPassword());
-        FileWatch watch = new FileWatch(certificate.files(), certificate::read);
-        watch.start();
-        Thread teller =
-                Thread.ofVirtual().name("certificate-end").start(() -> tellOfEnd(certificate));
+        FileMonitor monitor = new FileMonitor(certificate.files(), certificate::reload);
+        monitor.start();
+        Thread expiryCheck =
+                Thread.ofVirtual().name("certificate-end").start(() -> warnOfExpiry(certificate));
         return new NodeSecurity(
                 Optional.of(new RpcTls(certificate, files.required())),
                 () -> {
-                    watch.close();
-                    teller.interrupt();
+                    monitor.close();
+                    expiryCheck.interrupt();
                 });
     }
 
-    private static void tellOfEnd(NodeCertificate certificate) {
+    private static void warnOfExpiry(NodeCertificate certificate) {
         try {
             while (!Thread.interrupted()) {
                 warning(certificate, Instant.now()).ifPresent(LOG::warn);
-                Thread.sleep(TELL_EVERY);
+                Thread.sleep(WARNING_INTERVAL);
             }
         } catch (InterruptedException closed) {
             LOG.debug("nobody looks at the certificate's end any more");
@@ -73,14 +73,14 @@ final class NodeSecurity implements AutoCloseable {
     }
 
     static Optional<String> warning(NodeCertificate certificate, Instant now) {
-        Duration left = Duration.between(now, certificate.end());
-        return left.toDays() >= DAYS_TOLD
+        Duration left = Duration.between(now, certificate.expiry());
+        return left.toDays() >= WARNING_DAYS
                 ? Optional.empty()
                 : Optional.of(
                         "%s, or its authority, ends at %s, in %d days: from then on no other node takes connections from"
                                         .formatted(
                                                 certificate.files().get(1),
-                                                certificate.end(),
+                                                certificate.expiry(),
                                                 left.toDays())
                                 + " here; 'stator certificates --renew' creates a new one");
     }

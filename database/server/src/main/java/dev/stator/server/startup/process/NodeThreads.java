@@ -30,10 +30,10 @@ final class NodeThreads implements AutoCloseable {
     NodeThreads(String node, int processors) {
         this.node = node;
         this.processorsOfLoops = Math.max(1, processors / 2);
-        this.rpc = SocketThreads.start(isOne() ? node + "-node" : node + "-rpc", 1);
+        this.rpc = SocketThreads.start(isSingleThreaded() ? node + "-node" : node + "-rpc", 1);
     }
 
-    private boolean isOne() {
+    private boolean isSingleThreaded() {
         return processorsOfLoops == 1;
     }
 
@@ -44,25 +44,25 @@ final class NodeThreads implements AutoCloseable {
 
     /** Returns the thread that HTTP shares, or empty if HTTP gets threads of its own. */
     Optional<MultiThreadIoEventLoopGroup> http() {
-        return isOne() ? Optional.of(rpc) : Optional.empty();
+        return isSingleThreaded() ? Optional.of(rpc) : Optional.empty();
     }
 
     /** Returns a function from the name of a {@link NodeRuntime}'s loop to its thread. */
-    Function<String, LoopHost> ofLoops() {
-        if (isOne()) {
+    Function<String, LoopHost> loopHosts() {
+        if (isSingleThreaded()) {
             LoopHost only = new SocketLoopHost(rpc.next());
             return _ -> only;
         }
-        List<LoopHost> ofShards = new ArrayList<>();
+        List<LoopHost> shardThreads = new ArrayList<>();
         return loop -> {
             if (loop.equals(NodeRuntime.CONTROL_LOOP)) {
                 return new LoopThread(node + "-" + loop);
             }
-            ofShards.add(
-                    ofShards.size() < processorsOfLoops
+            shardThreads.add(
+                    shardThreads.size() < processorsOfLoops
                             ? new LoopThread(node + "-" + loop)
-                            : ofShards.get(ofShards.size() % processorsOfLoops));
-            return ofShards.getLast();
+                            : shardThreads.get(shardThreads.size() % processorsOfLoops));
+            return shardThreads.getLast();
         };
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class RelayingTransport implements Transport {
     private final Transport direct;
     private final IntSupplier level;
-    private final SilentNodes silentNodes;
+    private final FailureDetector failureDetector;
     private final Callers callers;
     private final Relay relay;
     private volatile Paths paths = Paths.DIRECT;
@@ -43,11 +43,11 @@ final class RelayingTransport implements Transport {
             NodeId self,
             Transport direct,
             IntSupplier level,
-            SilentNodes silentNodes,
+            FailureDetector failureDetector,
             Callers callers) {
         this.direct = direct;
         this.level = level;
-        this.silentNodes = silentNodes;
+        this.failureDetector = failureDetector;
         this.callers = callers;
         this.relay = new Relay(self, direct::send, callers);
     }
@@ -56,11 +56,11 @@ final class RelayingTransport implements Transport {
     public void send(Envelope envelope) {
         Paths present = paths;
         NodeId to = envelope.to().node();
-        boolean isForSilent =
+        boolean isForUnresponsive =
                 envelope.from().role() == Address.Role.ROUTER
-                        && silentNodes.isSilent(to)
+                        && failureDetector.isUnresponsive(to)
                         && !present.isRelayed(to);
-        if (isForSilent || present.refuses(envelope)) {
+        if (isForUnresponsive || present.refuses(envelope)) {
             callers.undelivered().accept(envelope);
         } else {
             direct.send(present.route(envelope));
@@ -82,7 +82,7 @@ final class RelayingTransport implements Transport {
         // A process whose shards hang still answers probes, and one that receives nothing still
         // sends heartbeats. Both must count as silent.
         if (!(envelope.message() instanceof RelayMessage) && !paths.isUnreachable(from)) {
-            silentNodes.heard(from);
+            failureDetector.onContact(from);
         }
         return forRole;
     }
@@ -107,15 +107,15 @@ final class RelayingTransport implements Transport {
     }
 
     /** Returns the same admission, whose refusals also hold for relayed messages. */
-    RpcServer.Admission following(RpcServer.Admission admission) {
-        return (node, runs) -> {
-            boolean isAdmitted = admission.admit(node, runs);
-            greeted(node, isAdmitted);
+    RpcServer.PeerAdmission wrapAdmission(RpcServer.PeerAdmission admission) {
+        return (node, incarnations) -> {
+            boolean isAdmitted = admission.admit(node, incarnations);
+            onHandshake(node, isAdmitted);
             return isAdmitted;
         };
     }
 
-    private synchronized void greeted(NodeId node, boolean isAdmitted) {
+    private synchronized void onHandshake(NodeId node, boolean isAdmitted) {
         relay.onHandshake(node, isAdmitted);
     }
 
@@ -130,7 +130,7 @@ final class RelayingTransport implements Transport {
         }
     }
 
-    synchronized void know(List<ClusterNode> nodes) {
+    synchronized void setNodes(List<ClusterNode> nodes) {
         relay.setNodes(nodes);
         paths = relay.paths();
     }

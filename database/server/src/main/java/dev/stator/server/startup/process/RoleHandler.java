@@ -34,7 +34,7 @@ record RoleHandler(
         Routers routers,
         NodeRuntime node,
         BooleanSupplier isWithdrawn,
-        AtomicBoolean hasHeardMemDs)
+        AtomicBoolean hasReachedMemDs)
         implements ApiHandler {
     private static final ApiResponse READY =
             new ListTablesRequest.Response(List.of(), Optional.empty());
@@ -66,14 +66,14 @@ record RoleHandler(
             call.fail(new ApiError.ServiceUnavailable("The node has withdrawn"));
         } else if (!node.hasOpenedReplicas()) {
             call.fail(new ApiError.ServiceUnavailable("The node is opening its replicas"));
-        } else if (isRouter && hasHeardMemDs.get()) {
+        } else if (isRouter && hasReachedMemDs.get()) {
             routers.handle(call);
         } else if (isRouter) {
             routers.askMemDs(
                     call,
                     knows -> {
                         if (knows) {
-                            hasHeardMemDs.set(true);
+                            hasReachedMemDs.set(true);
                             // This callback runs inside the router, which must not be re-entered.
                             call.eventLoop().execute(() -> routers.handle(call));
                         } else {
@@ -81,13 +81,13 @@ record RoleHandler(
                         }
                     });
         } else if (self.roles().has(NodeRole.MEMDS)) {
-            node.askMemDs(knows -> tell(call, knows));
+            node.askMemDs(knows -> answerProbe(call, knows));
         } else {
             routers.handle(call);
         }
     }
 
-    private static void tell(Router.Requester probe, boolean isReady) {
+    private static void answerProbe(Router.Requester probe, boolean isReady) {
         if (isReady) {
             probe.answer(READY);
         } else {

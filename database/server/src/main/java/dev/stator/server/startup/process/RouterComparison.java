@@ -37,10 +37,10 @@ import javax.crypto.spec.PBEKeySpec;
  * and only salted and stretched.
  */
 final class RouterComparison {
-    private static final long TELL_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** A router that is down has nothing in force. */
-    private static final long FRESH_NANOS = 4 * TELL_EVERY_NANOS;
+    private static final long FRESH_NANOS = 4 * REPORT_INTERVAL_NANOS;
 
     private static final int ITERATIONS = 100_000;
     private static final int DIGEST_BITS = 128;
@@ -50,14 +50,14 @@ final class RouterComparison {
 
     private static final String SUBJECT = "routers";
 
-    private record Told(String value, long atNanos) {}
+    private record ReportedValue(String value, long atNanos) {}
 
     private final NodeId self;
     private final UUID cluster;
     private final String ownAudit;
     private final Transport transport;
-    private final Map<NodeId, Told> credentials = new ConcurrentHashMap<>();
-    private final Map<NodeId, Told> audits = new ConcurrentHashMap<>();
+    private final Map<NodeId, ReportedValue> credentials = new ConcurrentHashMap<>();
+    private final Map<NodeId, ReportedValue> audits = new ConcurrentHashMap<>();
     private String plain = ANY_KEY;
     private String stretched = ANY_KEY;
 
@@ -90,9 +90,9 @@ final class RouterComparison {
     void receive(NodeId from, Message.OfRouterSettings message, long nowNanos) {
         switch (message) {
             case Message.CredentialsDigest(String digest) ->
-                    credentials.put(from, new Told(digest, nowNanos));
+                    credentials.put(from, new ReportedValue(digest, nowNanos));
             case Message.AuditSettings(String summary) ->
-                    audits.put(from, new Told(summary, nowNanos));
+                    audits.put(from, new ReportedValue(summary, nowNanos));
         }
     }
 
@@ -102,7 +102,7 @@ final class RouterComparison {
      * @param digest empty where any key is accepted
      * @param level the feature level in force
      */
-    List<Condition> look(String digest, List<ClusterNode> nodes, int level, long nowNanos) {
+    List<Condition> check(String digest, List<ClusterNode> nodes, int level, long nowNanos) {
         if (level < FeatureLevel.POLICIES) {
             return List.of();
         }
@@ -116,9 +116,9 @@ final class RouterComparison {
                 plain = digest;
                 stretched = stretch(digest);
             }
-            tell(new Message.CredentialsDigest(stretched), routers, nowNanos);
+            broadcast(new Message.CredentialsDigest(stretched), routers, nowNanos);
             if (level >= FeatureLevel.AUDIT_SETTINGS) {
-                tell(new Message.AuditSettings(ownAudit), routers, nowNanos);
+                broadcast(new Message.AuditSettings(ownAudit), routers, nowNanos);
             }
         }
         List<Condition> conditions = new ArrayList<>();
@@ -153,22 +153,22 @@ final class RouterComparison {
 
     /** A router that has just started may have lost its first messages, so it repeats them. */
     private boolean isDue(String digest, List<ClusterNode> routers, long nowNanos) {
-        Told own = credentials.get(self);
+        ReportedValue own = credentials.get(self);
         return own == null
                 || !digest.equals(plain)
-                || nowNanos - own.atNanos >= TELL_EVERY_NANOS
+                || nowNanos - own.atNanos >= REPORT_INTERVAL_NANOS
                 || routers.stream().anyMatch(router -> !credentials.containsKey(router.node()));
     }
 
     /** Returns the names of the routers that have lately told each value, with commas. */
     private static Map<String, String> namesByValue(
-            Map<NodeId, Told> latest, List<ClusterNode> routers, long nowNanos) {
-        latest.values().removeIf(told -> nowNanos - told.atNanos > FRESH_NANOS);
+            Map<NodeId, ReportedValue> latest, List<ClusterNode> routers, long nowNanos) {
+        latest.values().removeIf(reported -> nowNanos - reported.atNanos > FRESH_NANOS);
         Map<String, String> names = new LinkedHashMap<>();
         for (ClusterNode router : routers) {
-            Told told = latest.get(router.node());
-            if (told != null) {
-                names.merge(told.value, router.name(), (first, next) -> first + ", " + next);
+            ReportedValue reported = latest.get(router.node());
+            if (reported != null) {
+                names.merge(reported.value, router.name(), (first, next) -> first + ", " + next);
             }
         }
         return names;
@@ -182,7 +182,7 @@ final class RouterComparison {
                 .toList();
     }
 
-    private <M extends Message & Message.OfRouterSettings> void tell(
+    private <M extends Message & Message.OfRouterSettings> void broadcast(
             M message, List<ClusterNode> routers, long nowNanos) {
         receive(self, message, nowNanos);
         for (ClusterNode router : routers) {

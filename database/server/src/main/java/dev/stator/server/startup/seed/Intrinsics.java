@@ -28,7 +28,7 @@ final class Intrinsics {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     /** A table has the same keys and indexes without these members. */
-    private static final Pattern DISPENSABLE =
+    private static final Pattern OPTIONAL_MEMBERS =
             Pattern.compile(
                     ".*(Specification|Throughput|Settings)|Table(Name|Class)|BillingMode|Tags"
                             + "|DeletionProtectionEnabled|ResourcePolicy|KMSMasterKeyId");
@@ -85,23 +85,25 @@ final class Intrinsics {
     /**
      * Returns a copy of a value without functions.
      *
-     * @param notes hears of dispensable members that are left out because they cannot be resolved
+     * @param warnings hears of dispensable members that are left out because they cannot be
+     *     resolved
      */
-    JsonNode resolve(JsonNode value, Consumer<String> notes)
+    JsonNode resolve(JsonNode value, Consumer<String> warnings)
             throws UnresolvedException, SeedException {
-        return new Evaluation(notes).value(value);
+        return new Evaluation(warnings).value(value);
     }
 
     /** Returns false if the resource's Condition is known to be false. */
-    boolean isWanted(JsonNode resource, String kind, Consumer<String> notes) throws SeedException {
+    boolean isEnabled(JsonNode resource, String kind, Consumer<String> warnings)
+            throws SeedException {
         try {
             if (resource.has("Condition")
                     && !new Evaluation(_ -> {}).condition(resource.path("Condition"))) {
-                notes.accept("the " + kind + " is left out: its Condition is false");
+                warnings.accept("the " + kind + " is left out: its Condition is false");
                 return false;
             }
         } catch (UnresolvedException e) {
-            notes.accept("its Condition is taken for true: " + e.getMessage());
+            warnings.accept("its Condition is taken for true: " + e.getMessage());
         }
         return true;
     }
@@ -114,11 +116,11 @@ final class Intrinsics {
     }
 
     private final class Evaluation {
-        private final Consumer<String> notes;
+        private final Consumer<String> warnings;
         private int depth;
 
-        Evaluation(Consumer<String> notes) {
-            this.notes = notes;
+        Evaluation(Consumer<String> warnings) {
+            this.warnings = warnings;
         }
 
         JsonNode value(JsonNode node) throws UnresolvedException, SeedException {
@@ -163,10 +165,10 @@ final class Intrinsics {
                         members.set(name, value);
                     }
                 } catch (UnresolvedException e) {
-                    if (!DISPENSABLE.matcher(name).matches()) {
+                    if (!OPTIONAL_MEMBERS.matcher(name).matches()) {
                         throw e;
                     }
-                    notes.accept(DisplayText.text(name) + " is left out: " + e.getMessage());
+                    warnings.accept(DisplayText.text(name) + " is left out: " + e.getMessage());
                 }
             }
             return members;
@@ -195,11 +197,11 @@ final class Intrinsics {
                 case "Fn::Select" -> found(function, value(second).path(value(first).asInt(-1)));
                 case "Fn::FindInMap" -> lookUp(arguments);
                 case "Fn::If" -> value(condition(first) ? second : arguments.path(2));
-                case "Condition" -> truth(condition(arguments));
-                case "Fn::Equals" -> truth(value(first).equals(value(second)));
-                case "Fn::Not" -> truth(!text(first).equals("true"));
-                case "Fn::And" -> truth(!texts(value(arguments)).contains("false"));
-                case "Fn::Or" -> truth(texts(value(arguments)).contains("true"));
+                case "Condition" -> booleanText(condition(arguments));
+                case "Fn::Equals" -> booleanText(value(first).equals(value(second)));
+                case "Fn::Not" -> booleanText(!text(first).equals("true"));
+                case "Fn::And" -> booleanText(!texts(value(arguments)).contains("false"));
+                case "Fn::Or" -> booleanText(texts(value(arguments)).contains("true"));
                 case UNKNOWN -> throw new UnresolvedException(arguments.asString(""));
                 default ->
                         throw new UnresolvedException(
@@ -319,7 +321,7 @@ final class Intrinsics {
         return texts;
     }
 
-    private static JsonNode truth(boolean value) {
+    private static JsonNode booleanText(boolean value) {
         return NODES.stringNode(Boolean.toString(value));
     }
 }

@@ -26,10 +26,10 @@ final class ReplacedRows {
         this.report = report;
     }
 
-    void add(PlacementKey key, FilePosition place) {
+    void add(PlacementKey key, FilePosition position) {
         if (seen.contains(key)) {
             if (++count <= NAMED_MAX) {
-                report.accept(place + ": replaces an earlier row with the same key");
+                report.accept(position + ": replaces an earlier row with the same key");
             }
         } else if (bytesLeft > 0) {
             seen.add(key);

@@ -9,7 +9,7 @@ import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.tables.DescribeTimeToLiveRequest;
 import dev.stator.router.operations.tables.UpdateTimeToLiveRequest;
 import dev.stator.server.config.SeedConfig;
-import dev.stator.server.startup.seed.SeedFolder.Source;
+import dev.stator.server.startup.seed.SeedFolder.ItemSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,21 +29,24 @@ public final class Seed {
     private final Path directory;
     private final SequencedMap<String, LocalCalls> regions;
     private final LocalCalls calls;
-    private final SeedNotes notes;
+    private final SeedProgress progress;
     private final Consumer<String> report;
 
     /**
      * @param regions those of the server; the first gets the seed, and the others replicas
-     * @param notes where to remember what was loaded; null where the data does not outlive the
-     *     process
+     * @param progressFile where to remember what was loaded; null where the data does not outlive
+     *     the process
      */
-    public Seed(SeedConfig config, SequencedMap<String, LocalCalls> regions, @Nullable Path notes)
+    public Seed(
+            SeedConfig config,
+            SequencedMap<String, LocalCalls> regions,
+            @Nullable Path progressFile)
             throws IOException {
         this.directory = config.path();
         this.report = config.report();
         this.regions = regions;
         this.calls = regions.firstEntry().getValue();
-        this.notes = new SeedNotes(notes);
+        this.progress = new SeedProgress(progressFile);
     }
 
     /**
@@ -58,7 +61,7 @@ public final class Seed {
             SeedFolder folder = new SeedFolder(directory, List.copyOf(regions.keySet()), report);
             List<TableDefinition> global = new ArrayList<>();
             for (TableDefinition table : folder.tables()) {
-                if (notes.isDone(table.name())) {
+                if (progress.isDone(table.name())) {
                     report.accept(
                             table.name()
                                     + ": seeded by an earlier start; its files are not loaded");
@@ -66,39 +69,39 @@ public final class Seed {
                         && !table.replicas().isEmpty()) {
                     global.add(table);
                 } else {
-                    notes.finish(table.name());
+                    progress.finish(table.name());
                 }
             }
             new SeedReplicas(regions, report).create(global);
             for (TableDefinition table : global) {
-                notes.finish(table.name());
+                progress.finish(table.name());
             }
-            new SeedTriggers(calls, notes, hasFunction, queues, report).create(folder);
+            new SeedTriggers(calls, progress, hasFunction, queues, report).create(folder);
         } catch (UnreadableFileException e) {
             throw new SeedException(e.withoutFlags());
         }
     }
 
     /** Returns false if the table was there before the seed. */
-    private boolean load(TableDefinition table, List<Source> sources)
+    private boolean load(TableDefinition table, List<ItemSource> sources)
             throws IOException, InterruptedException, SeedException {
         String name = table.name();
-        boolean isThere = calls.describe(name).isPresent();
-        if (!isThere || notes.isBegun(name)) {
-            List<Source> files = new ArrayList<>();
-            for (Source source : sources) {
+        boolean exists = calls.describe(name).isPresent();
+        if (!exists || progress.isBegun(name)) {
+            List<ItemSource> files = new ArrayList<>();
+            for (ItemSource source : sources) {
                 if (Files.isDirectory(source.path())) {
                     for (Path file :
                             ItemFolder.dataFiles(
-                                    source.path(), name, new SeedRemarks(report, false))) {
-                        files.add(new Source(file, false));
+                                    source.path(), name, new SeedWarnings(report, false))) {
+                        files.add(new ItemSource(file, false));
                     }
                 } else {
                     files.add(source);
                 }
             }
-            notes.begin(name);
-            if (!isThere) {
+            progress.begin(name);
+            if (!exists) {
                 create(table);
             }
             report.accept(name + ": defined by " + table.origin());
@@ -128,8 +131,8 @@ public final class Seed {
         try {
             return timeToLive instanceof UpdateTimeToLiveRequest wanted
                     && calls.call(new DescribeTimeToLiveRequest(table))
-                            instanceof DescribeTimeToLiveRequest.Response told
-                    && told.attributeName().equals(Optional.of(wanted.attributeName()));
+                            instanceof DescribeTimeToLiveRequest.Response described
+                    && described.attributeName().equals(Optional.of(wanted.attributeName()));
         } catch (ApiException e) {
             return false; // The failure of the update is reported.
         }

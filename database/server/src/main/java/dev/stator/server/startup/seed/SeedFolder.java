@@ -45,7 +45,7 @@ final class SeedFolder {
     private final Consumer<String> report;
     private final Set<Path> included = new HashSet<>();
     private final Map<String, TableDefinition> tables = new TreeMap<>();
-    private final Map<String, List<Source>> sources = new HashMap<>();
+    private final Map<String, List<ItemSource>> sources = new HashMap<>();
     private final Map<String, TriggerDefinition> triggers = new TreeMap<>();
 
     /**
@@ -53,7 +53,7 @@ final class SeedFolder {
      *
      * @param isShared whether its rows for other tables are accounted for elsewhere
      */
-    record Source(Path path, boolean isShared) {}
+    record ItemSource(Path path, boolean isShared) {}
 
     /**
      * @param path a directory, or one file that defines tables
@@ -86,7 +86,7 @@ final class SeedFolder {
         return triggers.values();
     }
 
-    List<Source> sources(String table) {
+    List<ItemSource> sources(String table) {
         return sources.getOrDefault(table, List.of());
     }
 
@@ -160,7 +160,7 @@ final class SeedFolder {
                 reportOverridden(definition, before);
             }
             boolean isModel = table.files().contains(table.source());
-            add(table.name(), new Source(isModel ? table.source() : folderOf(table), isModel));
+            add(table.name(), new ItemSource(isModel ? table.source() : folderOf(table), isModel));
         }
         return others;
     }
@@ -198,20 +198,20 @@ final class SeedFolder {
     }
 
     private void assign(Path entry) throws IOException {
-        Optional<Owner> owner = owner(entry);
+        Optional<OwningTable> owner = owner(entry);
         if (isBackup(name(entry).substring(owner.map(it -> it.prefix.length()).orElse(0)))) {
             report.accept(entry + ": not used: it is named like a backup");
             return;
         }
         if (owner.isPresent()) {
-            add(owner.get().table, new Source(entry, false));
+            add(owner.get().table, new ItemSource(entry, false));
             return;
         }
         Set<String> named = tablesNamedIn(entry);
         List<String> unknown = new ArrayList<>();
         for (String table : named) {
             if (tables.containsKey(table)) {
-                add(table, new Source(entry, true));
+                add(table, new ItemSource(entry, true));
             } else {
                 unknown.add(table);
             }
@@ -248,17 +248,17 @@ final class SeedFolder {
         }
     }
 
-    private record Owner(String prefix, String table) {}
+    private record OwningTable(String prefix, String table) {}
 
     /**
      * An entry belongs to the table with the longest name or alias that its own name begins with.
      */
-    private Optional<Owner> owner(Path entry) {
+    private Optional<OwningTable> owner(Path entry) {
         String prefix = name(entry);
         while (!tables.containsKey(prefix)) {
             for (TableDefinition table : tables.values()) {
                 if (table.alias().equals(Optional.of(prefix))) {
-                    return Optional.of(new Owner(prefix, table.name()));
+                    return Optional.of(new OwningTable(prefix, table.name()));
                 }
             }
             if (!prefix.contains(".")) {
@@ -266,10 +266,10 @@ final class SeedFolder {
             }
             prefix = prefix.substring(0, prefix.lastIndexOf('.'));
         }
-        return Optional.of(new Owner(prefix, prefix));
+        return Optional.of(new OwningTable(prefix, prefix));
     }
 
-    private void add(String table, Source source) {
+    private void add(String table, ItemSource source) {
         sources.computeIfAbsent(table, _ -> new ArrayList<>()).add(source);
     }
 

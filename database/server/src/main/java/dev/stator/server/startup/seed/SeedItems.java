@@ -23,7 +23,7 @@ import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeySchema;
 import dev.stator.model.table.ScalarType;
 import dev.stator.router.operations.items.BatchWriteItemRequest;
-import dev.stator.server.startup.seed.SeedFolder.Source;
+import dev.stator.server.startup.seed.SeedFolder.ItemSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -50,10 +50,10 @@ final class SeedItems {
     private final String table;
     private final KeySchema key;
     private final Map<String, CellType> types = new HashMap<>();
-    private final SequencedMap<PlacementKey, Write> batch = new LinkedHashMap<>();
+    private final SequencedMap<PlacementKey, PendingWrite> batch = new LinkedHashMap<>();
     private int batchBytes;
 
-    private record Write(FilePosition place, WriteRequest request) {}
+    private record PendingWrite(FilePosition position, WriteRequest request) {}
 
     SeedItems(LocalCalls calls, TableDescription description, Consumer<String> report) {
         this.calls = calls;
@@ -85,17 +85,17 @@ final class SeedItems {
         key = new KeySchema(partitionKey, sortKey);
     }
 
-    void load(List<Source> files) throws IOException, InterruptedException, SeedException {
+    void load(List<ItemSource> files) throws IOException, InterruptedException, SeedException {
         CsvOptions options = new CsvOptions(null, List.of(), types, key.names(), false);
-        for (Source source : files) {
+        for (ItemSource source : files) {
             Path file = source.path();
-            SeedRemarks notes = new SeedRemarks(report, source.isShared());
+            SeedWarnings warnings = new SeedWarnings(report, source.isShared());
             ItemFile items =
                     new ItemFile(
                             file,
                             new ItemFile.Options(null, null, options, TypeOverrides.NONE, table));
             long rows = 0;
-            try (RecordReader reader = items.open(notes, bytes -> {})) {
+            try (RecordReader reader = items.open(warnings, bytes -> {})) {
                 for (ItemRecord next = reader.next(); next != null; next = reader.next()) {
                     add(next);
                     rows++;
@@ -121,7 +121,7 @@ final class SeedItems {
             }
             PlacementKey placement = key.placementKey(change.attributes());
             replaced.add(placement, record.position());
-            batch.put(placement, new Write(record.position(), request));
+            batch.put(placement, new PendingWrite(record.position(), request));
             batchBytes += record.sizeBytes();
         } catch (BadRecordException e) {
             throw new SeedException(e.position() + ": " + e.reason().withoutFlags());
@@ -131,13 +131,14 @@ final class SeedItems {
     }
 
     private void write() throws InterruptedException, SeedException {
-        List<WriteRequest> open = batch.values().stream().map(Write::request).toList();
+        List<WriteRequest> unprocessed =
+                batch.values().stream().map(PendingWrite::request).toList();
         try {
-            while (!open.isEmpty()) {
-                open = write(open);
+            while (!unprocessed.isEmpty()) {
+                unprocessed = write(unprocessed);
             }
         } catch (ApiException e) {
-            throw new SeedException(culprit() + ": " + e.error().message());
+            throw new SeedException(findRejectedItem() + ": " + e.error().message());
         }
         batch.clear();
         batchBytes = 0;
@@ -156,14 +157,14 @@ final class SeedItems {
     }
 
     /** Where the item stands for which a batch was refused: none of it was written. */
-    private FilePosition culprit() throws InterruptedException {
-        for (Write write : batch.values()) {
+    private FilePosition findRejectedItem() throws InterruptedException {
+        for (PendingWrite write : batch.values()) {
             try {
                 write(List.of(write.request));
             } catch (ApiException e) {
-                return write.place;
+                return write.position;
             }
         }
-        return batch.firstEntry().getValue().place();
+        return batch.firstEntry().getValue().position();
     }
 }

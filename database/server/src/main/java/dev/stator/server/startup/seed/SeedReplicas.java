@@ -27,21 +27,22 @@ record SeedReplicas(SequencedMap<String, LocalCalls> regions, Consumer<String> r
     /** The start fails if no replica becomes active for so long. */
     private static final long WAIT_MINUTES_MAX = 10;
 
-    private record Wanted(TableDefinition table, ReplicaDefinition replica) {}
+    private record PendingReplica(TableDefinition table, ReplicaDefinition replica) {}
 
     /** Returns when the replicas are active, and so have all items. */
     void create(List<TableDefinition> tables) throws InterruptedException, SeedException {
-        List<Wanted> open = new ArrayList<>();
-        tables.forEach(table -> table.replicas().forEach(it -> open.add(new Wanted(table, it))));
+        List<PendingReplica> remaining = new ArrayList<>();
+        tables.forEach(table ->
+                table.replicas().forEach(it -> remaining.add(new PendingReplica(table, it))));
         long progressNanos = System.nanoTime();
-        while (!open.isEmpty()) {
+        while (!remaining.isEmpty()) {
             String busyTable = "";
-            for (Wanted wanted : List.copyOf(open)) {
-                if (!wanted.table.name().equals(busyTable) && advance(wanted)) {
-                    open.remove(wanted);
+            for (PendingReplica pending : List.copyOf(remaining)) {
+                if (!pending.table.name().equals(busyTable) && advance(pending)) {
+                    remaining.remove(pending);
                     progressNanos = System.nanoTime();
                 } else {
-                    busyTable = wanted.table.name();
+                    busyTable = pending.table.name();
                 }
             }
             if (System.nanoTime() - progressNanos > TimeUnit.MINUTES.toNanos(WAIT_MINUTES_MAX)) {
@@ -54,9 +55,9 @@ record SeedReplicas(SequencedMap<String, LocalCalls> regions, Consumer<String> r
     }
 
     /** Takes the next step that needs no waiting, and returns whether it was the last. */
-    private boolean advance(Wanted wanted) throws InterruptedException {
-        String name = wanted.table.name();
-        String region = wanted.replica.region();
+    private boolean advance(PendingReplica pending) throws InterruptedException {
+        String name = pending.table.name();
+        String region = pending.replica.region();
         LocalCalls first = regions.firstEntry().getValue();
         LocalCalls other = Objects.requireNonNull(regions.get(region));
         String step = "the replica in ";
@@ -65,16 +66,16 @@ record SeedReplicas(SequencedMap<String, LocalCalls> regions, Consumer<String> r
             if (source.flatMap(SeedReplicas::globalOf)
                     .flatMap(it -> it.replicaIn(region))
                     .isEmpty()) {
-                first.call(wanted.replica.creation(name));
+                first.call(pending.replica.creation(name));
                 return false;
             }
             Optional<TableDescription> replica = other.describe(name);
-            if (!isSettled(source) || !isSettled(replica)) {
+            if (!isActive(source) || !isActive(replica)) {
                 return false;
             }
             step = "a setting of the replica in ";
             for (ApiRequest setting :
-                    wanted.replica.settings(replica.orElseThrow().tableArn().orElseThrow())) {
+                    pending.replica.settings(replica.orElseThrow().tableArn().orElseThrow())) {
                 other.call(setting);
             }
             report.accept(name + ": has a replica in " + region);
@@ -84,12 +85,12 @@ record SeedReplicas(SequencedMap<String, LocalCalls> regions, Consumer<String> r
             }
             report.accept(
                     "%s: %s%s is left out: %s"
-                            .formatted(wanted.table.origin(), step, region, e.error().message()));
+                            .formatted(pending.table.origin(), step, region, e.error().message()));
         }
         return true;
     }
 
-    private static boolean isSettled(Optional<TableDescription> table) {
+    private static boolean isActive(Optional<TableDescription> table) {
         return table.filter(it -> it.tableStatus() == TableStatus.ACTIVE)
                 .flatMap(SeedReplicas::globalOf)
                 .filter(GlobalTable::areAllActive)

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  */
 record SeedTriggers(
         LocalCalls calls,
-        SeedNotes notes,
+        SeedProgress progress,
         Predicate<String> hasFunction,
         List<String> queues,
         Consumer<String> report) {
@@ -33,12 +33,12 @@ record SeedTriggers(
     void create(SeedFolder folder) throws IOException, InterruptedException, SeedException {
         List<String> created = new ArrayList<>();
         for (TriggerDefinition trigger : folder.triggers()) {
-            if (notes.isDone(trigger.name())) {
-                tell(trigger, "seeded by an earlier start");
+            if (progress.isDone(trigger.name())) {
+                reportStatus(trigger, "seeded by an earlier start");
             } else if (hasFunction.test(trigger.function())) {
                 create(withQueue(trigger), folder).ifPresent(created::add);
             } else {
-                leaveOut(
+                reportSkipped(
                         trigger,
                         "the server has no function "
                                 + DisplayText.text(trigger.function())
@@ -89,20 +89,20 @@ record SeedTriggers(
                             .flatMap(TableDescription::latestStreamArn);
             if (stream.isEmpty()) {
                 requireStream(trigger.table(), folder);
-                leaveOut(trigger, "its table was deleted, or exists without the stream");
+                reportSkipped(trigger, "its table was deleted, or exists without the stream");
                 return Optional.empty();
             }
             var answer = (MappingRequest.Described) calls.call(trigger.request(stream.get()));
-            tell(trigger, "defined by " + trigger.origin());
-            notes.finish(trigger.name());
+            reportStatus(trigger, "defined by " + trigger.origin());
+            progress.finish(trigger.name());
             return Optional.of(answer.stored().mapping().uuid());
         } catch (ApiException e) {
             if (!(e.error() instanceof ApiError.DuplicateItem)) {
                 throw new SeedException(
                         trigger.origin() + ": cannot create the trigger: " + e.error().message());
             }
-            tell(trigger, "was there before the seed, and stays as it is");
-            notes.finish(trigger.name());
+            reportStatus(trigger, "was there before the seed, and stays as it is");
+            progress.finish(trigger.name());
             return Optional.empty();
         }
     }
@@ -121,11 +121,11 @@ record SeedTriggers(
         }
     }
 
-    private void tell(TriggerDefinition trigger, String news) {
-        report.accept("the trigger from " + trigger.name() + ": " + news);
+    private void reportStatus(TriggerDefinition trigger, String status) {
+        report.accept("the trigger from " + trigger.name() + ": " + status);
     }
 
-    private void leaveOut(TriggerDefinition trigger, String cause) {
+    private void reportSkipped(TriggerDefinition trigger, String cause) {
         report.accept(trigger.origin() + ": the trigger is left out: " + cause);
     }
 

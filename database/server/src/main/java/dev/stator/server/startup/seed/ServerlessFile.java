@@ -32,13 +32,13 @@ final class ServerlessFile {
 
     private final JsonNode root;
     private final ServerlessVariables variables;
-    private final Consumer<String> notes;
+    private final Consumer<String> warnings;
 
     ServerlessFile(Path file, JsonNode root, ServerlessIncludes includes, Consumer<String> report)
             throws IOException, SeedException {
         this.root = root;
         variables = new ServerlessVariables(file.toString(), root, includes);
-        notes = note -> report.accept(file + ": " + note);
+        warnings = note -> report.accept(file + ": " + note);
     }
 
     /** Returns whether a file has the name or the words of a service. */
@@ -53,7 +53,7 @@ final class ServerlessFile {
             for (String section :
                     List.of("Resources", "extensions", "Parameters", "Mappings", "Conditions")) {
                 for (JsonNode members : parts(part, section)) {
-                    merge(variables.deep(members), template.withObjectProperty(section));
+                    merge(variables.resolveDeep(members), template.withObjectProperty(section));
                 }
             }
         }
@@ -74,7 +74,7 @@ final class ServerlessFile {
         }
         for (String plugin : List.of("dynamodb", "serverless-dynamodb")) {
             if (root.path("custom").path(plugin).has("seed")) {
-                notes.accept(
+                warnings.accept(
                         "custom.%s.seed is left out: name each file of items after its table"
                                 .formatted(plugin));
             }
@@ -87,11 +87,11 @@ final class ServerlessFile {
         JsonNode value = variables.at(owner, member);
         List<JsonNode> parts = new ArrayList<>();
         for (JsonNode element : value.isArray() ? value : List.of(value)) {
-            JsonNode part = variables.shallow(element);
+            JsonNode part = variables.resolveShallow(element);
             if (isKnown(part, "a part of " + member) && part.isObject()) {
                 parts.add(part);
             } else if (part.isValueNode() && !part.isNull() && !part.isMissingNode()) {
-                notes.accept("a part of " + member + " is left out: it is no map");
+                warnings.accept("a part of " + member + " is left out: it is no map");
             }
         }
         return parts;
@@ -99,7 +99,7 @@ final class ServerlessFile {
 
     private boolean isKnown(JsonNode value, String name) {
         Optional<String> reason = Intrinsics.whyUnknown(value);
-        reason.ifPresent(why -> notes.accept(DisplayText.text(name) + " is left out: " + why));
+        reason.ifPresent(why -> warnings.accept(DisplayText.text(name) + " is left out: " + why));
         return reason.isEmpty();
     }
 
@@ -134,22 +134,22 @@ final class ServerlessFile {
     private JsonNode function(String key, JsonNode given) throws IOException, SeedException {
         ObjectNode resource = NODES.objectNode().put("Type", "AWS::Serverless::Function");
         ObjectNode properties = resource.putObject("Properties");
-        JsonNode function = variables.shallow(given);
+        JsonNode function = variables.resolveShallow(given);
         if (!isKnown(function, "the function " + key)) {
             return resource;
         }
         JsonNode name = function.path("name");
         JsonNode preset = NODES.stringNode("${self:service}-${sls:stage}-" + key);
-        properties.set("FunctionName", variables.deep(name.isMissingNode() ? preset : name));
+        properties.set("FunctionName", variables.resolveDeep(name.isMissingNode() ? preset : name));
         if (function.has("condition")) {
-            resource.set("Condition", variables.deep(function.path("condition")));
+            resource.set("Condition", variables.resolveDeep(function.path("condition")));
         }
         ObjectNode events = properties.putObject("Events");
         for (JsonNode event : parts(function, "events")) {
             if (event.hasNonNull("stream")) {
                 events.putObject("stream" + (events.size() + 1))
                         .put("Type", "DynamoDB")
-                        .set("Properties", mapping(variables.deep(event.path("stream"))));
+                        .set("Properties", mapping(variables.resolveDeep(event.path("stream"))));
             }
         }
         return resource;

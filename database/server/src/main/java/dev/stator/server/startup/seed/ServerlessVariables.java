@@ -58,20 +58,20 @@ final class ServerlessVariables {
     }
 
     /** Returns a copy of a value without variables at any depth. */
-    JsonNode deep(JsonNode node) throws IOException, SeedException {
+    JsonNode resolveDeep(JsonNode node) throws IOException, SeedException {
         enter();
-        JsonNode value = shallow(node);
+        JsonNode value = resolveShallow(node);
         if (value.isObject() && Intrinsics.whyUnknown(value).isEmpty()) {
             ObjectNode members = NODES.objectNode();
             for (Map.Entry<String, JsonNode> member : value.properties()) {
                 spend(member.getKey().length());
-                members.set(member.getKey(), deep(member.getValue()));
+                members.set(member.getKey(), resolveDeep(member.getValue()));
             }
             value = members;
         } else if (value.isArray()) {
             ArrayNode elements = NODES.arrayNode();
             for (JsonNode element : value) {
-                elements.add(deep(element));
+                elements.add(resolveDeep(element));
             }
             value = elements;
         }
@@ -80,20 +80,22 @@ final class ServerlessVariables {
     }
 
     /** Resolves a text. A list or map that it stands for may hold further variables. */
-    JsonNode shallow(JsonNode node) throws IOException, SeedException {
+    JsonNode resolveShallow(JsonNode node) throws IOException, SeedException {
         spend(VALUE_WORK);
         return node.isString() ? interpolate(node.asString()) : node;
     }
 
-    /** Returns the value at a path, resolved like {@link #shallow}; a missing node for none. */
+    /**
+     * Returns the value at a path, resolved like {@link #resolveShallow}; a missing node for none.
+     */
     JsonNode at(JsonNode start, String path) throws IOException, SeedException {
-        JsonNode value = shallow(start);
+        JsonNode value = resolveShallow(start);
         for (String name : path.isEmpty() ? new String[0] : path.split("\\.", -1)) {
             if (Intrinsics.whyUnknown(value).isPresent()) {
                 break;
             }
             boolean isIndex = value.isArray() && name.matches("\\d{1,9}");
-            value = shallow(isIndex ? value.path(Integer.parseInt(name)) : value.path(name));
+            value = resolveShallow(isIndex ? value.path(Integer.parseInt(name)) : value.path(name));
         }
         return value;
     }
@@ -256,7 +258,9 @@ final class ServerlessVariables {
             for (String path : List.of("stages." + level + ".params", "params." + level)) {
                 JsonNode all = at(root, path);
                 JsonNode value =
-                        Intrinsics.whyUnknown(all).isPresent() ? all : shallow(all.path(name));
+                        Intrinsics.whyUnknown(all).isPresent()
+                                ? all
+                                : resolveShallow(all.path(name));
                 if (!value.isMissingNode() && !value.isNull()) {
                     return value;
                 }

@@ -24,15 +24,16 @@ final class Template {
     private static final String REPLICAS = "Replicas";
     private static final Pattern TABLE_TYPE =
             Pattern.compile("AWS::DynamoDB::(Global)?Table|" + SIMPLE_TABLE);
-    private static final Pattern OF_TABLE =
+    private static final Pattern TABLE_MEMBERS =
             Pattern.compile(
                     "Table(Name|Class)|AttributeDefinitions|KeySchema|PrimaryKey|BillingMode|Tags|VectorIndexes"
                             + "|(Local|Global)SecondaryIndexes|(Provisioned|OnDemand|Warm)Throughput"
                             + "|(Stream|SSE|TimeToLive)Specification|DeletionProtectionEnabled");
-    private static final Pattern OF_GLOBAL_TABLE = Pattern.compile(OF_TABLE + "|" + REPLICAS);
-    private static final Pattern OF_INDEX =
+    private static final Pattern GLOBAL_TABLE_MEMBERS =
+            Pattern.compile(TABLE_MEMBERS + "|" + REPLICAS);
+    private static final Pattern INDEX_MEMBERS =
             Pattern.compile("IndexName|KeySchema|Projection|(Provisioned|OnDemand|Warm)Throughput");
-    private static final Pattern OF_STREAM = Pattern.compile("StreamViewType");
+    private static final Pattern STREAM_MEMBERS = Pattern.compile("StreamViewType");
     private static final Pattern NUMBER =
             Pattern.compile(
                     ".*(Units(PerSecond)?|InSeconds)|Dimensions"
@@ -89,33 +90,38 @@ final class Template {
 
     private Optional<TableDefinition> table(String id, JsonNode resource) throws SeedException {
         String origin = file + ": " + DisplayText.text(id);
-        Consumer<String> notes = note -> report.accept(origin + ": " + note);
-        if (!intrinsics.isWanted(resource, "table", notes)) {
+        Consumer<String> warnings = note -> report.accept(origin + ": " + note);
+        if (!intrinsics.isEnabled(resource, "table", warnings)) {
             return Optional.empty();
         }
         JsonNode properties = resource.path("Properties");
         boolean isGlobal = resource.path("Type").asString("").equals(GLOBAL_TABLE);
         ObjectNode table;
         try {
-            ObjectNode known = only(isGlobal ? OF_GLOBAL_TABLE : OF_TABLE, properties, "", notes);
-            table = (ObjectNode) intrinsics.resolve(known.without(REPLICAS), notes);
+            ObjectNode known =
+                    retainKnown(
+                            isGlobal ? GLOBAL_TABLE_MEMBERS : TABLE_MEMBERS,
+                            properties,
+                            "",
+                            warnings);
+            table = (ObjectNode) intrinsics.resolve(known.without(REPLICAS), warnings);
         } catch (UnresolvedException e) {
-            notes.accept("the table is left out: " + e.getMessage());
+            warnings.accept("the table is left out: " + e.getMessage());
             return Optional.empty();
         }
         if (!table.has("TableName")) {
-            notes.accept("the table is named after its logical id");
+            warnings.accept("the table is named after its logical id");
             table.put("TableName", id);
         }
         if (resource.path("Type").asString("").equals(SIMPLE_TABLE)) {
             expandSimpleTable(table);
         }
         restoreTypes(table);
-        convertIndexes(table, notes);
-        convertSpecifications(table, notes);
-        chooseBillingMode(table, notes);
+        convertIndexes(table, warnings);
+        convertSpecifications(table, warnings);
+        chooseBillingMode(table, warnings);
         List<ReplicaDefinition> others =
-                isGlobal ? replicas.read(properties.path(REPLICAS), table, notes) : List.of();
+                isGlobal ? replicas.read(properties.path(REPLICAS), table, warnings) : List.of();
         return Optional.of(
                 TableDefinition.ofRequest(origin, table, report)
                         .withAlias(id)
@@ -126,7 +132,8 @@ final class Template {
      * Returns the members of an object that have known names, and names the others. An object that
      * is unknown as a whole stays so.
      */
-    static ObjectNode only(Pattern known, JsonNode object, String prefix, Consumer<String> notes) {
+    static ObjectNode retainKnown(
+            Pattern known, JsonNode object, String prefix, Consumer<String> warnings) {
         ObjectNode kept = JsonNodeFactory.instance.objectNode();
         List<String> others = new ArrayList<>();
         for (Map.Entry<String, JsonNode> member : object.properties()) {
@@ -138,7 +145,8 @@ final class Template {
             }
         }
         if (!others.isEmpty()) {
-            notes.accept("left out, since a seed has no use for it: " + DisplayText.names(others));
+            warnings.accept(
+                    "left out, since a seed has no use for it: " + DisplayText.names(others));
         }
         return kept;
     }
@@ -182,12 +190,12 @@ final class Template {
     }
 
     /** A list whose indexes all depend on conditions can be empty, which the API refuses. */
-    private static void convertIndexes(ObjectNode table, Consumer<String> notes) {
+    private static void convertIndexes(ObjectNode table, Consumer<String> warnings) {
         for (String kind : List.of(GLOBAL_INDEXES, "LocalSecondaryIndexes")) {
             if (table.path(kind) instanceof ArrayNode indexes) {
                 for (int i = 0; i < indexes.size(); i++) {
                     String prefix = indexes.path(i).path("IndexName").asString("") + ".";
-                    indexes.set(i, only(OF_INDEX, indexes.path(i), prefix, notes));
+                    indexes.set(i, retainKnown(INDEX_MEMBERS, indexes.path(i), prefix, warnings));
                 }
                 if (indexes.isEmpty()) {
                     table.remove(kind);
@@ -196,11 +204,11 @@ final class Template {
         }
     }
 
-    private static void convertSpecifications(ObjectNode table, Consumer<String> notes) {
+    private static void convertSpecifications(ObjectNode table, Consumer<String> warnings) {
         if (table.path("StreamSpecification") instanceof ObjectNode stream) {
             table.set(
                     "StreamSpecification",
-                    only(OF_STREAM, stream, "StreamSpecification.", notes)
+                    retainKnown(STREAM_MEMBERS, stream, "StreamSpecification.", warnings)
                             .put("StreamEnabled", true));
         }
         if (table.path("SSESpecification") instanceof ObjectNode encryption) {
@@ -213,7 +221,7 @@ final class Template {
     }
 
     /** A global table has no fixed throughput, and that of another table may be unresolved. */
-    private static void chooseBillingMode(ObjectNode table, Consumer<String> notes) {
+    private static void chooseBillingMode(ObjectNode table, Consumer<String> warnings) {
         boolean hasThroughput = table.has(THROUGHPUT);
         for (JsonNode index : table.path(GLOBAL_INDEXES)) {
             hasThroughput &= index.has(THROUGHPUT);
@@ -221,7 +229,7 @@ final class Template {
         if (table.path("BillingMode").asString("").equals(ON_DEMAND)) {
             TableDefinition.makeOnDemand(table);
         } else if (!hasThroughput) {
-            notes.accept("the table is on demand, since it or an index has no " + THROUGHPUT);
+            warnings.accept("the table is on demand, since it or an index has no " + THROUGHPUT);
             TableDefinition.makeOnDemand(table);
         }
     }

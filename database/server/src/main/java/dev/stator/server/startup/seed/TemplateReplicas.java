@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Reads the Replicas of a template's global tables. */
 final class TemplateReplicas {
     private static final String REGION = "Region";
-    private static final Pattern OF_REPLICA =
+    private static final Pattern REPLICA_MEMBERS =
             Pattern.compile(String.join("|", REGION, "Tags", TABLE_CLASS, PROTECTION));
 
     private final List<String> regions;
@@ -37,35 +37,36 @@ final class TemplateReplicas {
      *
      * @param table a CreateTable request, which gets the settings of the first region's replica
      */
-    List<ReplicaDefinition> read(JsonNode replicas, ObjectNode table, Consumer<String> notes)
+    List<ReplicaDefinition> read(JsonNode replicas, ObjectNode table, Consumer<String> warnings)
             throws SeedException {
         if (replicas.isMissingNode()) {
             return List.of();
         }
         if (regions.size() == 1) {
-            notes.accept("Replicas is left out: it needs --regions with several regions");
+            warnings.accept("Replicas is left out: it needs --regions with several regions");
             return List.of();
         }
         Map<String, ObjectNode> found = new LinkedHashMap<>();
-        for (JsonNode replica : resolve(replicas, notes)) {
+        for (JsonNode replica : resolve(replicas, warnings)) {
             String region = replica.path(REGION).asString("");
             if (!regions.contains(region)) {
-                notes.accept(
+                warnings.accept(
                         region.isEmpty()
                                 ? "a replica is left out: it has no Region"
                                 : "a replica is left out: --regions lacks "
                                         + DisplayText.text(region));
             } else if (found.containsKey(region)) {
-                notes.accept("a second replica in " + region + " is left out");
+                warnings.accept("a second replica in " + region + " is left out");
             } else {
-                ObjectNode members = Template.only(OF_REPLICA, replica, region + ".", notes);
+                ObjectNode members =
+                        Template.retainKnown(REPLICA_MEMBERS, replica, region + ".", warnings);
                 Template.restoreTypes(members);
                 found.put(region, members.without(REGION));
             }
         }
         ObjectNode own = found.remove(regions.getFirst());
         if (own == null) {
-            notes.accept("the table is also in " + regions.getFirst() + ", which gets the seed");
+            warnings.accept("the table is also in " + regions.getFirst() + ", which gets the seed");
         } else {
             table.setAll(own);
         }
@@ -80,18 +81,19 @@ final class TemplateReplicas {
     }
 
     /** Resolves each replica apart, unless a function gives the whole list. */
-    private List<JsonNode> resolve(JsonNode replicas, Consumer<String> notes) throws SeedException {
+    private List<JsonNode> resolve(JsonNode replicas, Consumer<String> warnings)
+            throws SeedException {
         List<JsonNode> resolved = new ArrayList<>();
         for (JsonNode part : replicas.isArray() ? replicas : List.of(replicas)) {
             try {
-                JsonNode value = intrinsics.resolve(part, notes);
+                JsonNode value = intrinsics.resolve(part, warnings);
                 if (value.isArray()) {
                     value.forEach(resolved::add);
                 } else if (!value.isNull()) {
                     resolved.add(value);
                 }
             } catch (UnresolvedException e) {
-                notes.accept("a replica is left out: " + e.getMessage());
+                warnings.accept("a replica is left out: " + e.getMessage());
             }
         }
         return resolved;

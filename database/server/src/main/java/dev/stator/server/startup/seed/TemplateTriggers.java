@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  * events of SAM's functions. It refuses no template, since a server may have no use for triggers.
  */
 final class TemplateTriggers {
-    private static final Pattern OF_TRIGGER =
+    private static final Pattern TRIGGER_MEMBERS =
             Pattern.compile(
                     "EventSourceArn|Stream|FunctionName|Enabled|StartingPosition(Timestamp)?|BatchSize"
                             + "|Maximum(BatchingWindowInSeconds|RecordAgeInSeconds|RetryAttempts)"
@@ -77,21 +77,21 @@ final class TemplateTriggers {
      */
     private void add(String id, JsonNode resource, JsonNode properties, Optional<String> owner) {
         String origin = file + ": " + DisplayText.text(id);
-        Consumer<String> notes = note -> report.accept(origin + ": " + note);
+        Consumer<String> warnings = note -> report.accept(origin + ": " + note);
         try {
-            if (!intrinsics.isWanted(resource, "trigger", notes)) {
+            if (!intrinsics.isEnabled(resource, "trigger", warnings)) {
                 return;
             }
             Optional<String> table = table(properties.path(owner.isPresent() ? "Stream" : SOURCE));
             if (table.isEmpty()) {
-                notes.accept("the trigger is left out: its source is no table of the seed");
+                warnings.accept("the trigger is left out: its source is no table of the seed");
                 return;
             }
             String function =
                     owner.isPresent()
                             ? nameOf(owner.get(), FUNCTION)
                             : function(properties.path(FUNCTION));
-            ObjectNode members = Template.only(OF_TRIGGER, properties, "", notes);
+            ObjectNode members = Template.retainKnown(TRIGGER_MEMBERS, properties, "", warnings);
             members.remove(List.of(SOURCE, "Stream", FUNCTION));
             JsonNode destination = members.at("/DestinationConfig/OnFailure/Destination");
             Optional<String> queue = queue(destination);
@@ -99,16 +99,16 @@ final class TemplateTriggers {
                     && !textOrEmpty(destination).matches("arn:[^:]*:s3:.*")) {
                 members.remove("DestinationConfig");
                 if (queue.isEmpty()) {
-                    notes.accept(
+                    warnings.accept(
                             "DestinationConfig is left out: it is not the ARN of a bucket or a queue");
                 }
             }
-            if (intrinsics.resolve(members, notes) instanceof ObjectNode resolved) {
+            if (intrinsics.resolve(members, warnings) instanceof ObjectNode resolved) {
                 Template.restoreTypes(resolved);
                 found.add(new TriggerDefinition(origin, table.get(), function, resolved, queue));
             }
         } catch (UnresolvedException | SeedException e) {
-            notes.accept("the trigger is left out: " + e.getMessage());
+            warnings.accept("the trigger is left out: " + e.getMessage());
         }
     }
 

@@ -46,7 +46,7 @@ class MemoryBudgetTest {
         MemoryBudget all =
                 MemoryBudget.of("1g", heap, MACHINE, 3 * regions)
                         .withFunctions(true)
-                        .withPeers(true);
+                        .withRemoteRegions(true);
 
         assertThat(all.shortfall()).isEmpty();
         assertThat(
@@ -58,7 +58,7 @@ class MemoryBudgetTest {
 
     private static long sharesOfACluster(MemoryBudget budget) {
         return budget.triggerBytes()
-                + budget.archivistBytes()
+                + budget.archiverBytes()
                 + budget.restoreBytes()
                 + budget.archiveBytes()
                 + 3 * (budget.itemCacheBytes() + budget.unflushedBytes() + budget.unwrittenBytes());

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.protocol.alarms.Alarm;
 import dev.stator.protocol.availability.Subject;
-import dev.stator.server.monitoring.availability.Watch;
+import dev.stator.server.monitoring.availability.ProcessMonitor;
 import dev.stator.server.security.signature.SigV4Verifier;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CountedRequestsTest {
     private static final String LONG = "x".repeat(100_000);
 
-    private final Watch watch = new Watch("alpha");
+    private final ProcessMonitor watch = new ProcessMonitor("alpha");
     private final Queue<ApiCall> held = new ConcurrentLinkedQueue<>();
     private HttpServer server;
 
@@ -35,7 +35,7 @@ class CountedRequestsTest {
         var limits = new HttpServerConfig.Limits(100, 2 << 20, 4_096, 2_048, 4, 64 << 10);
         var config = new HttpServerConfig("127.0.0.1", 0, 1, "us-west-2", limits, Servers.TIMEOUTS);
         server = HttpServer.start(config, SigV4Verifier.permissive(), held::add);
-        server.countInto(watch.measures());
+        server.countInto(watch.measurements());
     }
 
     @AfterEach
@@ -63,8 +63,8 @@ class CountedRequestsTest {
                 .extracting(Alarm::subject)
                 .containsExactly("account 123456789012, writes");
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> watch.measures().total(Subject.Kind.TABLE).failed() == 5);
-        assertThat(watch.measures().total(Subject.Kind.SERVICE).failed()).isEqualTo(5);
+                .until(() -> watch.measurements().total(Subject.Kind.TABLE).failed() == 5);
+        assertThat(watch.measurements().total(Subject.Kind.SERVICE).failed()).isEqualTo(5);
     }
 
     @ParameterizedTest
@@ -102,7 +102,7 @@ class CountedRequestsTest {
             client.reset();
         }
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> watch.measures().total(Subject.Kind.SERVICE).failed() == 1);
+                .until(() -> watch.measurements().total(Subject.Kind.SERVICE).failed() == 1);
     }
 
     @ParameterizedTest

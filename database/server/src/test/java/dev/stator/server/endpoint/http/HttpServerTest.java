@@ -61,7 +61,7 @@ class HttpServerTest {
     private static HttpServer strict(ApiHandler handler) throws IOException {
         SigV4Verifier verifier =
                 SigV4Verifier.strict(
-                        new SigV4Verifier.Keys(
+                        new SigV4Verifier.StrictConfig(
                                 CredentialStore.of(
                                         Map.of(
                                                 "AKID",

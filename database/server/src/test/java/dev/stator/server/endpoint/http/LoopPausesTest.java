@@ -19,7 +19,7 @@ class LoopPausesTest {
     }
 
     private boolean holds(long readAtNanos) {
-        return pauses.mayHaveHeld(readAtNanos, OptionalLong.empty(), now);
+        return pauses.mayHaveDelayed(readAtNanos, OptionalLong.empty(), now);
     }
 
     @Test
@@ -46,8 +46,8 @@ class LoopPausesTest {
     void aRequestThatFollowsAnAnswerAfterThePauseIsNew() {
         now += LoopPauses.PAUSE_NANOS;
         run(20, () -> {});
-        assertThat(pauses.mayHaveHeld(now, OptionalLong.of(now - MILLI), now)).isFalse();
-        assertThat(pauses.mayHaveHeld(now, OptionalLong.of(0), now)).isTrue();
+        assertThat(pauses.mayHaveDelayed(now, OptionalLong.of(now - MILLI), now)).isFalse();
+        assertThat(pauses.mayHaveDelayed(now, OptionalLong.of(0), now)).isTrue();
     }
 
     @Test

@@ -104,7 +104,7 @@ class TlsTest {
 
     @Test
     void requestsAreAnsweredAndTheEndIsSaid() throws Exception {
-        identity.read();
+        identity.reload();
         try (SSLSocket socket = connect(first)) {
             send(socket, "");
             send(socket, "Connection: close\r\n");
@@ -118,7 +118,7 @@ class TlsTest {
         try (SSLSocket before = connect(first)) {
             before.startHandshake();
             use(second.certificate(), second.key());
-            identity.read();
+            identity.reload();
             try (SSLSocket after = connect(second)) {
                 after.startHandshake();
                 X509Certificate offered =
@@ -129,7 +129,7 @@ class TlsTest {
             assertThat(readToEnd(before)).contains("200 OK");
         } finally {
             use(first.certificate(), first.key());
-            identity.read();
+            identity.reload();
         }
     }
 
@@ -150,7 +150,7 @@ class TlsTest {
                 Files.readString(first.key()).replace("PRIVATE KEY", "EC PRIVATE KEY"));
         try {
             use(directory.resolve(certificate), directory.resolve(key));
-            assertThatThrownBy(identity::read)
+            assertThatThrownBy(identity::reload)
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining(why);
             try (SSLSocket socket = connect(first)) {

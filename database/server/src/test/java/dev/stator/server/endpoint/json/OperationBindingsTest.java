@@ -41,8 +41,8 @@ import dev.stator.replication.NodeId;
 import dev.stator.router.routing.Authorizer;
 import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
+import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
-import dev.stator.router.routing.RouterPlace;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
@@ -141,7 +141,7 @@ class OperationBindingsTest {
                 .extracting(Row::operation)
                 .containsAll(
                         Arrays.stream(Operation.values())
-                                .filter(it -> !it.isOfPeers() && !it.isOfSts())
+                                .filter(it -> !it.isForReplicators() && !it.isOfSts())
                                 .toList());
         assertThat(rows()).allMatch(row -> !row.bindings().isEmpty());
     }
@@ -316,8 +316,8 @@ class OperationBindingsTest {
                     PolicyReader.parse("policy", Policy.Kind.IDENTITY, json.replace('\'', '"'));
             Principal ada = new Principal(ACCOUNT, "ada", Map.of(), List.of(policy), null, false);
             ClusterNode node = new ClusterNode(new NodeId(0, 1), "a", "a", "", false);
-            RouterPlace place =
-                    new RouterPlace(
+            RouterEnvironment place =
+                    new RouterEnvironment(
                             new Address(node.node(), Address.Role.ROUTER, 0),
                             List.of(node),
                             REGION);

@@ -3,7 +3,7 @@ package dev.stator.server.endpoint.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.api.catalogue.Operation;
-import dev.stator.api.shapes.Choice;
+import dev.stator.api.shapes.EnumChoice;
 import dev.stator.api.shapes.RangeRead;
 import dev.stator.model.error.ApiError;
 import dev.stator.router.operations.ApiRequest;
@@ -79,7 +79,9 @@ class RangeReadChecksTest {
                 request instanceof QueryRequest query
                         ? query.read()
                         : ((ScanRequest) request).read();
-        assertThat(read.filter().conditionalOperator()).get().isInstanceOf(Choice.Unknown.class);
-        assertThat(read.select()).get().isInstanceOf(Choice.Unknown.class);
+        assertThat(read.filter().conditionalOperator())
+                .get()
+                .isInstanceOf(EnumChoice.Unknown.class);
+        assertThat(read.select()).get().isInstanceOf(EnumChoice.Unknown.class);
     }
 }

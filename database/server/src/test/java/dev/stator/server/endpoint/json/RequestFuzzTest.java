@@ -20,7 +20,9 @@ import org.junit.jupiter.api.Test;
 class RequestFuzzTest {
     private static final int ROUNDS = 40_000;
     private static final List<Operation> OPERATIONS =
-            Stream.of(Operation.values()).filter(it -> !it.isOfPeers() && !it.isOfSts()).toList();
+            Stream.of(Operation.values())
+                    .filter(it -> !it.isForReplicators() && !it.isOfSts())
+                    .toList();
 
     private static final List<String> SEEDS =
             List.of(

@@ -6,7 +6,7 @@ import dev.stator.api.catalogue.Operation;
 import dev.stator.api.shapes.AttributeAction;
 import dev.stator.api.shapes.AttributeDefinition;
 import dev.stator.api.shapes.AttributeValueUpdate;
-import dev.stator.api.shapes.Choice;
+import dev.stator.api.shapes.EnumChoice;
 import dev.stator.api.shapes.ExpectedAttributeValue;
 import dev.stator.api.shapes.ExpressionAttributes;
 import dev.stator.api.shapes.GlobalSecondaryIndex;
@@ -149,7 +149,7 @@ class RequestsTest {
                         new WriteCondition(
                                 Optional.empty(),
                                 Optional.of(map("e", expected)),
-                                Optional.of(Choice.of(ConditionalOperator.OR)),
+                                Optional.of(EnumChoice.of(ConditionalOperator.OR)),
                                 ReturnValuesOnConditionCheckFailure.NONE),
                         ExpressionAttributes.NONE,
                         WriteReturns.NONE));
@@ -211,14 +211,14 @@ class RequestsTest {
                         new ReadFilter(
                                 Optional.of("f"),
                                 Optional.of(map("q", condition())),
-                                Optional.of(Choice.of(ConditionalOperator.AND))))
+                                Optional.of(EnumChoice.of(ConditionalOperator.AND))))
                 .expressionAttributes(namesAndValues())
                 .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL)
                 .build();
     }
 
     private static LegacyCondition condition() {
-        return new LegacyCondition(Choice.of(ComparisonOperator.EQ), Optional.of(List.of(X)));
+        return new LegacyCondition(EnumChoice.of(ComparisonOperator.EQ), Optional.of(List.of(X)));
     }
 
     @Test
@@ -271,7 +271,7 @@ class RequestsTest {
         String json = "{'RequestItems':{'abc':{'Keys':[%s,%s]}}}".formatted(one, other);
         BatchGetItemRequest request =
                 (BatchGetItemRequest) JsonCalls.read(Operation.BATCH_GET_ITEM, json);
-        return request.requestItems().sequencedValues().getFirst().repeatsKeys();
+        return request.requestItems().sequencedValues().getFirst().hasDuplicateKeys();
     }
 
     @Test
@@ -461,7 +461,9 @@ class RequestsTest {
                     .isEqualTo(
                             Optional.of(operation)
                                     .filter(it ->
-                                            !it.isOfLambda() && !it.isOfPeers() && !it.isOfSts()));
+                                            !it.isOfLambda()
+                                                    && !it.isForReplicators()
+                                                    && !it.isOfSts()));
         }
         assertThat(Operation.forTarget("DynamoDB_20120810.Other")).isEmpty();
         assertThat(Operation.forTarget("PutItem")).isEmpty();

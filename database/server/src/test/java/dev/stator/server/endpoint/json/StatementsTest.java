@@ -176,11 +176,11 @@ class StatementsTest {
                         write(
                                 new BatchExecuteStatementResponse(
                                         List.of(
-                                                new BatchExecuteStatementResponse.Of(
+                                                new BatchExecuteStatementResponse.StatementResponse(
                                                         Optional.of(error),
                                                         Optional.of("t"),
                                                         Optional.empty()),
-                                                new BatchExecuteStatementResponse.Of(
+                                                new BatchExecuteStatementResponse.StatementResponse(
                                                         Optional.empty(),
                                                         Optional.of("t"),
                                                         Optional.of(ITEM))),

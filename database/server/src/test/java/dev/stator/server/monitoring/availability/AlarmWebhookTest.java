@@ -59,10 +59,10 @@ class AlarmWebhookTest {
 
     @Test
     void anAlarmIsPostedAtOnceThenRepeatedAndItsEndIsPostedOnce() {
-        webhook.look(0);
+        webhook.check(0);
         alarms = List.of(diskLow(0));
-        webhook.look(2_000);
-        webhook.look(31_000);
+        webhook.check(2_000);
+        webhook.check(31_000);
         assertThat(head).isEqualTo("application/json Basic bWU6c2VjcmV0");
         assertThat(posts)
                 .containsExactly(
@@ -70,12 +70,12 @@ class AlarmWebhookTest {
                         "[{'labels':{'alertname':'DiskLow','severity':'warning','node':'alpha','subject':'beta'},"
                                 + "'annotations':{'summary':'low','page':'docs/reference/alarms.md#disklow'},"
                                 + "'startsAt':'1970-01-01T00:00:01Z','endsAt':'1970-01-01T00:04:02Z'}]");
-        webhook.look(32_000);
+        webhook.check(32_000);
         assertThat(posts.getLast()).contains("'endsAt':'1970-01-01T00:04:32Z'");
         alarms = List.of(diskLow(33_000));
-        webhook.look(34_000);
+        webhook.check(34_000);
         assertThat(posts.getLast()).contains("'endsAt':'1970-01-01T00:00:33Z'");
-        webhook.look(64_000);
+        webhook.check(64_000);
         assertThat(posts).hasSize(5).last().isEqualTo("[]");
     }
 
@@ -83,14 +83,14 @@ class AlarmWebhookTest {
     void aRefusalIsAnAlarmWithoutTheSecretAndIsRetried() {
         alarms = List.of(diskLow(0));
         status = 500;
-        webhook.look(2_000);
-        webhook.look(3_000);
+        webhook.check(2_000);
+        webhook.check(3_000);
         assertThat(posts).hasSize(1);
         assertThat(webhook.conditions().toString())
                 .contains("WEBHOOK_FAILS", "status 500")
                 .doesNotContain("secret");
         status = 200;
-        webhook.look(7_000);
+        webhook.check(7_000);
         assertThat(posts).hasSize(2).allMatch(post -> post.contains("DiskLow"));
         assertThat(webhook.conditions()).isEmpty();
     }

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AlarmsTest {
-    private final Measures measures = new Measures();
+    private final Measurements measures = new Measurements();
     private final Alarms alarms = new Alarms(measures);
     private final List<Condition> conditions = new ArrayList<>();
     private long millis = 1_800_000_000_000L;
@@ -27,7 +27,7 @@ class AlarmsTest {
         for (int i = 0; i < seconds; i++) {
             measures.report(Subject.SERVICE, Access.WRITE, 100, failedEach, 1);
             millis += 1_000;
-            alarms.look(millis, millis);
+            alarms.check(millis, millis);
         }
     }
 
@@ -36,7 +36,7 @@ class AlarmsTest {
         pass(10, 0);
         pass(2, 30);
         conditions.add(new Condition(AlarmKind.NODE_UNREACHABLE, "gamma", ""));
-        alarms.noteFailover();
+        alarms.onFailover();
         pass(3, 30);
         pass(40, 0);
         assertThat(alarms.all()).extracting(Alarm::name).containsExactly("NodeUnheard");
@@ -47,9 +47,9 @@ class AlarmsTest {
 
     private void failOver() {
         pass(2, 30);
-        alarms.noteFailover();
+        alarms.onFailover();
         pass(1, 30);
-        alarms.noteFailover();
+        alarms.onFailover();
         pass(12, 0);
     }
 

@@ -72,7 +72,7 @@ class ClientConnectionTest {
     }
 
     private String post() throws IOException {
-        ClientConnection.Answer answer = connection.post(Map.of("X-Own", "1"), new byte[0]);
+        ClientConnection.BufferedAnswer answer = connection.post(Map.of("X-Own", "1"), new byte[0]);
         return answer.status() + " " + new String(answer.body(), UTF_8);
     }
 

@@ -69,12 +69,12 @@ class AnnouncedLevelsTest {
                 two);
         RpcTransport transport =
                 new RpcTransport(
-                        new RpcTransport.Place(
+                        new RpcTransport.LocalIdentity(
                                 CLUSTER, ONE, new IncarnationHistory(1, List.of(1L)), one, 1),
                         Map.of(TWO, List.of(server.address())),
                         new RpcTransport.Io(group, Optional.empty(), new WallClocks(), 64 << 20),
                         received::add,
-                        new RpcTransport.Losses() {
+                        new RpcTransport.LossListener() {
                             @Override
                             public void undelivered(Envelope envelope) {}
 
@@ -87,7 +87,7 @@ class AnnouncedLevelsTest {
                             public void disconnected(NodeId node) {}
 
                             @Override
-                            public void forgetful(String reason) {}
+                            public void onStaleCopy(String reason) {}
                         });
         parts.push(transport);
         return transport;
@@ -140,7 +140,7 @@ class AnnouncedLevelsTest {
         awaitReceived(transport);
         assertThat(raised).isEmpty();
         one.raise(2);
-        transport.tellLevels();
+        transport.announceLevels();
         await().until(() -> raised.contains(2));
     }
 

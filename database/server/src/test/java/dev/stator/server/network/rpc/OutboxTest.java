@@ -46,12 +46,12 @@ class OutboxTest {
                 int kind = batch.readUnsignedByte();
                 int name = batch.getByte(batch.readerIndex());
                 batch.skipBytes(length);
-                if (kind == Frames.PART && longOne == 0) {
+                if (kind == RpcFrames.PART && longOne == 0) {
                     longOne = name;
-                } else if (kind == Frames.LAST_PART) {
+                } else if (kind == RpcFrames.LAST_PART) {
                     names.add(longOne == 0 ? name : longOne);
                     longOne = 0;
-                } else if (kind == Frames.WHOLE) {
+                } else if (kind == RpcFrames.WHOLE) {
                     names.add(name);
                 }
             }
@@ -74,7 +74,7 @@ class OutboxTest {
         assertThat(outbox.queuedBytes()).isZero();
 
         add(message(6, SHORT), GROUP);
-        add(message(7, LONG), new SendOrder.Any());
+        add(message(7, LONG), new SendOrder.Unordered());
         add(message(8, SHORT), GROUP);
         assertThat(arrivals()).as("nothing of the group is long any more").containsExactly(6, 8, 7);
     }
@@ -109,7 +109,7 @@ class OutboxTest {
         add(message(1, half), GROUP);
         add(message(2, half), GROUP);
         add(message(3, SHORT), GROUP);
-        add(message(4, Frames.CONTENT_BYTES_MAX), GROUP);
+        add(message(4, RpcFrames.CONTENT_BYTES_MAX), GROUP);
         Objects.requireNonNull(outbox.nextBatch(UnpooledByteBufAllocator.DEFAULT)).release();
         add(message(5, SHORT), GROUP);
         add(message(6, SHORT), GROUP);

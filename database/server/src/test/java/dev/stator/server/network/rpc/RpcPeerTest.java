@@ -43,7 +43,7 @@ class RpcPeerTest {
     private RpcPeer peerAt(InetSocketAddress address) {
         return new RpcPeer(
                 List.of(address),
-                new RpcPeer.Opening(new NodeId(1, 1), new byte[0], new AnnouncedLevels()),
+                new RpcPeer.Preamble(new NodeId(1, 1), new byte[0], new AnnouncedLevels()),
                 new RpcTransport.Io(
                         group,
                         new Liveness(1_000, 60_000),
@@ -51,14 +51,14 @@ class RpcPeerTest {
                         new WallClocks(),
                         64 << 20),
                 new Outbox(new SendBudget(64 << 20)),
-                new RpcPeer.Losses() {
+                new RpcPeer.ConnectionListener() {
                     @Override
                     public void disconnected() {
                         reported.countDown();
                     }
 
                     @Override
-                    public void forgetful(String reason) {}
+                    public void onStaleCopy(String reason) {}
                 });
     }
 
@@ -66,7 +66,7 @@ class RpcPeerTest {
     @Test
     void aMessageThatWasTakenAfterTheConnectionWasLostIsReportedAsLost() throws Exception {
         RpcPeer peer = peerAt(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        assertThat(peer.take(new byte[] {1}, 1, new SendOrder.Any())).isTrue();
+        assertThat(peer.enqueue(new byte[] {1}, 1, new SendOrder.Unordered())).isTrue();
         peer.wakeUp();
         assertThat(reported.await(30, TimeUnit.SECONDS)).isTrue();
         assertThat(peer.dropped()).isOne();
@@ -82,22 +82,22 @@ class RpcPeerTest {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 ExecutorService threads = Executors.newFixedThreadPool(SENDERS)) {
             RpcPeer peer = peerAt((InetSocketAddress) listener.getLocalSocketAddress());
-            peer.add(new byte[1], 1, new SendOrder.Any());
+            peer.add(new byte[1], 1, new SendOrder.Unordered());
             try (Socket socket = listener.accept()) {
                 socket.setSoTimeout(30_000);
                 DataInputStream in =
                         new DataInputStream(new BufferedInputStream(socket.getInputStream()));
                 nextKind(in);
-                signal(socket, Frames.ACCEPTED);
-                assertThat(nextKind(in)).isEqualTo(Frames.ALIVE);
+                signal(socket, RpcFrames.ACCEPTED);
+                assertThat(nextKind(in)).isEqualTo(RpcFrames.KEEP_ALIVE);
                 List<Future<Integer>> senders = new ArrayList<>();
                 for (int i = 0; i < SENDERS; i++) {
                     senders.add(threads.submit(() -> sendUntilRefused(peer)));
                 }
-                signal(socket, Frames.STOPPING);
+                signal(socket, RpcFrames.STOPPING);
                 int missing = 0;
-                for (int kind = nextKind(in); kind != Frames.LAST; kind = nextKind(in)) {
-                    missing -= kind == Frames.WHOLE ? 1 : 0;
+                for (int kind = nextKind(in); kind != RpcFrames.LAST; kind = nextKind(in)) {
+                    missing -= kind == RpcFrames.WHOLE ? 1 : 0;
                 }
                 for (Future<Integer> sender : senders) {
                     missing += sender.get();
@@ -115,7 +115,7 @@ class RpcPeerTest {
             RpcPeer peer = peerAt((InetSocketAddress) listener.getLocalSocketAddress());
             peer.redial();
             try (Socket socket = listener.accept()) {
-                signal(socket, Frames.ACCEPTED);
+                signal(socket, RpcFrames.ACCEPTED);
                 socket.shutdownOutput();
                 assertThat(reported.await(30, TimeUnit.SECONDS)).isTrue();
             }
@@ -124,14 +124,14 @@ class RpcPeerTest {
 
             try (Socket socket = listener.accept()) {
                 assertThat(nextKind(new DataInputStream(socket.getInputStream())))
-                        .isEqualTo(Frames.WHOLE);
+                        .isEqualTo(RpcFrames.WHOLE);
             }
         }
     }
 
     private static int sendUntilRefused(RpcPeer peer) {
         int taken = 0;
-        while (taken < 50_000 && peer.add(new byte[1], 1, new SendOrder.Any())) {
+        while (taken < 50_000 && peer.add(new byte[1], 1, new SendOrder.Unordered())) {
             taken++;
         }
         return taken;
@@ -147,21 +147,21 @@ class RpcPeerTest {
 
     private static void signal(Socket socket, int kind) throws IOException {
         ByteBuf frame = Unpooled.buffer();
-        Frames.append(frame, kind, new byte[0]);
+        RpcFrames.append(frame, kind, new byte[0]);
         socket.getOutputStream().write(ByteBufUtil.getBytes(frame));
     }
 
     @Test
     void pausesBetweenAttemptsGrowUpToABoundAndBeginAnewAfterASuccess() {
-        ConnectPause connectPause = new ConnectPause();
+        ConnectBackoff connectPause = new ConnectBackoff();
         long before = connectPause.nextMillis();
-        assertThat(before).isEqualTo(ConnectPause.MILLIS_MIN);
+        assertThat(before).isEqualTo(ConnectBackoff.MILLIS_MIN);
         for (int attempt = 0; attempt < 100; attempt++) {
             long pause = connectPause.nextMillis();
-            assertThat(pause).isEqualTo(Math.min(2 * before, ConnectPause.MILLIS_MAX));
+            assertThat(pause).isEqualTo(Math.min(2 * before, ConnectBackoff.MILLIS_MAX));
             before = pause;
         }
         connectPause.reset();
-        assertThat(connectPause.nextMillis()).isEqualTo(ConnectPause.MILLIS_MIN);
+        assertThat(connectPause.nextMillis()).isEqualTo(ConnectBackoff.MILLIS_MIN);
     }
 }

@@ -103,7 +103,7 @@ class RpcTlsTest {
                         new NodeCertificate(
                                 new CertificateDirectory(directory), name, Optional.empty()),
                         required);
-        tls.know(node -> Optional.ofNullable(NAMES.get(node)));
+        tls.setNames(node -> Optional.ofNullable(NAMES.get(node)));
         return tls;
     }
 
@@ -115,7 +115,7 @@ class RpcTlsTest {
     private RpcServer server(Optional<RpcTls> tls) throws IOException {
         RpcServer server = new RpcServer(ANY_PORT, io(tls));
         server.onMessage(CLUSTER, TWO, (_, _) -> true, (envelope, _) -> received.add(envelope));
-        server.onHello(hellos::add);
+        server.onHandshake(hellos::add);
         parts.push(server);
         return server;
     }
@@ -128,12 +128,12 @@ class RpcTlsTest {
     private RpcTransport transport(InetSocketAddress address, Optional<RpcTls> tls) {
         RpcTransport transport =
                 new RpcTransport(
-                        new RpcTransport.Place(
+                        new RpcTransport.LocalIdentity(
                                 CLUSTER, ONE, new IncarnationHistory(1, List.of(1L))),
                         Map.of(TWO, List.of(address)),
                         io(tls),
                         received::add,
-                        new RpcTransport.Losses() {
+                        new RpcTransport.LossListener() {
                             @Override
                             public void undelivered(Envelope envelope) {}
 
@@ -141,7 +141,7 @@ class RpcTlsTest {
                             public void disconnected(NodeId node) {}
 
                             @Override
-                            public void forgetful(String reason) {}
+                            public void onStaleCopy(String reason) {}
                         });
         parts.push(transport);
         return transport;
@@ -194,7 +194,8 @@ class RpcTlsTest {
         // It says that it is node one.
         expectRefusal(transport(server, Optional.of(tls("cluster", "two", true))), own);
 
-        HelloSender sender = new HelloSender(group, Optional.of(tls("cluster", "one", true)));
+        HandshakeSender sender =
+                new HandshakeSender(group, Optional.of(tls("cluster", "one", true)));
         sender.send("two", server.address(), new ReplacementMessage.Request("two", "").encode());
         sender.send("two", server.address(), new ReplacementMessage.Request("one", "").encode());
         await().until(() -> !hellos.isEmpty());
@@ -206,7 +207,7 @@ class RpcTlsTest {
     void aNodeThatIsNotKnownYetTellsOnlyWhoTheNodesAre() throws Exception {
         RpcTls own = tls("cluster", "two", true);
         Map<NodeId, String> known = new ConcurrentHashMap<>(Map.of(TWO, "two"));
-        own.know(node -> Optional.ofNullable(known.get(node)));
+        own.setNames(node -> Optional.ofNullable(known.get(node)));
         RpcTransport transport =
                 transport(server(Optional.of(own)), Optional.of(tls("cluster", "one", true)));
         Envelope nodes =
@@ -234,13 +235,13 @@ class RpcTlsTest {
     void aNodeThatWasTakenOutIsStillReached() throws Exception {
         RpcTls own = tls("cluster", "one", true);
         Map<NodeId, String> known = new ConcurrentHashMap<>(NAMES);
-        own.know(node -> Optional.ofNullable(known.get(node)));
+        own.setNames(node -> Optional.ofNullable(known.get(node)));
         RpcServer server = server(Optional.of(tls("cluster", "two", true)));
         try (Relay relay = new Relay(server.address())) {
             RpcTransport transport = transport(relay.address(), Optional.of(own));
             deliver(transport);
             known.remove(TWO);
-            transport.become(Map.of());
+            transport.setPeers(Map.of());
             relay.cut();
             await().until(() -> server.connections(true) == 0);
             received.clear();
@@ -253,7 +254,7 @@ class RpcTlsTest {
     void aNodeThatTurnsOutToBeAnotherIsRefused() throws Exception {
         RpcTls own = tls("cluster", "two", true);
         Map<NodeId, String> known = new ConcurrentHashMap<>(Map.of(TWO, "two"));
-        own.know(node -> Optional.ofNullable(known.get(node)));
+        own.setNames(node -> Optional.ofNullable(known.get(node)));
         RpcServer server = server(Optional.of(own));
         RpcTransport transport = transport(server, Optional.of(tls("cluster", "one", true)));
         await().until(() -> {
@@ -422,7 +423,7 @@ class RpcTlsTest {
         RpcServer server = server(Optional.of(own));
         List<Socket> strangers = new ArrayList<>();
         try {
-            for (int i = 0; i <= RpcTls.UNPROVEN_MAX; i++) {
+            for (int i = 0; i <= RpcTls.UNAUTHENTICATED_MAX; i++) {
                 strangers.add(
                         new Socket(server.address().getAddress(), server.address().getPort()));
             }
@@ -453,7 +454,7 @@ class RpcTlsTest {
         RpcServer plain = server(Optional.empty());
         received.clear();
         deliver(transport(plain, eitherOfOne));
-        new HelloSender(group, eitherOfOne)
+        new HandshakeSender(group, eitherOfOne)
                 .send("two", plain.address(), new ReplacementMessage.Request("one", "").encode());
         await().until(() -> !hellos.isEmpty());
     }

@@ -107,11 +107,11 @@ class RpcTransportTest {
             InetSocketAddress address, Liveness liveness, IncarnationHistory runs) {
         RpcTransport transport =
                 new RpcTransport(
-                        new RpcTransport.Place(CLUSTER, ONE, runs, levels, 1),
+                        new RpcTransport.LocalIdentity(CLUSTER, ONE, runs, levels, 1),
                         Map.of(TWO, List.of(address)),
                         io(liveness),
                         received::add,
-                        new RpcTransport.Losses() {
+                        new RpcTransport.LossListener() {
                             @Override
                             public void undelivered(Envelope envelope) {
                                 undelivered.add(envelope);
@@ -123,12 +123,12 @@ class RpcTransportTest {
                             }
 
                             @Override
-                            public void forgetful(String reason) {
+                            public void onStaleCopy(String reason) {
                                 forgotten.incrementAndGet();
                             }
 
                             @Override
-                            public void duplicate(String reason) {
+                            public void onDuplicateProcess(String reason) {
                                 duplicates.incrementAndGet();
                             }
                         });
@@ -196,7 +196,8 @@ class RpcTransportTest {
     void messagesOfGroupsAreBundledFromTheirFeatureLevelOn() throws IOException {
         RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
         connect(transport);
-        List<Envelope> sent = List.of(BundlingTest.accepted(1), BundlingTest.accepted(2));
+        List<Envelope> sent =
+                List.of(MessageBatcherTest.accepted(1), MessageBatcherTest.accepted(2));
         transport.sendAll(sent);
         await().until(() -> received.size() == sent.size());
         assertThat(received).containsExactlyElementsOf(sent);
@@ -205,7 +206,7 @@ class RpcTransportTest {
         levels.raise(FeatureLevel.MESSAGE_BATCHES);
         transport.sendAll(sent);
         await().until(() -> !received.isEmpty());
-        assertThat(BundlingTest.singles(received.remove())).containsExactlyElementsOf(sent);
+        assertThat(MessageBatcherTest.singles(received.remove())).containsExactlyElementsOf(sent);
     }
 
     @Test
@@ -213,9 +214,13 @@ class RpcTransportTest {
         RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
         connect(transport);
         levels.raise(FeatureLevel.MESSAGE_BATCHES);
-        Envelope last = BundlingTest.accepted(1);
-        transport.sendAll(List.of(BundlingTest.accept(1, 1 << 20), BundlingTest.accepted(2), last));
-        await().until(() -> received.stream().flatMap(BundlingTest::singles).count() == 3);
+        Envelope last = MessageBatcherTest.accepted(1);
+        transport.sendAll(
+                List.of(
+                        MessageBatcherTest.accept(1, 1 << 20),
+                        MessageBatcherTest.accepted(2),
+                        last));
+        await().until(() -> received.stream().flatMap(MessageBatcherTest::singles).count() == 3);
         assertThat(received).last().isEqualTo(last);
     }
 
@@ -243,15 +248,15 @@ class RpcTransportTest {
     void theLastFormerNodesCanBeReached() throws IOException {
         RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
         connect(transport);
-        transport.become(Map.of());
+        transport.setPeers(Map.of());
         transport.send(message(1));
         await().until(() -> received.contains(message(1)));
 
         for (int i = 0; i < RpcTransport.FORMER_MAX; i++) {
-            transport.become(Map.of(new NodeId(3, i), List.of(ANY_PORT)));
+            transport.setPeers(Map.of(new NodeId(3, i), List.of(ANY_PORT)));
         }
         assertThat(disconnections).hasValue(0);
-        transport.become(Map.of());
+        transport.setPeers(Map.of());
         await().until(() -> disconnections.get() == 1);
     }
 
@@ -259,11 +264,11 @@ class RpcTransportTest {
     void aShortMessageOvertakesALongOne() throws Exception {
         RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
         connect(transport);
-        Envelope big = big(1, Frames.MESSAGE_BYTES_MAX - 1_000);
+        Envelope big = big(1, RpcFrames.MESSAGE_BYTES_MAX - 1_000);
         List<Integer> bytesLeftAtArrival = new ArrayList<>();
 
         transport.send(big);
-        await().until(() -> transport.queuedBytes() < Frames.MESSAGE_BYTES_MAX - 1_000);
+        await().until(() -> transport.queuedBytes() < RpcFrames.MESSAGE_BYTES_MAX - 1_000);
         // The first parts are on their way. All runs on one event loop, which takes this in
         // between.
         group.next()
@@ -286,7 +291,7 @@ class RpcTransportTest {
         RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
         connect(transport);
         long droppedBefore = transport.dropped();
-        Envelope tooBig = big(1, Frames.MESSAGE_BYTES_MAX);
+        Envelope tooBig = big(1, RpcFrames.MESSAGE_BYTES_MAX);
 
         transport.send(tooBig);
         transport.send(message(2));
@@ -335,7 +340,7 @@ class RpcTransportTest {
     @Test
     void noMessageReachesANodeWithAnotherNumberOfShards() throws IOException {
         RpcServer server = server(ANY_PORT, CLUSTER, TWO);
-        server.hasShards(2);
+        server.setShards(2);
         RpcTransport transport = transport(server.address(), PATIENT);
 
         await().during(300, TimeUnit.MILLISECONDS)
@@ -477,7 +482,7 @@ class RpcTransportTest {
                         });
         underWay.await();
 
-        server.takeLast();
+        server.drain();
 
         sender.join();
         assertThat(undelivered).containsExactly(message(sent.get()));
@@ -538,7 +543,7 @@ class RpcTransportTest {
                 assertThat(undelivered.size()).isBetween(300, 1_000);
                 assertThat(transport.dropped()).isEqualTo(droppedBefore + undelivered.size());
                 assertThat(transport.queuedBytes())
-                        .isBetween(1L << 20, SendBudget.BYTES_OF_A_NODE_MAX);
+                        .isBetween(1L << 20, SendBudget.BYTES_PER_NODE_MAX);
                 undelivered.clear();
                 transport.send(heartbeat());
                 assertThat(undelivered).as("heartbeats have a bound of their own").isEmpty();
@@ -550,20 +555,21 @@ class RpcTransportTest {
     /** Reads the greeting and accepts it, by hand. */
     private static void accept(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        in.skipNBytes(in.readInt() + (long) Frames.HEADER_BYTES - Integer.BYTES);
-        socket.getOutputStream().write(frame(Frames.ACCEPTED, new byte[0]));
+        in.skipNBytes(in.readInt() + (long) RpcFrames.HEADER_BYTES - Integer.BYTES);
+        socket.getOutputStream().write(frame(RpcFrames.ACCEPTED, new byte[0]));
     }
 
     private static byte[] frame(int kind, byte[] content) {
         ByteBuf buffer = Unpooled.buffer();
-        Frames.append(buffer, kind, content);
+        RpcFrames.append(buffer, kind, content);
         byte[] bytes = new byte[buffer.readableBytes()];
         buffer.readBytes(bytes);
         return bytes;
     }
 
     private static byte[] greeting() {
-        return frame(Frames.WHOLE, new Greeting.Messages(CLUSTER, ONE, TWO, RUNS, 1).encode());
+        return frame(
+                RpcFrames.WHOLE, new RpcHandshake.ForMessages(CLUSTER, ONE, TWO, RUNS, 1).encode());
     }
 
     private static byte[] concat(byte[]... pieces) {
@@ -579,19 +585,21 @@ class RpcTransportTest {
         RpcTransport good = transport(server.address(), PATIENT);
         connect(good);
         byte[] message = MessageCodec.encode(message(1));
-        byte[] wrongChecksum = frame(Frames.WHOLE, message);
+        byte[] wrongChecksum = frame(RpcFrames.WHOLE, message);
         wrongChecksum[wrongChecksum.length - 1] ^= 1;
-        byte[] otherVersion = new Greeting.Formation().encode();
+        byte[] otherVersion = new RpcHandshake.ForBootstrap().encode();
         otherVersion[4] = 9;
 
         expectClosed(
                 server,
                 "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.UTF_8));
-        expectClosed(server, frame(Frames.WHOLE, new byte[50]));
-        expectClosed(server, frame(Frames.WHOLE, otherVersion));
+        expectClosed(server, frame(RpcFrames.WHOLE, new byte[50]));
+        expectClosed(server, frame(RpcFrames.WHOLE, otherVersion));
         expectClosed(
                 server,
-                frame(Frames.PART, new Greeting.Messages(CLUSTER, ONE, TWO, RUNS, 1).encode()));
+                frame(
+                        RpcFrames.PART,
+                        new RpcHandshake.ForMessages(CLUSTER, ONE, TWO, RUNS, 1).encode()));
         expectClosed(server, new byte[] {-1, -1, -1, -1, 0, 0, 0, 0, 0});
         expectClosed(server, new byte[] {1, 0, 0, 0, 0, 0, 0, 0, 0});
         expectClosed(server, concat(greeting(), wrongChecksum));
@@ -599,15 +607,19 @@ class RpcTransportTest {
                 server,
                 concat(
                         greeting(),
-                        frame(Frames.WHOLE, "nonsense".getBytes(StandardCharsets.UTF_8))));
+                        frame(RpcFrames.WHOLE, "nonsense".getBytes(StandardCharsets.UTF_8))));
         expectClosed(server, concat(greeting(), frame(17, message)));
-        expectClosed(server, concat(greeting(), frame(Frames.REFUSED, message)));
+        expectClosed(server, concat(greeting(), frame(RpcFrames.REFUSED, message)));
         expectClosed(
                 server,
-                concat(greeting(), frame(Frames.WHOLE, MessageCodec.encode(message(TWO, TWO, 1)))));
+                concat(
+                        greeting(),
+                        frame(RpcFrames.WHOLE, MessageCodec.encode(message(TWO, TWO, 1)))));
         expectClosed(
                 server,
-                concat(greeting(), frame(Frames.WHOLE, MessageCodec.encode(message(ONE, ONE, 1)))));
+                concat(
+                        greeting(),
+                        frame(RpcFrames.WHOLE, MessageCodec.encode(message(ONE, ONE, 1)))));
         assertThat(received).isEmpty();
 
         good.send(message(2));
@@ -636,13 +648,15 @@ class RpcTransportTest {
     @Test
     void aMessageInMorePartsThanTheLongestCanHaveClosesTheConnection() throws Exception {
         RpcServer server = server(ANY_PORT, CLUSTER, TWO);
-        byte[] part = frame(Frames.PART, new byte[Frames.CONTENT_BYTES_MAX]);
+        byte[] part = frame(RpcFrames.PART, new byte[RpcFrames.CONTENT_BYTES_MAX]);
         try (Socket socket =
                 new Socket(server.address().getAddress(), server.address().getPort())) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream().write(greeting());
             try {
-                for (int i = 0; i <= Frames.MESSAGE_BYTES_MAX / Frames.CONTENT_BYTES_MAX; i++) {
+                for (int i = 0;
+                        i <= RpcFrames.MESSAGE_BYTES_MAX / RpcFrames.CONTENT_BYTES_MAX;
+                        i++) {
                     socket.getOutputStream().write(part);
                 }
                 expectEnd(socket);
@@ -658,8 +672,8 @@ class RpcTransportTest {
         byte[] bytes =
                 concat(
                         greeting(),
-                        frame(Frames.ALIVE, new byte[0]),
-                        frame(Frames.WHOLE, MessageCodec.encode(message(4))));
+                        frame(RpcFrames.KEEP_ALIVE, new byte[0]),
+                        frame(RpcFrames.WHOLE, MessageCodec.encode(message(4))));
         try (Socket socket =
                 new Socket(server.address().getAddress(), server.address().getPort())) {
             socket.setTcpNoDelay(true);
@@ -705,9 +719,9 @@ class RpcTransportTest {
         RpcServer server = new RpcServer(ANY_PORT, io(PATIENT));
         parts.push(server);
         Queue<String> hellos = new ConcurrentLinkedQueue<>();
-        server.onHello(hello -> hellos.add(new String(hello, StandardCharsets.UTF_8)));
+        server.onHandshake(hello -> hellos.add(new String(hello, StandardCharsets.UTF_8)));
 
-        new HelloSender(group, Optional.empty())
+        new HandshakeSender(group, Optional.empty())
                 .send("two", server.address(), "hello".getBytes(StandardCharsets.UTF_8));
 
         await().until(() -> !hellos.isEmpty());

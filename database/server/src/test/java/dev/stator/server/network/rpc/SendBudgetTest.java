@@ -12,7 +12,7 @@ class SendBudgetTest {
     /** Returns how many MiB it takes. */
     private static int fill(Outbox outbox) {
         int taken = 0;
-        while (outbox.add(new byte[1 << 20], 1 << 20, new SendOrder.Any())) {
+        while (outbox.add(new byte[1 << 20], 1 << 20, new SendOrder.Unordered())) {
             taken++;
         }
         return taken;

@@ -25,12 +25,12 @@ class WallClocksTest {
     /** A word in each direction, both so long on their way. */
     private void hear(NodeId node, long aheadMillis, long delayMillis) {
         WallClocks other = new WallClocks(() -> wallMillis + aheadMillis, () -> nanos);
-        byte[] its = other.word(B);
-        byte[] own = clocks.word(node);
+        byte[] its = other.readingFor(B);
+        byte[] own = clocks.readingFor(node);
         wallMillis += delayMillis;
         nanos += TimeUnit.MILLISECONDS.toNanos(delayMillis);
-        clocks.hear(node, its);
-        clocks.hearAnswer(node, other.hear(new NodeId(0, 3), own));
+        clocks.onReading(node, its);
+        clocks.onAnswer(node, other.onReading(new NodeId(0, 3), own));
     }
 
     @Test
@@ -145,8 +145,8 @@ class WallClocksTest {
         for (long lateMillis : new long[] {3_000, 900, 3_000, 3_000, 3_000}) {
             assertThat(clocks.isRight()).isTrue();
             byte[] word = ByteBuffer.allocate(8).putLong(wallMillis - lateMillis).array();
-            clocks.hear(A, word);
-            clocks.hear(B, word);
+            clocks.onReading(A, word);
+            clocks.onReading(B, word);
         }
         assertThat(clocks.offMillis()).isEqualTo(900);
     }
@@ -162,8 +162,8 @@ class WallClocksTest {
 
     @Test
     void anEarlierVersionSaysNothing() {
-        clocks.hear(A, new byte[0]);
-        clocks.hear(B, new byte[0]);
+        clocks.onReading(A, new byte[0]);
+        clocks.onReading(B, new byte[0]);
         assertThat(clocks.offMillis()).isZero();
     }
 }

@@ -14,7 +14,7 @@ class StepThreadTest {
     void aFailedRequestIsRetriedAWakeEndsAPauseAndABugIsReported() throws Exception {
         AtomicInteger steps = new AtomicInteger();
         CompletableFuture<Throwable> failure = new CompletableFuture<>();
-        StepThread.Step step =
+        StepThread.BlockingStep step =
                 () ->
                         switch (steps.incrementAndGet()) {
                             case 1 -> throw new IOException("down");

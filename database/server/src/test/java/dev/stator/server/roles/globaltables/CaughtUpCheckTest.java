@@ -56,7 +56,7 @@ class CaughtUpCheckTest {
     private Optional<String> aSecondLater(Replication... listed) {
         pages = List.of(listed);
         nowNanos += TimeUnit.SECONDS.toNanos(1);
-        return check.obstacle().join();
+        return check.problem().join();
     }
 
     @Test
@@ -108,7 +108,7 @@ class CaughtUpCheckTest {
     @Test
     void callersShareAListing() {
         assertThat(aSecondLater(page(0, true, false))).isEmpty();
-        assertThat(check.obstacle().join()).isEmpty();
+        assertThat(check.problem().join()).isEmpty();
 
         assertThat(listings).isOne();
     }

@@ -74,8 +74,8 @@ class ReplicationReportTest {
     }
 
     private static List<ReplicationReport.LinkState> link(String link) {
-        Optional<PeerClient.Problem> problem =
-                Optional.of(new PeerClient.Problem("TLS fails", System.nanoTime()))
+        Optional<RemoteRegionClient.LinkProblem> problem =
+                Optional.of(new RemoteRegionClient.LinkProblem("TLS fails", System.nanoTime()))
                         .filter(_ -> link.equals("down"));
         return List.of(
                 new ReplicationReport.LinkState(

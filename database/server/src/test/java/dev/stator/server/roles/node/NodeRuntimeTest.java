@@ -349,7 +349,7 @@ class NodeRuntimeTest {
     @Test
     void aNodeThatIsToldToBeAnOlderCopyStopsForGood(@TempDir Path directory) throws IOException {
         try (NodeRuntime older = open(NodeFiles.open(directory))) {
-            older.forgetful("others know later runs of it");
+            older.onStaleCopy("others know later runs of it");
 
             assertThat(older.isRunning()).isFalse();
         }
@@ -381,7 +381,7 @@ class NodeRuntimeTest {
 
         assertThat(replicas())
                 .hasSize(99)
-                .allMatch(replica -> replica.whole() == (replica.group().value() > 50));
+                .allMatch(replica -> replica.hasItems() == (replica.group().value() > 50));
         node.close();
     }
 

@@ -36,8 +36,8 @@ class EventLoopTest {
         return loop;
     }
 
-    static EventLoop.Owner owner(long tickNanos, Runnable onTick, Runnable afterBatch) {
-        return new EventLoop.Owner() {
+    static EventLoop.LoopOwner owner(long tickNanos, Runnable onTick, Runnable afterBatch) {
+        return new EventLoop.LoopOwner() {
             @Override
             public void afterBatch(long nowNanos) {
                 afterBatch.run();
@@ -359,7 +359,7 @@ class EventLoopTest {
         EventLoop loop = new EventLoop(later, failure::complete, clock::get);
         loop.start(owner(1_000_000, () -> {}, () -> {}));
         assertThat(loop.hasWork()).isTrue();
-        assertThat(loop.turn()).isEqualTo(1_000_000);
+        assertThat(loop.runOnce()).isEqualTo(1_000_000);
         assertThat(loop.hasWork()).isFalse();
     }
 

@@ -14,14 +14,14 @@ class FileScrubTest {
     @Test
     void positionsThatTheDiskRefusesToReadAreListedAsDamaged() throws Exception {
         var subject =
-                new FileScrub.Subject(
+                new FileScrub.ScrubbedFiles(
                         new SimulatedDisk().open(),
                         List.of(),
                         StoreLoopTest.changes(),
                         BadSector.under(new MemoryPartitionStore()));
         try (FileScrub scrub = new FileScrub("node", ScrubLimits.DEFAULT, subject)) {
             scrub.start();
-            scrub.want();
+            scrub.request();
             await().until(() -> !scrub.report().isRunning());
             assertThat(scrub.report().damaged()).containsExactly("store (cannot be read)");
         }

@@ -16,8 +16,8 @@ class FreeSpaceTest {
 
     @Test
     void someRoomIsKeptForWhatWasTaken() {
-        assertThat(isLow(FreeSpace.KEPT_BYTES, LARGE_DISK)).isFalse();
-        assertThat(isLow(FreeSpace.KEPT_BYTES - 1, LARGE_DISK)).isTrue();
+        assertThat(isLow(FreeSpace.MARGIN_BYTES, LARGE_DISK)).isFalse();
+        assertThat(isLow(FreeSpace.MARGIN_BYTES - 1, LARGE_DISK)).isTrue();
     }
 
     @Test
@@ -28,22 +28,22 @@ class FreeSpaceTest {
 
     @Test
     void storesFlushUntilHalfOfThatIsLeft() {
-        long enough = FreeSpace.KEPT_BYTES / 2;
-        assertThat(new FreeSpace("data", () -> new DiskSpace(enough, LARGE_DISK)).hasRoomToFlush())
+        long enough = FreeSpace.MARGIN_BYTES / 2;
+        assertThat(new FreeSpace("data", () -> new DiskSpace(enough, LARGE_DISK)).hasSpaceToFlush())
                 .isTrue();
         assertThat(
                         new FreeSpace("data", () -> new DiskSpace(enough - 1, LARGE_DISK))
-                                .hasRoomToFlush())
+                                .hasSpaceToFlush())
                 .isFalse();
     }
 
     @Test
     void roomIsKeptForACompactionAndForWhatTheReserveLacks() {
-        long free = FreeSpace.KEPT_BYTES + 30;
+        long free = FreeSpace.MARGIN_BYTES + 30;
         FreeSpace space = new FreeSpace("data", () -> new DiskSpace(free, LARGE_DISK));
-        space.keepBesides(20, 11);
+        space.setExtraMargin(20, 11);
         assertThat(space.spareBytes()).isEqualTo(-1);
-        assertThat(space.compactionRoomBytes()).isEqualTo(free - FreeSpace.KEPT_BYTES / 2);
+        assertThat(space.compactionBudgetBytes()).isEqualTo(free - FreeSpace.MARGIN_BYTES / 2);
     }
 
     @Test

@@ -29,7 +29,7 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final CompletableFuture<Map<Long, Long>> flushed = new CompletableFuture<>();
     private SpaceReserve reserve;
-    private Room room;
+    private DiskFullRetry room;
     private StoreLoop loop;
 
     @Override
@@ -54,7 +54,7 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         reserve = new SpaceReserve(directory);
-        room = new Room(Optional.of(reserve));
+        room = new DiskFullRetry(Optional.of(reserve));
         room.setWaiting(true);
         StoreLoop.Stores usual = StoreLoopTest.stores(store, StoreLoopTest.changes());
         var stores = new StoreLoop.Stores(store, usual.changes(), usual.backlog(), room);
@@ -74,9 +74,10 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
         loop.apply(0, new StoreBatch(GROUP, 1, List.of(row), List.of()));
     }
 
-    private SpaceKeeper keeper(long freeBytes) {
+    private DiskSpaceMonitor keeper(long freeBytes) {
         FreeSpace free = new FreeSpace("data", () -> new DiskSpace(freeBytes, DISK_BYTES));
-        return new SpaceKeeper(free, room, store, new UnkeptLog(1, this), SpaceReserve.FILE_BYTES);
+        return new DiskSpaceMonitor(
+                free, room, store, new DiscardingLog(1, this), SpaceReserve.FILE_BYTES);
     }
 
     @Test
@@ -98,11 +99,11 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
 
     @Test
     void theReserveIsBuiltWhereThereIsRoomAndReleasedAsFarAsTheStoreNeedsIt() throws Exception {
-        keeper(DISK_BYTES).look();
+        keeper(DISK_BYTES).check();
         assertThat(reserve.sizeBytes()).isEqualTo(SpaceReserve.FILE_BYTES);
         reserve.grow();
         reserve.grow();
-        keeper(0).look();
+        keeper(0).check();
         assertThat(reserve.sizeBytes())
                 .as("another program would take it")
                 .isEqualTo(3L * SpaceReserve.FILE_BYTES);
@@ -110,7 +111,7 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
         store.isFull = true;
         write();
         await().until(room::storeWaits);
-        keeper(0).look();
+        keeper(0).check();
         assertThat(reserve.sizeBytes()).isEqualTo(SpaceReserve.FILE_BYTES);
     }
 }

@@ -29,7 +29,7 @@ class GroupChangesTest {
         GroupRoute before = route;
         route = new GroupRoute(before.group(), A.node(), List.of(members), 2);
         changes.changed(before, route);
-        return Stream.of(GroupChanges.Kind.values()).map(changes::count).toList();
+        return Stream.of(GroupChanges.ChangeKind.values()).map(changes::count).toList();
     }
 
     @Test

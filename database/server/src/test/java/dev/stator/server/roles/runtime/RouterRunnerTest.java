@@ -9,8 +9,8 @@ import dev.stator.replication.NodeId;
 import dev.stator.router.operations.tables.ListTablesRequest;
 import dev.stator.router.routing.Authorizer;
 import dev.stator.router.routing.Caller;
+import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
-import dev.stator.router.routing.RouterPlace;
 import io.netty.channel.DefaultEventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,8 @@ class RouterRunnerTest {
             new Address(CLUSTER.getFirst().node(), Address.Role.ROUTER, 0);
     private static final Caller CALLER =
             new Caller("123456789012", Caller.INTERNAL_KEY, "us-east-1");
-    private static final RouterPlace PLACE = new RouterPlace(ROUTER, CLUSTER, "us-east-1");
+    private static final RouterEnvironment PLACE =
+            new RouterEnvironment(ROUTER, CLUSTER, "us-east-1");
     private static final long WAIT_SECONDS_MAX = 30;
 
     private final DefaultEventLoop loop = new DefaultEventLoop();

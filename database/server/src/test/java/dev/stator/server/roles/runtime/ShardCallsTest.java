@@ -47,7 +47,7 @@ class ShardCallsTest {
         assertThat(offer(1)).isFalse();
         loop.execute(() -> order.add("entries"));
 
-        loop.turn();
+        loop.runOnce();
 
         assertThat(order).containsExactly("entries", "refusal", "call");
         assertThat(calls.bytes()).isZero();
@@ -61,7 +61,7 @@ class ShardCallsTest {
         }
         offer(0);
 
-        loop.turn();
+        loop.runOnce();
 
         assertThat(order).containsExactly("call");
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ShardGetsTest implements EventLoop.Owner {
+class ShardGetsTest implements EventLoop.LoopOwner {
     private static final int KEYS = 100;
     private static final int VALUE_BYTES = 300 << 10;
 

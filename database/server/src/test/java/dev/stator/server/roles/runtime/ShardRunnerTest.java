@@ -89,7 +89,7 @@ class ShardRunnerTest {
 
     private final class Node implements ShardNode, StoreLoop.Listener, RecordLog.Listener {
         private final WalLoop wal;
-        private final Evidence evidence = new Evidence(new SimulatedDisk().open(), 0);
+        private final ScrubEvidence evidence = new ScrubEvidence(new SimulatedDisk().open(), 0);
         private final ChangeLog changes = StoreLoopTest.changes();
         private final StoreLoop.Stores stores = StoreLoopTest.stores(store, changes);
         private volatile PartitionStore read = store;
@@ -199,8 +199,8 @@ class ShardRunnerTest {
         public void itemExpired(TableId table) {}
 
         @Override
-        public ClusterNews news() {
-            return ClusterNews.NONE;
+        public ClusterContext clusterContext() {
+            return ClusterContext.NONE;
         }
 
         @Override
@@ -311,11 +311,11 @@ class ShardRunnerTest {
     @Test
     void anEntryCanBeReadAsSoonAsItIsGiven() throws Exception {
         runner.port().applyToStore(BATCH.logging(ENTRY));
-        runner.port().logBegins(GROUP, ENTRY.lsn() + 5);
+        runner.port().recordChangeLogGap(GROUP, ENTRY.lsn() + 5);
         List<Long> lsns = new ArrayList<>();
         CompletableFuture<Long> completeFrom = new CompletableFuture<>();
         runner.port()
-                .readLog(
+                .readChangeLog(
                         GROUP,
                         0,
                         ENTRY.lsn(),
@@ -481,12 +481,13 @@ class ShardRunnerTest {
 
     @Test
     void noLogIsCutAboveWhatTheChangeLogHasFlushed() throws Exception {
-        runner.port().keepInLog(GROUP, follow());
+        runner.port().appendToChangeLog(GROUP, follow());
         runner.onFlushed(Map.of(GROUP.value(), 1L));
         assertThat(status().baseLsn()).isZero();
 
         CompletableFuture<Boolean> flushed = new CompletableFuture<>();
-        runner.port().flushLog(() -> flushed.complete(node.changes.isFlushed() && loop.inLoop()));
+        runner.port()
+                .flushChangeLog(() -> flushed.complete(node.changes.isFlushed() && loop.inLoop()));
         assertThat(flushed.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
         runner.onFlushed(Map.of(GROUP.value(), 1L));
         assertThat(status().baseLsn()).isOne();

@@ -67,7 +67,7 @@ class StoreLoopTest {
                     items,
                     changes,
                     Backlog.open(new MemoryDisk(), changes, _ -> {}),
-                    new Room(Optional.empty()));
+                    new DiskFullRetry(Optional.empty()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -85,8 +85,8 @@ class StoreLoopTest {
         }
     }
 
-    static StoreLoop.Bounds bounds(long gatherNanos) {
-        return new StoreLoop.Bounds(gatherNanos, 128 << 20, 48 << 20, 28 << 20, 32 << 20);
+    static StoreLoop.StoreBounds bounds(long gatherNanos) {
+        return new StoreLoop.StoreBounds(gatherNanos, 128 << 20, 48 << 20, 28 << 20, 32 << 20);
     }
 
     private StoreLoop loop(SlowDisk disk, long gatherNanosMax) {
@@ -119,7 +119,7 @@ class StoreLoopTest {
                     }
 
                     @Override
-                    public boolean hasRoomToFlush() {
+                    public boolean hasSpaceToFlush() {
                         return hasRoom;
                     }
 
@@ -150,7 +150,7 @@ class StoreLoopTest {
     /** Gives it the next write of one item, for which a client waits. */
     private void apply(long lsn) {
         give(lsn, new byte[] {(byte) lsn});
-        loop.hasten(Urgency.NOW);
+        loop.expedite(Urgency.NOW);
     }
 
     private void give(long lsn, byte[] value) {
@@ -196,7 +196,7 @@ class StoreLoopTest {
                         Optional.empty(),
                         Optional.empty(),
                         mebibytes << 20));
-        loop.hasten(Urgency.NOW);
+        loop.expedite(Urgency.NOW);
     }
 
     @Test
@@ -335,7 +335,7 @@ class StoreLoopTest {
             try (StoreLoop patient = loop(new SlowDisk(), Long.MAX_VALUE / 4)) {
                 patient.start();
                 give(patient, lsn, new byte[] {1});
-                patient.hasten(urgency);
+                patient.expedite(urgency);
                 assertThat(next()).isEqualTo("applied " + lsn);
             }
         }
@@ -456,7 +456,7 @@ class StoreLoopTest {
         give(1, new byte[] {1});
         loop.ingest(file());
         loop.apply(0, row(2, 2, KEY));
-        loop.hasten(Urgency.NOW);
+        loop.expedite(Urgency.NOW);
 
         awaitNews("applied 2");
         assertThat(store.get(KEY)).containsExactly(9);

@@ -141,7 +141,7 @@ class StoreNewsTest {
                 lsn++;
                 long applied = lsn;
                 loop.apply(0, batch(GROUP, lsn, 1 << 20));
-                loop.hasten(Urgency.NOW);
+                loop.expedite(Urgency.NOW);
                 await(() -> watch.applied.getOrDefault(GROUP, 0L) == applied);
                 assertThat(lsn).isLessThan(100);
             }
@@ -169,7 +169,7 @@ class StoreNewsTest {
     void nothingIsToldOfAStoreThatFails() throws Exception {
         try (StoreLoop loop = started()) {
             loop.apply(0, batch(GROUP, 1, 10));
-            loop.hasten(Urgency.SOON);
+            loop.expedite(Urgency.SOON);
             await(() -> watch.applied.getOrDefault(GROUP, 0L) == 1);
             store.close();
             loop.apply(0, batch(GROUP, 2, 10));

@@ -23,7 +23,7 @@ class UsageGaugeTest {
     private NodeUsage after(int seconds, int busyPercent) {
         nowNanos += seconds * SECOND_NANOS;
         busyNanos += seconds * SECOND_NANOS * busyPercent / 100;
-        return gauge.look();
+        return gauge.measure();
     }
 
     @Test

@@ -119,7 +119,7 @@ class FunctionCallTest {
         Future<Invocation> outcome = threads.submit(() -> large.run(connection, _ -> {}));
         try (Socket socket = peer.accept()) {
             socket.getInputStream().skipNBytes(1_000);
-            large.cutOff();
+            large.abort();
             assertThat(outcome.get()).isInstanceOf(Invocation.NotStarted.class);
             assertThat(sent).isNotDone();
         }
@@ -128,7 +128,7 @@ class FunctionCallTest {
         outcome = threads.submit(() -> small.run(connection, _ -> {}));
         try (Socket socket = peer.accept()) {
             sent.get();
-            small.cutOff();
+            small.abort();
             socket.getOutputStream().write(OK.getBytes(UTF_8));
             assertThat(outcome.get()).isEqualTo(new Invocation.Succeeded());
         }

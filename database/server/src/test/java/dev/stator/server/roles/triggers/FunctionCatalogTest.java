@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpsServer;
 import dev.stator.consumers.triggers.FunctionPort.Invocation;
 import dev.stator.model.Bytes;
 import dev.stator.protocol.alarms.AlarmKind;
-import dev.stator.server.config.FileWatch;
+import dev.stator.server.config.FileMonitor;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.endpoint.http.Certificates;
@@ -71,13 +71,13 @@ class FunctionCatalogTest {
     void aFileThatCannotBeUsedChangesNothingAndRaisesAnAlarm(String text) throws IOException {
         write("url: 'http://127.0.0.1:1', concurrency: 2");
         FunctionCatalog catalog = open();
-        FileWatch watch = catalog.watch().orElseThrow();
+        FileMonitor watch = catalog.newMonitor().orElseThrow();
 
         Files.writeString(file(), text);
         if (text.equals("gone")) {
             Files.delete(file());
         }
-        watch.look();
+        watch.check();
         assertThat(catalog.concurrency(Mappings.ACCOUNT, "f")).hasValue(2);
         assertThat(catalog.conditions())
                 .singleElement()
@@ -88,7 +88,7 @@ class FunctionCatalogTest {
         assertThatThrownBy(this::open).hasMessageContaining("functions.yaml");
 
         Files.writeString(file(), "functions: []");
-        watch.look();
+        watch.check();
         assertThat(catalog.concurrency(Mappings.ACCOUNT, "f")).isEmpty();
         assertThat(catalog.conditions()).isEmpty();
     }
@@ -104,7 +104,7 @@ class FunctionCatalogTest {
                         .formatted(function.getAddress().getPort());
         write(keys);
         FunctionCatalog catalog = open();
-        FileWatch watch = catalog.watch().orElseThrow();
+        FileMonitor watch = catalog.newMonitor().orElseThrow();
         ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
         try (ServerSocket proxy = new ServerSocket(0, 1, LOOPBACK)) {
             Invoker invoker = new Invoker(catalog, Optional.empty(), loop);
@@ -112,17 +112,17 @@ class FunctionCatalogTest {
                     .contains("NotStarted", "certificate is not trusted");
 
             Files.writeString(authority, own);
-            watch.look();
+            watch.check();
             assertThat(call(invoker, loop)).isEqualTo(new Invocation.Succeeded());
             assertThat(heard).containsExactly("a=b+c/%2F null");
 
             Files.writeString(authority, other + own.substring(0, 100));
-            watch.look();
+            watch.check();
             assertThat(catalog.conditions()).hasSize(1);
             assertThat(call(invoker, loop)).isEqualTo(new Invocation.Succeeded());
 
             Files.writeString(authority, other);
-            watch.look();
+            watch.check();
             assertThat(call(invoker, loop)).isInstanceOf(Invocation.NotStarted.class);
 
             Files.writeString(authority, other + own);
@@ -130,7 +130,7 @@ class FunctionCatalogTest {
                     keys
                             + ", accessKeyId: k, secretAccessKey: s, region: ap-south-1, proxy: 'http://127.0.0.1:%d'"
                                     .formatted(proxy.getLocalPort()));
-            watch.look();
+            watch.check();
             heard.clear();
             Thread.startVirtualThread(() -> tunnel(proxy, function.getAddress().getPort()));
             assertThat(call(invoker, loop)).isEqualTo(new Invocation.Succeeded());

@@ -55,9 +55,9 @@ class AuditLogTest {
         return (text + "\n").getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static void add(AuditLog log, Series series, String text) {
+    private static void add(AuditLog log, AuditSeries series, String text) {
         log.add(
-                new AuditedCall(log, new AuditedCall.Origin("", "", null, null)),
+                new AuditedCall(log, new AuditedCall.RequestOrigin("", "", null, null)),
                 series,
                 () -> line(text));
     }
@@ -72,9 +72,9 @@ class AuditLogTest {
     void aFloodIsDroppedAndCountedAndDisplacesNoChangeFromTheQueue() throws IOException {
         try (AuditLog log = log(Settings.NONE)) {
             for (int i = 0; i < 1_000; i++) {
-                add(log, Series.UNAUTHENTICATED, "x".repeat(1_023));
+                add(log, AuditSeries.UNAUTHENTICATED, "x".repeat(1_023));
             }
-            add(log, Series.CHANGES, "change");
+            add(log, AuditSeries.CHANGES, "change");
 
             assertThat(metricsOf(log))
                     .contains("dropped_records_total{log=\"unauthenticated\"} 488");
@@ -93,12 +93,13 @@ class AuditLogTest {
         try (AuditLog log = log(Settings.NONE)) {
             log.start();
             for (String end : List.of("Undecided", "Allowed")) {
-                AuditedCall call = new AuditedCall(log, new AuditedCall.Origin("", "", null, null));
+                AuditedCall call =
+                        new AuditedCall(log, new AuditedCall.RequestOrigin("", "", null, null));
                 var request = new DeleteTableRequest("songs");
-                call.isSignedBy(new CallerIdentity(user.accountId(), "key", "", false, user));
-                call.begins(request);
+                call.setSigner(new CallerIdentity(user.accountId(), "key", "", false, user));
+                call.onBegin(request);
                 if (end.equals("Allowed")) {
-                    call.decided(
+                    call.onDecision(
                             request,
                             new AccessRequest(user, "dynamodb:DeleteTable", "*", (_, _) -> null),
                             new Decision(Decision.Effect.ALLOWED, Policy.Kind.RESOURCE, "one"),
@@ -118,11 +119,12 @@ class AuditLogTest {
         try (AuditLog log = log(Settings.NONE)) {
             log.start();
             for (String code : List.of("ValidationError", "ConditionalCheckFailed")) {
-                AuditedCall call = new AuditedCall(log, new AuditedCall.Origin("", "", null, null));
-                call.isSignedBy(new CallerIdentity(user.accountId(), "key", "", false, user));
-                call.isOf(request.operation(), true);
-                call.uses(request, "songs", null);
-                call.decided(
+                AuditedCall call =
+                        new AuditedCall(log, new AuditedCall.RequestOrigin("", "", null, null));
+                call.setSigner(new CallerIdentity(user.accountId(), "key", "", false, user));
+                call.setOperation(request.operation(), true);
+                call.onTableUse(request, "songs", null);
+                call.onDecision(
                         request,
                         new AccessRequest(user, "dynamodb:PartiQLUpdate", "*", (_, _) -> null),
                         new Decision(Decision.Effect.EXPLICIT_DENY, Policy.Kind.RESOURCE, "one"),
@@ -142,9 +144,9 @@ class AuditLogTest {
                 .contains("may have been served");
     }
 
-    private static BatchExecuteStatementResponse.Of failed(String code) {
+    private static BatchExecuteStatementResponse.StatementResponse failed(String code) {
         var failure = new BatchExecuteStatementResponse.Failure(code, "", Optional.empty());
-        return new BatchExecuteStatementResponse.Of(
+        return new BatchExecuteStatementResponse.StatementResponse(
                 Optional.of(failure), Optional.empty(), Optional.empty());
     }
 
@@ -156,8 +158,9 @@ class AuditLogTest {
         var who = new Principal("123456789012", "app", Map.of(), List.of(), session, false);
         try (AuditLog log = log(Settings.NONE)) {
             log.start();
-            AuditedCall call = new AuditedCall(log, new AuditedCall.Origin("", "", null, null));
-            call.isSignedBy(new CallerIdentity(who.accountId(), "key", "", false, who));
+            AuditedCall call =
+                    new AuditedCall(log, new AuditedCall.RequestOrigin("", "", null, null));
+            call.setSigner(new CallerIdentity(who.accountId(), "key", "", false, who));
             call.end();
         }
         assertThat(records().lines("").getFirst().replace('"', '\''))
@@ -170,9 +173,9 @@ class AuditLogTest {
 
     @Test
     void aSeriesStaysWithinItsShareAndDeletesOnlyItsOwnOldestFiles() throws IOException {
-        new AuditFiles(directory(), "", Series.CHANGES, 8_000).append(List.of(line("change")));
+        new AuditFiles(directory(), "", AuditSeries.CHANGES, 8_000).append(List.of(line("change")));
         Files.writeString(directory().resolve("notes"), "of the operator");
-        AuditFiles files = new AuditFiles(directory(), "", Series.DENIALS, 8_000);
+        AuditFiles files = new AuditFiles(directory(), "", AuditSeries.DENIALS, 8_000);
         for (int i = 100; i < 200; i++) {
             assertThat(files.append(Collections.nCopies(20, line(i + "x".repeat(96)))))
                     .isEqualTo(10);
@@ -195,7 +198,8 @@ class AuditLogTest {
     void noNameReturnsAfterItsFileIsMovedAway() throws IOException {
         Path shipped = Files.createDirectory(root.resolve("shipped"));
         for (int i = 0; i < 20; i++) {
-            new AuditFiles(directory(), "node-1", Series.DATA, 8_000).append(List.of(line("a")));
+            new AuditFiles(directory(), "node-1", AuditSeries.DATA, 8_000)
+                    .append(List.of(line("a")));
             Path file = records().files("data").getFirst();
             Files.move(file, shipped.resolve(file.getFileName()));
         }
@@ -212,7 +216,7 @@ class AuditLogTest {
         Files.write(
                 directory().resolve("data-29990101T000000.000Z-0123abcd.jsonl"),
                 line("0" + "x".repeat(998)));
-        AuditFiles files = new AuditFiles(directory(), "", Series.DATA, 8_000);
+        AuditFiles files = new AuditFiles(directory(), "", AuditSeries.DATA, 8_000);
         for (int i = 1; i < 8; i++) {
             assertThat(files.deletedBytes()).isZero();
             files.append(List.of(line(i + "x".repeat(998))));
@@ -225,9 +229,9 @@ class AuditLogTest {
 
     @Test
     void aTornLineDoesNotSpoilTheNextOne() throws IOException {
-        new AuditFiles(directory(), "", Series.CHANGES, 8_000).append(List.of(line("first")));
+        new AuditFiles(directory(), "", AuditSeries.CHANGES, 8_000).append(List.of(line("first")));
         Files.writeString(records().files("changes").getFirst(), "{\"eventVer");
-        new AuditFiles(directory(), "", Series.CHANGES, 8_000).append(List.of(line("next")));
+        new AuditFiles(directory(), "", AuditSeries.CHANGES, 8_000).append(List.of(line("next")));
 
         assertThat(records().lines("changes")).containsExactly("{\"eventVer", "next");
     }
@@ -237,7 +241,7 @@ class AuditLogTest {
         Files.writeString(directory(), "in the way");
         try (AuditLog log = log(Settings.NONE)) {
             log.start();
-            add(log, Series.CHANGES, "change");
+            add(log, AuditSeries.CHANGES, "change");
             await().atMost(PATIENCE).until(() -> !log.conditions().isEmpty());
             assertThat(log.conditions().getFirst().message())
                     .contains("cannot be written", directory().toString());
@@ -251,13 +255,13 @@ class AuditLogTest {
     @Test
     void theLogGivesWayBeforeTheDiskIsFullAndChangesGiveWayLast() throws IOException {
         DiskSpace low = new DiskSpace(500L << 20, 100L << 30);
-        AuditFiles.checkRoom(low, Series.CHANGES, 1_000);
+        AuditFiles.checkFreeSpace(low, AuditSeries.CHANGES, 1_000);
 
-        assertThatThrownBy(() -> AuditFiles.checkRoom(low, Series.DATA, 1_000))
+        assertThatThrownBy(() -> AuditFiles.checkFreeSpace(low, AuditSeries.DATA, 1_000))
                 .hasMessageContaining("500 MiB free");
         assertThatThrownBy(() ->
-                        AuditFiles.checkRoom(
-                                new DiskSpace(100L << 20, 100L << 30), Series.CHANGES, 1_000))
+                        AuditFiles.checkFreeSpace(
+                                new DiskSpace(100L << 20, 100L << 30), AuditSeries.CHANGES, 1_000))
                 .isInstanceOf(IOException.class);
     }
 

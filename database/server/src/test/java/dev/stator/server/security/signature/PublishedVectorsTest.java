@@ -112,7 +112,7 @@ class PublishedVectorsTest {
     void areVerified(Vector vector) {
         SigV4Verifier verifier =
                 SigV4Verifier.strict(
-                        new SigV4Verifier.Keys(
+                        new SigV4Verifier.StrictConfig(
                                 CredentialStore.of(
                                         Map.of(
                                                 "AKIDEXAMPLE",

@@ -33,7 +33,7 @@ class SigV4VerifierTest {
 
     private SigV4Verifier strict() {
         return SigV4Verifier.strict(
-                new SigV4Verifier.Keys(
+                new SigV4Verifier.StrictConfig(
                         id -> Optional.ofNullable(keys.get(id)),
                         "dynamodb",
                         Optional.of("us-west-2"),

@@ -115,14 +115,14 @@ class IssuerKeysTest {
 
     private void open(Duration betweenAsked) throws IOException {
         keys.close();
-        keys = new IssuerKeys(new FetchedKeys.Pace(NEVER, NEVER, betweenAsked));
+        keys = new IssuerKeys(new KeyFetcher.FetchIntervals(NEVER, NEVER, betweenAsked));
         load(file);
     }
 
     private void load(String text) throws IOException {
         Identities read =
                 CredentialsFile.read(Files.writeString(directory.resolve("keys.yaml"), text));
-        keys.follow(read.roles().issuers().values());
+        keys.setIssuers(read.roles().issuers().values());
         sessions = new Sessions(read, keys);
     }
 
@@ -147,7 +147,7 @@ class IssuerKeysTest {
                 .assumeRoleWithWebIdentity(
                         token.serialize(),
                         "10.0.0.1",
-                        form.assumption(Operation.ASSUME_ROLE_WITH_WEB_IDENTITY),
+                        form.roleRequest(Operation.ASSUME_ROLE_WITH_WEB_IDENTITY),
                         Instant.now(),
                         Runnable::run)
                 .thenApply(_ -> ISSUED)
@@ -180,7 +180,7 @@ class IssuerKeysTest {
 
     @Test
     void keysAreFetchedOnScheduleWithoutAnyToken() throws Exception {
-        keys = new IssuerKeys(new FetchedKeys.Pace(Duration.ofMillis(1), NEVER, NEVER));
+        keys = new IssuerKeys(new KeyFetcher.FetchIntervals(Duration.ofMillis(1), NEVER, NEVER));
         load(file);
         CompletableFuture<Boolean> thrice = new CompletableFuture<>();
         AtomicInteger saves = new AtomicInteger();

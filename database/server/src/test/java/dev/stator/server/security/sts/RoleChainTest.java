@@ -59,22 +59,22 @@ class RoleChainTest {
         return new Sessions(identities);
     }
 
-    private TokenService.Answer ask(Principal caller, String role, String more) {
+    private TokenService.StsResult ask(Principal caller, String role, String more) {
         String arn = role.startsWith("arn:") ? role : ROLES + role;
         return new TokenService(this::sessions)
                 .assumeRole(
                         caller,
                         (_, _) -> null,
                         new StsForm("RoleSessionName=s1&RoleArn=" + arn + more)
-                                .assumption(Operation.ASSUME_ROLE),
+                                .roleRequest(Operation.ASSUME_ROLE),
                         now);
     }
 
-    private static String member(TokenService.Answer answer, String name) {
+    private static String member(TokenService.StsResult answer, String name) {
         return answer.members().split("</?" + name + ">", -1)[1];
     }
 
-    private Optional<Principal> find(TokenService.Answer answer) {
+    private Optional<Principal> find(TokenService.StsResult answer) {
         return sessions()
                 .find(member(answer, "AccessKeyId"), member(answer, "SessionToken"))
                 .map(AccessKey::declared);
@@ -164,7 +164,7 @@ class RoleChainTest {
             now = now.plusSeconds(1_000);
             session = assume(session, "third", "");
         }
-        TokenService.Answer last = ask(session, "third", "");
+        TokenService.StsResult last = ask(session, "third", "");
 
         assertThat(member(last, "Expiration"))
                 .as("the end of the user's key")
@@ -190,7 +190,7 @@ class RoleChainTest {
             throws IOException {
         Principal first = first(TAGS);
         now = NOW.plusSeconds(60);
-        TokenService.Answer third = ask(assume(first, "a/b/second", ""), "third", "");
+        TokenService.StsResult third = ask(assume(first, "a/b/second", ""), "third", "");
         identities = read(FILE.replace(from, to));
 
         assertThat(find(third).isPresent()).isEqualTo(goesOn);
@@ -206,8 +206,8 @@ class RoleChainTest {
         String grant = Objects.requireNonNull(old.session()).grant();
 
         assertThat(old.tags()).isEqualTo(Map.of("Tenant", "t1", "job", "j"));
-        assertThat(Grant.decode(grant).encode(0)).isEqualTo(grant);
-        assertThat(Grant.formOf(Objects.requireNonNull(first(TAGS).session()).grant()))
+        assertThat(SessionGrant.decode(grant).encode(0)).isEqualTo(grant);
+        assertThat(SessionGrant.formatOf(Objects.requireNonNull(first(TAGS).session()).grant()))
                 .isEqualTo("1");
     }
 }

@@ -37,7 +37,7 @@ import dev.stator.server.security.signature.CredentialStore.AccessKey;
 import dev.stator.server.security.signature.SigV4Verifier;
 import dev.stator.server.security.signature.SignedMessage;
 import dev.stator.server.security.signature.TestSigner;
-import dev.stator.server.security.sts.StsForm.Assumption;
+import dev.stator.server.security.sts.StsForm.RoleRequest;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
@@ -134,7 +134,7 @@ class TokenServiceTest {
     }
 
     private record Temporary(String id, String secret, String token, String expiration) {
-        static Temporary of(TokenService.Answer answer) {
+        static Temporary of(TokenService.StsResult answer) {
             List<String> texts =
                     List.of("AccessKeyId", "SecretAccessKey", "SessionToken", "Expiration").stream()
                             .map(name -> answer.members().split("</?" + name + ">", -1)[1])
@@ -144,11 +144,11 @@ class TokenServiceTest {
         }
     }
 
-    private static Assumption asking(String policy, Map<String, String> tags, int seconds) {
-        return new Assumption(ROLE, "s1", policy, tags, Set.of(), Optional.of(seconds), 0);
+    private static RoleRequest asking(String policy, Map<String, String> tags, int seconds) {
+        return new RoleRequest(ROLE, "s1", policy, tags, Set.of(), Optional.of(seconds), 0);
     }
 
-    private Temporary assume(String accessKeyId, Assumption asked) {
+    private Temporary assume(String accessKeyId, RoleRequest asked) {
         Principal user =
                 identities.keys().stream()
                         .filter(key -> key.accessKeyId().equals(accessKeyId))
@@ -323,7 +323,8 @@ class TokenServiceTest {
                                 "authorization",
                                 TestSigner.authorization("h", "t", new byte[0], signing));
         return SigV4Verifier.strict(
-                        new SigV4Verifier.Keys(store, "dynamodb", Optional.empty(), () -> time))
+                        new SigV4Verifier.StrictConfig(
+                                store, "dynamodb", Optional.empty(), () -> time))
                 .verify(new SignedMessage("POST", "/", headers, new byte[0], 0, 0));
     }
 
@@ -431,11 +432,11 @@ class TokenServiceTest {
 
         Map<String, String> tags = new HashMap<>();
         IntStream.range(0, 6).forEach(i -> tags.put("t" + i, "x".repeat(256)));
-        Grant grant =
-                new Grant(
+        SessionGrant grant =
+                new SessionGrant(
                         ROLE,
                         "s1",
-                        new Grant.User("ada"),
+                        new SessionGrant.User("ada"),
                         NOW,
                         NOW,
                         policy,
@@ -616,7 +617,8 @@ class TokenServiceTest {
                 Principal principal = principalOf(session);
                 assertThat(principal.tags()).isEqualTo(Map.of("team", "shop", "TENANT", "t1"));
                 assertThat(
-                                Grant.decode(Objects.requireNonNull(principal.session()).grant())
+                                SessionGrant.decode(
+                                                Objects.requireNonNull(principal.session()).grant())
                                         .tags()
                                         .transitiveKeys())
                         .containsExactly("tenant");
@@ -660,15 +662,15 @@ class TokenServiceTest {
         assertThatThrownBy(() -> withTokenSize(-1)).hasMessageContaining("or equal to 0");
     }
 
-    private static Assumption withTokenSize(int size) {
+    private static RoleRequest withTokenSize(int size) {
         return new StsForm(
                         "RoleSessionName=s1&RoleArn=" + ROLE + "&MinimumSessionTokenSize=" + size)
-                .assumption(Operation.ASSUME_ROLE);
+                .roleRequest(Operation.ASSUME_ROLE);
     }
 
     @Test
     void oneAddressCannotUseUpTheRateOfUnsignedCalls() {
-        UnsignedRate rate = new UnsignedRate(0);
+        UnsignedCallLimiter rate = new UnsignedCallLimiter(0);
         assertThat(IntStream.range(0, 5_000).filter(_ -> rate.admits("10.0.0.1", 0)).count())
                 .isEqualTo(200);
         assertThat(IntStream.range(0, 5_000).filter(i -> rate.admits("10.0.1." + i, 0)).count())

@@ -82,7 +82,7 @@ class NodeCertificateTest {
             String text = Files.readString(path).replace("\n", "\r\n");
             Files.writeString(path, "\ufeffIssuer: CN = somebody - else\r\n" + text + "\r\n\r\n");
         }
-        assertThat(read().end()).isAfter(Instant.parse("2100-01-01T00:00:00Z"));
+        assertThat(read().expiry()).isAfter(Instant.parse("2100-01-01T00:00:00Z"));
     }
 
     @Test
@@ -91,12 +91,12 @@ class NodeCertificateTest {
         String old = Files.readString(certificates.authority());
         copy("strangers/authority.crt", "authority.crt");
         String both = old + Files.readString(certificates.authority());
-        assertThatThrownBy(certificate::read).isInstanceOf(ConfigException.class);
+        assertThatThrownBy(certificate::reload).isInstanceOf(ConfigException.class);
 
         Files.writeString(certificates.authority(), both);
-        certificate.read();
+        certificate.reload();
         copy("strangers/one.crt", "one.crt");
         copy("strangers/one.key", "one.key");
-        certificate.read();
+        certificate.reload();
     }
 }

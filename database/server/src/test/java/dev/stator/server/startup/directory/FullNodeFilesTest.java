@@ -90,12 +90,12 @@ class FullNodeFilesTest {
     @BeforeEach
     void open() throws IOException {
         files = NodeFiles.inMemory(directory);
-        files.room().setWaiting(true);
+        files.diskFullRetry().setWaiting(true);
     }
 
     @AfterEach
     void close() throws IOException {
-        files.room().setWaiting(false);
+        files.diskFullRetry().setWaiting(false);
         files.close();
     }
 
@@ -118,7 +118,7 @@ class FullNodeFilesTest {
     @Test
     void anOlderCopyDoesNotWaitForRoomBeforeItStops() {
         failingWrites.set(1);
-        assertThatThrownBy(() -> files.markForgetful("older")).hasMessageContaining("No space");
+        assertThatThrownBy(() -> files.markStaleCopy("older")).hasMessageContaining("No space");
     }
 
     @Test
@@ -173,8 +173,9 @@ class FullNodeFilesTest {
         Map<UUID, IncarnationHistory> runs = Map.of(peer, new IncarnationHistory(1, List.of(11L)));
         failingWrites.set(1);
 
-        assertThatThrownBy(() -> files.peerRuns().admit(runs)).hasMessageContaining("No space");
-        assertThat(files.peerRuns().admit(runs)).isTrue();
+        assertThatThrownBy(() -> files.peerIncarnations().admit(runs))
+                .hasMessageContaining("No space");
+        assertThat(files.peerIncarnations().admit(runs)).isTrue();
 
         assertThat(PeerIncarnations.open(directory).latest(peer)).isPresent();
     }
@@ -187,7 +188,7 @@ class FullNodeFilesTest {
         new DurableFile(directory, IdentityFiles.CLUSTER_FILE).replace(new byte[0]);
         failingWrites.set(1);
         failingSyncs.set(1);
-        assertThat(NodeFiles.inMemory(directory).runs().incarnation()).isEqualTo(2);
+        assertThat(NodeFiles.inMemory(directory).incarnations().incarnation()).isEqualTo(2);
     }
 
     private static LogEntry entry(long lsn) {

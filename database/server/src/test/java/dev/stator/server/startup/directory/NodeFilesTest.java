@@ -23,7 +23,7 @@ class NodeFilesTest {
         try (NodeFiles files = NodeFiles.open(directory)) {
             files.openWal(new MemoryBudget(4L << 30, 2L << 30, 1), new Unread()).close();
             files.markInitialized();
-            return files.runs();
+            return files.incarnations();
         }
     }
 
@@ -58,7 +58,7 @@ class NodeFilesTest {
     @Test
     void aDirectoryThatIsAnOlderCopyIsRefusedFromThenOn() throws IOException {
         try (NodeFiles files = NodeFiles.open(directory)) {
-            files.markForgetful("others know later runs of it");
+            files.markStaleCopy("others know later runs of it");
         }
         assertThatThrownBy(this::run)
                 .isInstanceOf(StaleCopyException.class)

@@ -3,7 +3,7 @@ package dev.stator.server.startup.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.stator.server.roles.runtime.Room;
+import dev.stator.server.roles.runtime.DiskFullRetry;
 import dev.stator.storageengine.disk.DiskFile;
 import dev.stator.storageengine.disk.ForwardingFile;
 import dev.stator.storageengine.disk.MemoryDisk;
@@ -22,7 +22,7 @@ class WaitingDiskTest {
     /** How often the next write or sync finds no room, after it has written half. */
     private int failures;
 
-    private Room room = new Room(Optional.empty());
+    private DiskFullRetry room = new DiskFullRetry(Optional.empty());
 
     /** A file on a disk that is full now and then. */
     private final class File extends ForwardingFile {
@@ -91,7 +91,7 @@ class WaitingDiskTest {
         for (int i = 0; i < 3; i++) {
             before.grow();
         }
-        room = new Room(Optional.of(new SpaceReserve(directory)));
+        room = new DiskFullRetry(Optional.of(new SpaceReserve(directory)));
         try (DiskFile file = create()) {
             failures = 2;
             file.write(text("promised"), 0);

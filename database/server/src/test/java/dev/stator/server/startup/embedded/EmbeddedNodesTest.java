@@ -27,8 +27,8 @@ class EmbeddedNodesTest {
     void theDirectoriesSayFromTheStartThatTheyAreOfTheNewestLevel() throws Exception {
         ZoneDirectories zones = new ZoneDirectories(new DataLocation.InMemory());
         InitialCluster genesis = zones.open();
-        EmbeddedNodes.Shared shared =
-                new EmbeddedNodes.Shared(
+        EmbeddedNodes.SharedResources shared =
+                new EmbeddedNodes.SharedResources(
                         new LocalTransport(),
                         RouterCaches.ELSEWHERE,
                         new IndexProgress(),
@@ -53,9 +53,9 @@ class EmbeddedNodesTest {
 
     @Test
     void aNodeWhoseDirectoryIsFullOrStillHeldIsTriedAgain() {
-        assertThat(EmbeddedNodes.mayPass(new IOException("No space left on device"))).isTrue();
-        assertThat(EmbeddedNodes.mayPass(new DirectoryLockedException("zone-a", "process 7")))
+        assertThat(EmbeddedNodes.isTransient(new IOException("No space left on device"))).isTrue();
+        assertThat(EmbeddedNodes.isTransient(new DirectoryLockedException("zone-a", "process 7")))
                 .isTrue();
-        assertThat(EmbeddedNodes.mayPass(new IOException("Input/output error"))).isFalse();
+        assertThat(EmbeddedNodes.isTransient(new IOException("Input/output error"))).isFalse();
     }
 }

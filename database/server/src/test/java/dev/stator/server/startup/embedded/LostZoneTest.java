@@ -187,7 +187,7 @@ class LostZoneTest {
 
     private static Set<GroupId> whole(NodeRuntime node) {
         return node.status().orElseThrow().replicas().stream()
-                .filter(ReplicaStatus::whole)
+                .filter(ReplicaStatus::hasItems)
                 .map(ReplicaStatus::group)
                 .collect(Collectors.toSet());
     }

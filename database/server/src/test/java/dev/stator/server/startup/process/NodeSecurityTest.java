@@ -76,9 +76,13 @@ class NodeSecurityTest {
         NodeCertificate certificate =
                 new NodeCertificate(
                         new CertificateDirectory(certificates()), "one", Optional.empty());
-        assertThat(NodeSecurity.warning(certificate, certificate.end().minus(Duration.ofDays(30))))
+        assertThat(
+                        NodeSecurity.warning(
+                                certificate, certificate.expiry().minus(Duration.ofDays(30))))
                 .isEmpty();
-        assertThat(NodeSecurity.warning(certificate, certificate.end().minus(Duration.ofDays(29))))
+        assertThat(
+                        NodeSecurity.warning(
+                                certificate, certificate.expiry().minus(Duration.ofDays(29))))
                 .hasValueSatisfying(line -> assertThat(line).contains("one.crt", "in 29 days"));
     }
 }

@@ -26,7 +26,7 @@ class RelayingTransportTest {
 
     private final List<Envelope> sent = new ArrayList<>();
     private final List<Envelope> undelivered = new ArrayList<>();
-    private final SilentNodes silentNodes = new SilentNodes(_ -> {}, () -> {});
+    private final FailureDetector silentNodes = new FailureDetector(_ -> {}, () -> {});
     private final RelayingTransport transport =
             new RelayingTransport(
                     A,
@@ -36,7 +36,7 @@ class RelayingTransportTest {
                     new Relay.Callers(undelivered::add, (_, _) -> {}));
 
     RelayingTransportTest() {
-        transport.know(
+        transport.setNodes(
                 List.of(new ClusterNode(A, "a"), new ClusterNode(B, "b"), new ClusterNode(C, "c")));
         transport.tick(); // It learns the feature level, and probes.
         sent.clear();
@@ -86,11 +86,11 @@ class RelayingTransportTest {
     @Test
     void aNodeThatSendsAndNeverAnswersIsNotHeard() {
         transport.receive(call(C, A));
-        assertThat(silentNodes.hears(C)).isFalse();
+        assertThat(silentNodes.isReachable(C)).isFalse();
 
         transport.receive(between(C, A, new RelayMessage.ProbeAnswer(1)));
         transport.receive(call(C, A));
-        assertThat(silentNodes.hears(C)).isTrue();
+        assertThat(silentNodes.isReachable(C)).isTrue();
     }
 
     @Test
@@ -100,7 +100,7 @@ class RelayingTransportTest {
 
         assertThat(
                         transport
-                                .following((_, _) -> false)
+                                .wrapAdmission((_, _) -> false)
                                 .admit(B, new IncarnationHistory(1, List.of(7L))))
                 .isFalse();
 

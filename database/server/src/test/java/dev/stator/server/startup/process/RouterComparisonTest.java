@@ -61,9 +61,9 @@ class RouterComparisonTest {
         for (long end = second + seconds; second < end; second++) {
             long nanos = TimeUnit.SECONDS.toNanos(second);
             alarmsOfFirst.update(
-                    routers.getFirst().look(digests[0], NODES, level, nanos), 0, second * 1_000);
+                    routers.getFirst().check(digests[0], NODES, level, nanos), 0, second * 1_000);
             for (int i = 1; i < digests.length; i++) {
-                routers.get(i).look(digests[i], NODES, level, nanos);
+                routers.get(i).check(digests[i], NODES, level, nanos);
             }
         }
         return alarmsOfFirst.all().stream().filter(Alarm::fires).map(Alarm::message).toList();

@@ -233,6 +233,7 @@ class SeedFolderTest {
     void theSeedMayBeTheDumpOfOneTable() throws Exception {
         write("schema.json", "{\"Table\":" + PEOPLE + "}");
         Path data = Files.createDirectory(seed.resolve("data"));
-        assertThat(read().sources("people")).containsExactly(new SeedFolder.Source(data, false));
+        assertThat(read().sources("people"))
+                .containsExactly(new SeedFolder.ItemSource(data, false));
     }
 }

@@ -156,6 +156,6 @@ class SeedTriggersTest {
                 .containsExactly(trigger.toString());
         assertThat(said).anyMatch(line -> line.endsWith("defines the same trigger"));
         assertThat(new SeedFolder(seed, List.of("us-east-1"), said::add).sources("people"))
-                .containsExactly(new SeedFolder.Source(items, false));
+                .containsExactly(new SeedFolder.ItemSource(items, false));
     }
 }

@@ -25,8 +25,8 @@ public final class CallRate {
         sinceNanos = nowNanos;
     }
 
-    public void count(Tenant waiter) {
-        calls += waiter.isJob() ? 0 : 1;
+    public void count(Tenant tenant) {
+        calls += tenant.isJob() ? 0 : 1;
     }
 
     /** Counts a large item or a long page as the small calls that would cost as much. */

@@ -23,81 +23,81 @@ import java.util.concurrent.TimeUnit;
  * others are a quorum with room. The system group is exempt, so that tables can be deleted.
  */
 public final class FullDisks {
-    static final long TELL_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long REPORT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A node counts as full for this long after its last message. */
-    static final long BELIEVED_NANOS = 3 * TELL_EVERY_NANOS;
+    static final long REPORT_VALID_NANOS = 3 * REPORT_EVERY_NANOS;
 
     /** Replicas grow alike, so a leader first waits to see whether the others fill up too. */
-    static final long HAND_OVER_AFTER_NANOS = 2 * TELL_EVERY_NANOS;
+    static final long TRANSFER_AFTER_NANOS = 2 * REPORT_EVERY_NANOS;
 
     private final ShardPort port;
     private final Address address;
     private final Leases leases;
-    private final PeerWatch peers;
+    private final PeerMonitor peers;
 
     /** The time of each full node's last message. The order of this map has no effect. */
-    private final Map<NodeId, Long> toldAtNanos = new HashMap<>();
+    private final Map<NodeId, Long> reportedAtNanos = new HashMap<>();
 
     private boolean wasFull;
     private long fullSinceNanos;
-    private long tellAtNanos;
+    private long nextReportNanos;
 
-    FullDisks(ShardPort port, Address address, Leases leases, PeerWatch peers) {
+    FullDisks(ShardPort port, Address address, Leases leases, PeerMonitor peers) {
         this.port = port;
         this.address = address;
         this.leases = leases;
         this.peers = peers;
     }
 
-    public void onTold(NodeId node, boolean isFull, long now) {
+    public void onReport(NodeId node, boolean isFull, long now) {
         if (isFull) {
-            toldAtNanos.put(node, now);
+            reportedAtNanos.put(node, now);
         } else {
-            toldAtNanos.remove(node);
+            reportedAtNanos.remove(node);
         }
     }
 
     /** Returns whether it is time to hand over the groups that are better led elsewhere. */
     public boolean onTick(long now) {
-        if (!toldAtNanos.isEmpty()) {
-            toldAtNanos.values().removeIf(atNanos -> now - atNanos >= BELIEVED_NANOS);
+        if (!reportedAtNanos.isEmpty()) {
+            reportedAtNanos.values().removeIf(atNanos -> now - atNanos >= REPORT_VALID_NANOS);
         }
         boolean isFull = port.diskIsFull();
-        if (isFull == wasFull && (!isFull || now - tellAtNanos < 0)) {
+        if (isFull == wasFull && (!isFull || now - nextReportNanos < 0)) {
             return false;
         }
         if (!wasFull) {
             fullSinceNanos = now;
         }
         wasFull = isFull;
-        tellAtNanos = now + TELL_EVERY_NANOS;
-        tell(isFull);
-        return isFull && now - fullSinceNanos >= HAND_OVER_AFTER_NANOS;
+        nextReportNanos = now + REPORT_EVERY_NANOS;
+        report(isFull);
+        return isFull && now - fullSinceNanos >= TRANSFER_AFTER_NANOS;
     }
 
-    private void tell(boolean isFull) {
-        if (!areTold()) {
+    private void report(boolean isFull) {
+        if (!mayReport()) {
             return;
         }
         for (NodeId node : peers.nodes()) {
             if (!node.equals(address.node())) {
-                Message told = new Message.DiskFull(isFull);
+                Message message = new Message.DiskFull(isFull);
                 port.send(
                         new Envelope(
                                 address,
                                 new Address(node, address.role(), address.instance()),
-                                told));
+                                message));
             }
         }
     }
 
-    private boolean areTold() {
+    private boolean mayReport() {
         return port.featureLevel() >= FeatureLevel.FULL_DISKS;
     }
 
     /** Returns whether the group's leader must refuse writes that need room. */
-    public boolean lacksRoom(ReplicationGroup group, long now) {
+    public boolean lacksSpace(ReplicationGroup group, long now) {
         return (port.diskIsFull() || lacksQuorum(group, now)) && !group.id().equals(GroupId.SYSTEM);
     }
 
@@ -106,30 +106,32 @@ public final class FullDisks {
      * room.
      */
     public boolean lacksQuorum(ReplicationGroup group, long now) {
-        return !toldAtNanos.isEmpty() && hasFullMember(group) && !hasQuorumWithRoom(group, now);
+        return !reportedAtNanos.isEmpty()
+                && hasFullMember(group)
+                && !hasQuorumWithSpace(group, now);
     }
 
     /** Returns whether this node is full, and the group could take writes under another leader. */
     public boolean isBetterLedElsewhere(ReplicationGroup group, long now) {
         return port.diskIsFull()
-                && areTold()
+                && mayReport()
                 && !group.id().equals(GroupId.SYSTEM)
-                && hasQuorumWithRoom(group, now);
+                && hasQuorumWithSpace(group, now);
     }
 
     private boolean hasFullMember(ReplicationGroup group) {
-        return group.members().stream().map(Member::node).anyMatch(toldAtNanos::containsKey);
+        return group.members().stream().map(Member::node).anyMatch(reportedAtNanos::containsKey);
     }
 
-    private boolean hasQuorumWithRoom(ReplicationGroup group, long now) {
+    private boolean hasQuorumWithSpace(ReplicationGroup group, long now) {
         List<Member> members = group.members();
-        return members.stream().map(Member::node).filter(node -> hasRoom(node, now)).count()
+        return members.stream().map(Member::node).filter(node -> hasSpace(node, now)).count()
                 > members.size() / 2;
     }
 
-    private boolean hasRoom(NodeId node, long now) {
+    private boolean hasSpace(NodeId node, long now) {
         return node.equals(address.node())
                 ? !port.diskIsFull()
-                : !toldAtNanos.containsKey(node) && leases.reachableIncarnation(node, now) != 0;
+                : !reportedAtNanos.containsKey(node) && leases.reachableIncarnation(node, now) != 0;
     }
 }

@@ -13,30 +13,30 @@ public final class ParkedReads {
     static final int READS_MAX = 16_384;
 
     /** A wait ends up to this much after its time. */
-    static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    static final long CHECK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** The reads of one replica. */
-    public interface Holder {
+    public interface ReplicaReads {
         /** Answers the reads whose time is over. */
         void expire(long nowNanos);
 
         /** Answers the reads that have something to tell. */
-        void review();
+        void recheck();
 
         boolean isEmpty();
     }
 
-    private final SequencedSet<Holder> holders = new LinkedHashSet<>();
-    private final SequencedSet<Holder> changed = new LinkedHashSet<>();
+    private final SequencedSet<ReplicaReads> holders = new LinkedHashSet<>();
+    private final SequencedSet<ReplicaReads> changed = new LinkedHashSet<>();
     private int reads;
-    private long sweptNanos;
+    private long checkedNanos;
 
     ParkedReads(long nowNanos) {
-        sweptNanos = nowNanos;
+        checkedNanos = nowNanos;
     }
 
     /** Counts a read in. Returns false at the bound. */
-    public boolean add(Holder holder) {
+    public boolean add(ReplicaReads holder) {
         if (reads == READS_MAX) {
             return false;
         }
@@ -51,13 +51,13 @@ public final class ParkedReads {
     }
 
     /** Has the reads reviewed after the current events, so that one page has all their records. */
-    public void changed(Holder holder) {
+    public void changed(ReplicaReads holder) {
         changed.add(holder);
     }
 
     public void flush() {
         while (!changed.isEmpty()) {
-            changed.removeFirst().review();
+            changed.removeFirst().recheck();
         }
     }
 
@@ -65,13 +65,13 @@ public final class ParkedReads {
         if (idleNanos(nowNanos) > 0) {
             return;
         }
-        sweptNanos = nowNanos;
+        checkedNanos = nowNanos;
         holders.forEach(holder -> holder.expire(nowNanos));
-        holders.removeIf(Holder::isEmpty);
+        holders.removeIf(ReplicaReads::isEmpty);
     }
 
     /** Returns the time until the next tick is needed. */
     public long idleNanos(long nowNanos) {
-        return holders.isEmpty() ? Long.MAX_VALUE : sweptNanos + SWEEP_NANOS - nowNanos;
+        return holders.isEmpty() ? Long.MAX_VALUE : checkedNanos + CHECK_EVERY_NANOS - nowNanos;
     }
 }

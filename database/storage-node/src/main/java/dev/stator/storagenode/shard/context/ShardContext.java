@@ -12,10 +12,10 @@ import dev.stator.replication.LogPages;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.storagenode.partition.ItemCache;
+import dev.stator.storagenode.shard.log.BackPressure;
 import dev.stator.storagenode.shard.log.Checkpoints;
-import dev.stator.storagenode.shard.log.Intake;
 import dev.stator.storagenode.shard.log.LogBudget;
-import dev.stator.storagenode.shard.log.LogTickets;
+import dev.stator.storagenode.shard.log.WalWrites;
 import dev.stator.storagenode.shard.port.ShardPort;
 import dev.stator.storagenode.shard.port.ShardSetup;
 import dev.stator.storagenode.shard.port.SpoolPort;
@@ -45,16 +45,16 @@ public final class ShardContext {
     private final @Nullable ClockJumps clockJumps;
     private final Address address;
     private final Leases leases;
-    private final PeerWatch peers;
+    private final PeerMonitor peers;
     private final FullDisks fullDisks;
     private final ItemCache itemCache;
     private final ItemCache systemCache;
     private final Checkpoints checkpoints;
     private final LogBudget logs;
     private final LogPages pages;
-    private final Intake intake;
-    private final LogTickets tickets;
-    private final AwakeReplicas awake = new AwakeReplicas();
+    private final BackPressure backPressure;
+    private final WalWrites walWrites;
+    private final TickScheduler scheduler = new TickScheduler();
     private final CallRate calls;
     private final ParkedReads parkedReads;
     private long lastCallId;
@@ -77,15 +77,15 @@ public final class ShardContext {
         this.leases =
                 new Leases(
                         setup.self(), setup.incarnation(), setup.nodes(), setup.timing(), nowNanos);
-        this.peers = new PeerWatch(leases, setup.nodes());
+        this.peers = new PeerMonitor(leases, setup.nodes());
         this.fullDisks = new FullDisks(port, address, leases, peers);
         this.itemCache = new ItemCache(setup.itemCacheBytes());
         this.systemCache = new ItemCache(Math.min(SYSTEM_CACHE_BYTES, setup.itemCacheBytes()));
         this.checkpoints = new Checkpoints(setup.limits().retainedBytes());
         this.logs = new LogBudget(setup.limits(), nowNanos);
         this.pages = new LogPages(setup.limits(), nowNanos);
-        this.intake = new Intake(setup.limits(), port, logs);
-        this.tickets = new LogTickets(port, intake);
+        this.backPressure = new BackPressure(setup.limits(), port, logs);
+        this.walWrites = new WalWrites(port, backPressure);
         this.calls = new CallRate(nowNanos);
         this.parkedReads = new ParkedReads(nowNanos);
     }
@@ -127,17 +127,17 @@ public final class ShardContext {
     }
 
     /** Makes sure that the replica gets a tick soon. */
-    public void wake(AwakeReplicas.Sleeper replica) {
-        awake.add(replica);
+    public void wake(TickScheduler.Tickable replica) {
+        scheduler.wake(replica);
     }
 
     public ItemCache itemCache(GroupId group) {
         return group.equals(GroupId.SYSTEM) ? systemCache : itemCache;
     }
 
-    public void sweepItemCaches() {
-        itemCache.sweep();
-        systemCache.sweep();
+    public void cleanUpItemCaches() {
+        itemCache.cleanUp();
+        systemCache.cleanUp();
     }
 
     public Timing timing() {
@@ -162,8 +162,8 @@ public final class ShardContext {
     }
 
     /** Returns whether the table is archived. */
-    public boolean spools(long tableId) {
-        return spool != null && spool.intake().spools(tableId);
+    public boolean isArchived(long tableId) {
+        return spool != null && spool.sink().isArchived(tableId);
     }
 
     /** Returns null without an archive, and while the feature level allows no dated entries. */
@@ -183,7 +183,7 @@ public final class ShardContext {
         return leases;
     }
 
-    public PeerWatch peers() {
+    public PeerMonitor peers() {
         return peers;
     }
 
@@ -191,8 +191,8 @@ public final class ShardContext {
         return fullDisks;
     }
 
-    public AwakeReplicas awake() {
-        return awake;
+    public TickScheduler scheduler() {
+        return scheduler;
     }
 
     public Checkpoints checkpoints() {
@@ -203,11 +203,11 @@ public final class ShardContext {
         return logs;
     }
 
-    public Intake intake() {
-        return intake;
+    public BackPressure backPressure() {
+        return backPressure;
     }
 
-    public LogTickets tickets() {
-        return tickets;
+    public WalWrites walWrites() {
+        return walWrites;
     }
 }

@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
 public final class WakeQueue {
     /** The place of one replica, in one queue. */
     public static final class Link {
-        private final AwakeReplicas.Sleeper replica;
+        private final TickScheduler.Tickable replica;
         private boolean isQueued;
-        private @Nullable Link before;
-        private @Nullable Link after;
+        private @Nullable Link previous;
+        private @Nullable Link next;
 
         /** The time of the replica's alarm. Any other alarm for it is ignored. */
-        long alarmNanos;
+        long timerNanos;
 
-        boolean hasAlarm;
+        boolean hasTimer;
 
-        public Link(AwakeReplicas.Sleeper replica) {
+        public Link(TickScheduler.Tickable replica) {
             this.replica = replica;
         }
     }
@@ -39,45 +39,45 @@ public final class WakeQueue {
     }
 
     /** Appends a replica, unless it is queued already. */
-    void add(AwakeReplicas.Sleeper replica) {
+    void add(TickScheduler.Tickable replica) {
         Link link = replica.link();
         if (link.isQueued) {
             return;
         }
         link.isQueued = true;
-        link.before = last;
+        link.previous = last;
         if (last == null) {
             first = link;
         } else {
-            last.after = link;
+            last.next = link;
         }
         last = link;
         size++;
     }
 
-    void remove(AwakeReplicas.Sleeper replica) {
+    void remove(TickScheduler.Tickable replica) {
         Link link = replica.link();
         if (!link.isQueued) {
             return;
         }
-        if (link.before == null) {
-            first = link.after;
+        if (link.previous == null) {
+            first = link.next;
         } else {
-            link.before.after = link.after;
+            link.previous.next = link.next;
         }
-        if (link.after == null) {
-            last = link.before;
+        if (link.next == null) {
+            last = link.previous;
         } else {
-            link.after.before = link.before;
+            link.next.previous = link.previous;
         }
         link.isQueued = false;
-        link.before = null;
-        link.after = null;
+        link.previous = null;
+        link.next = null;
         size--;
     }
 
-    AwakeReplicas.Sleeper removeFirst() {
-        AwakeReplicas.Sleeper replica = Objects.requireNonNull(first).replica;
+    TickScheduler.Tickable removeFirst() {
+        TickScheduler.Tickable replica = Objects.requireNonNull(first).replica;
         remove(replica);
         return replica;
     }

@@ -6,7 +6,7 @@ import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.messages.Message.PartitionCall;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
-import dev.stator.storagenode.partition.ChangeReading;
+import dev.stator.storagenode.partition.StreamPageBuilder;
 import dev.stator.storagenode.shard.port.ShardPort;
 import dev.stator.storagenode.shard.replica.ChangeCollector;
 import dev.stator.storagenode.shard.replica.HostedReplica;
@@ -29,8 +29,8 @@ public final class AbsentReplicas {
      */
     boolean takeOver(HostedReplica replica) {
         Optional<LogEntry> end = replica.partition().committed().endOfChanges();
-        end.ifPresent(entry -> port.keepInLog(replica.id(), entry));
-        return replica.storage().changes().hasGiven() || end.isPresent();
+        end.ifPresent(entry -> port.appendToChangeLog(replica.id(), entry));
+        return replica.storage().changes().hasAppended() || end.isPresent();
     }
 
     /**
@@ -41,16 +41,16 @@ public final class AbsentReplicas {
         switch (call.request()) {
             case ReadChanges read when read.ofAnyNode() -> read(call.group(), read, answer);
             case FindKeptChanges _ ->
-                    answer.accept(new PartitionResponse.KeptChanges(port.logKeptUntilMillis()));
+                    answer.accept(new PartitionResponse.KeptChanges(port.changeLogExpiryMillis()));
             default -> answer.accept(new PartitionResponse.NotHere());
         }
     }
 
     private void read(GroupId group, ReadChanges read, Consumer<PartitionResponse> answer) {
-        ChangeReading page = new ChangeReading(read);
+        StreamPageBuilder page = new StreamPageBuilder(read);
         // Only an entry behind the end shows that nothing is missing between the last one and it.
         long toLsn = read.afterLsn() < read.untilLsn() ? Long.MAX_VALUE : read.untilLsn();
-        port.readLog(
+        port.readChangeLog(
                 group,
                 read.afterLsn(),
                 toLsn,
@@ -63,7 +63,7 @@ public final class AbsentReplicas {
      * the group, the page reads to nowhere, and so vouches for nothing.
      */
     private static long missing(ReadChanges read, long completeLsn) {
-        boolean lacks = completeLsn != ShardPort.NOT_IN_LOG && completeLsn > read.afterLsn();
+        boolean lacks = completeLsn != ShardPort.NOT_IN_CHANGE_LOG && completeLsn > read.afterLsn();
         return lacks ? completeLsn : 0;
     }
 }

@@ -16,7 +16,7 @@ import dev.stator.storagenode.shard.replica.ReplicaHost;
 import dev.stator.storagenode.shard.report.RouteReporter;
 import dev.stator.storagenode.shard.snapshot.SnapshotReceiver;
 import dev.stator.storagenode.shard.split.KeyOwnership;
-import dev.stator.storagenode.shard.spool.Marks;
+import dev.stator.storagenode.shard.spool.Watermarks;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,9 +41,9 @@ public final class HostedReplicas {
     private final SnapshotReceiver receiver;
     private final RouteReporter routes;
     private final LoggedReplicas logged;
-    private final Tombstones tombstones;
+    private final ReplicaTombstones tombstones;
     private final AbsentReplicas absent;
-    private final Marks marks;
+    private final Watermarks watermarks;
 
     private final NavigableMap<GroupId, HostedReplica> replicas = new TreeMap<>();
 
@@ -68,12 +68,12 @@ public final class HostedReplicas {
         this.routes = routes;
         this.logged = new LoggedReplicas(shard.port(), shard.limits());
         this.tombstones =
-                new Tombstones(
+                new ReplicaTombstones(
                         shard,
                         ownership,
-                        group -> byId.containsKey(group) || receiver.keepsPartOf(group));
+                        group -> byId.containsKey(group) || receiver.hasOrphan(group));
         this.absent = new AbsentReplicas(shard.port());
-        this.marks = new Marks(shard);
+        this.watermarks = new Watermarks(shard);
     }
 
     // ---- Look-up
@@ -101,7 +101,7 @@ public final class HostedReplicas {
         return logged;
     }
 
-    public Tombstones tombstones() {
+    public ReplicaTombstones tombstones() {
         return tombstones;
     }
 
@@ -109,11 +109,12 @@ public final class HostedReplicas {
         return absent;
     }
 
-    public void mark(Marks.Order order) {
+    public void emitWatermarks(Watermarks.Order order) {
         if (order.tables().isEmpty()) {
-            marks.mark(all(), order);
+            watermarks.emit(all(), order);
         }
-        order.tables().forEach(table -> marks.mark(ownership.replicasOf(table.value()), order));
+        order.tables()
+                .forEach(table -> watermarks.emit(ownership.replicasOf(table.value()), order));
     }
 
     // ---- Start
@@ -127,11 +128,11 @@ public final class HostedReplicas {
      * from then on the logs may be cut, and the gap would go unnoticed.
      */
     public void start(Map<Long, StorePosition> positions) {
-        logged.checkIntroduced();
+        logged.checkComplete();
         tombstones.start(logged.dropped(), logged.ended());
         receiver.start(positions);
         if (logged.completeChanges(positions)) {
-            shard.port().flushLog(() -> completeSpool(positions));
+            shard.port().flushChangeLog(() -> completeSpool(positions));
         } else {
             completeSpool(positions);
         }
@@ -139,7 +140,7 @@ public final class HostedReplicas {
 
     private void completeSpool(Map<Long, StorePosition> positions) {
         SpoolPort spool = shard.spool();
-        if (spool != null && logged.completeSpool(spool.intake(), positions)) {
+        if (spool != null && logged.completeSpool(spool.sink(), positions)) {
             spool.flush(() -> openAll(positions));
         } else {
             openAll(positions);
@@ -151,14 +152,15 @@ public final class HostedReplicas {
     }
 
     private void openAll(Map<Long, StorePosition> positions) {
-        for (LoggedReplicas.Logged known : logged.replicas()) {
+        for (LoggedReplicas.LoggedReplica known : logged.replicas()) {
             GroupId group = known.descriptor().group();
             StorePosition position = positions.getOrDefault(group.value(), StorePosition.NONE);
-            open(known.descriptor(), known.durable(), position).recoverKept(known.keptLsn());
+            open(known.descriptor(), known.durable(), position)
+                    .recoverChangeLogLsn(known.changeLogLsn());
         }
         receiver.removeUnlessWanted(
                 tombstones.descriptors().stream()
-                        .filter(left -> positions.containsKey(left.group().value()))
+                        .filter(former -> positions.containsKey(former.group().value()))
                         .toList());
         logged.clear();
         started = true;
@@ -192,8 +194,8 @@ public final class HostedReplicas {
         replicas.put(replica.id(), replica);
         byId.put(replica.id(), replica);
         ownership.add(replica);
-        routes.holds(replica.id());
-        receiver.hosts(replica.id());
+        routes.addReplica(replica.id());
+        receiver.onHosted(replica.id());
     }
 
     private boolean hosts(GroupId group) {
@@ -268,14 +270,14 @@ public final class HostedReplicas {
         if (hosts(group) || !tombstones.mayJoin(group) || ownership.awaitsSplit(descriptor)) {
             return;
         }
-        ReplicaRecord.Removal left = tombstones.leftTo(descriptor);
+        ReplicaRecord.Removal removal = tombstones.removalFor(descriptor);
         HostedReplica replica =
                 HostedReplica.open(shard, host, descriptor, null, StorePosition.NONE);
         add(replica);
-        if (logged.mayHaveLostLogOf(group) && left.equals(ReplicaRecord.Removal.NOTHING)) {
+        if (logged.mayHaveLostLogOf(group) && removal.equals(ReplicaRecord.Removal.NOTHING)) {
             replica.startWithoutLog(); // The promises of an earlier replica are unknown.
         } else {
-            replica.join(left);
+            replica.join(removal);
         }
         shard.wake(replica);
     }
@@ -291,48 +293,48 @@ public final class HostedReplicas {
      * Drops the replica of a group, if there is one. Its entries in the spool and its stream
      * records outlast it, so they are made durable first.
      *
-     * @param left what a later replica of the group must know; empty if the whole group ends
+     * @param removal what a later replica of the group must know; empty if the whole group ends
      */
-    public void drop(GroupId group, Optional<ReplicaRecord.Removal> left, Runnable afterwards) {
+    public void drop(GroupId group, Optional<ReplicaRecord.Removal> removal, Runnable afterwards) {
         HostedReplica replica = byId.get(group);
         if (replica == null) {
             afterwards.run();
             return;
         }
-        if (left.isEmpty()) {
-            marks.markLast(replica);
+        if (removal.isEmpty()) {
+            watermarks.emitLast(replica);
         }
-        replica.storage().afterSpoolFlush(() -> dropSpooled(group, left, afterwards));
+        replica.storage().afterSpoolFlush(() -> dropSpooled(group, removal, afterwards));
     }
 
     private void dropSpooled(
-            GroupId group, Optional<ReplicaRecord.Removal> left, Runnable afterwards) {
+            GroupId group, Optional<ReplicaRecord.Removal> removal, Runnable afterwards) {
         HostedReplica replica = byId.get(group);
         Runnable then =
                 () -> {
-                    dropNow(group, left);
+                    dropNow(group, removal);
                     afterwards.run();
                 };
         if (replica == null || !absent.takeOver(replica) || shard.port().diskIsFull()) {
             then.run();
-        } else if (left.isPresent() || replica.storage().changes().hasGiven()) {
+        } else if (removal.isPresent() || replica.storage().changes().hasAppended()) {
             shard.port().flushStore(then);
         } else {
-            shard.port().flushLog(then);
+            shard.port().flushChangeLog(then);
         }
     }
 
-    private void dropNow(GroupId group, Optional<ReplicaRecord.Removal> left) {
+    private void dropNow(GroupId group, Optional<ReplicaRecord.Removal> removal) {
         HostedReplica replica = replicas.remove(group);
         if (replica == null) {
             return;
         }
         byId.remove(group);
-        shard.awake().remove(replica);
-        shard.checkpoints().forget(replica);
+        shard.scheduler().remove(replica);
+        shard.checkpoints().cancel(replica);
         replica.logShare().close();
-        routes.holdsNoMore(group);
+        routes.removeReplica(group);
         replica.stop();
-        tombstones.bury(replica, left);
+        tombstones.add(replica, removal);
     }
 }

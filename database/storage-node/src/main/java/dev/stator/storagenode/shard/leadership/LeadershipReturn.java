@@ -16,48 +16,48 @@ public final class LeadershipReturn {
     static final int RETURNS_MAX = 4;
 
     /** The pause before another attempt, if the first member has declined or failed again. */
-    static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(10);
+    static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final Map<GroupId, Long> returned = new HashMap<>();
 
     /** A group that this node leads. */
-    public interface Led {
+    public interface LedGroup {
         GroupId id();
 
         /** Returns whether the first member could lead as well. */
-        boolean leadsForFirst(long nowNanos);
+        boolean isPreferredLeaderReady(long nowNanos);
 
-        void handOver(long nowNanos);
+        void transferLeadership(long nowNanos);
     }
 
-    public static Led led(HostedReplica replica) {
-        return new Led() {
+    public static LedGroup led(HostedReplica replica) {
+        return new LedGroup() {
             @Override
             public GroupId id() {
                 return replica.id();
             }
 
             @Override
-            public boolean leadsForFirst(long nowNanos) {
+            public boolean isPreferredLeaderReady(long nowNanos) {
                 return replica.group().isPreferredLeaderReady(nowNanos);
             }
 
             @Override
-            public void handOver(long nowNanos) {
-                replica.handOver(nowNanos);
+            public void transferLeadership(long nowNanos) {
+                replica.transferLeadership(nowNanos);
             }
         };
     }
 
     /** Hands over some of the given groups. It is called every second with another slice. */
-    public void look(List<? extends Led> some, long nowNanos) {
-        returned.values().removeIf(atNanos -> nowNanos - atNanos >= AGAIN_NANOS);
+    public void check(List<? extends LedGroup> groups, long nowNanos) {
+        returned.values().removeIf(atNanos -> nowNanos - atNanos >= RETRY_NANOS);
         int left = RETURNS_MAX;
-        for (Led led : some) {
+        for (LedGroup led : groups) {
             boolean isTried = returned.containsKey(led.id());
-            if (left > 0 && !isTried && led.leadsForFirst(nowNanos)) {
+            if (left > 0 && !isTried && led.isPreferredLeaderReady(nowNanos)) {
                 returned.put(led.id(), nowNanos);
-                led.handOver(nowNanos);
+                led.transferLeadership(nowNanos);
                 left--;
             }
         }

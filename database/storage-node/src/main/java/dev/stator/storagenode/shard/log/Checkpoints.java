@@ -14,7 +14,7 @@ import java.util.SequencedMap;
  */
 public final class Checkpoints {
     /** The bytes written per tick. The following ticks make up for an excess. */
-    static final long BYTES_A_TICK = 512 << 10;
+    static final long BYTES_PER_TICK = 512 << 10;
 
     /**
      * The most checkpoints per tick. The logs of idle groups have no bytes that would bound them.
@@ -33,12 +33,12 @@ public final class Checkpoints {
     private static final int SHORT_PART = 64;
 
     private final long shortBytes;
-    private final SequencedMap<Subject, Wanted> wanted = new LinkedHashMap<>();
+    private final SequencedMap<Checkpointable, PendingCheckpoint> pending = new LinkedHashMap<>();
     private long bytesLeft;
     private long flushes;
 
     /** A replica, as its checkpoints see it. */
-    public interface Subject {
+    public interface Checkpointable {
         boolean stopped();
 
         long logSizeBytes();
@@ -47,12 +47,12 @@ public final class Checkpoints {
         boolean checkpoint();
     }
 
-    private static final class Wanted {
+    private static final class PendingCheckpoint {
         private final long sinceNanos;
         private final long sinceFlush;
         private long longestBytes;
 
-        Wanted(long sinceNanos, long sinceFlush) {
+        PendingCheckpoint(long sinceNanos, long sinceFlush) {
             this.sinceNanos = sinceNanos;
             this.sinceFlush = sinceFlush;
         }
@@ -69,13 +69,13 @@ public final class Checkpoints {
      * Schedules a replica's checkpoint for one of the next ticks. The WAL repeats its request until
      * it has the checkpoint.
      */
-    public void want(Subject replica, long nowNanos) {
-        wanted.computeIfAbsent(replica, _ -> new Wanted(nowNanos, flushes));
+    public void request(Checkpointable replica, long nowNanos) {
+        pending.computeIfAbsent(replica, _ -> new PendingCheckpoint(nowNanos, flushes));
     }
 
     /** Returns whether no checkpoint is pending. */
     public boolean isEmpty() {
-        return wanted.isEmpty();
+        return pending.isEmpty();
     }
 
     /** Counts a flush of the node's store. */
@@ -84,12 +84,12 @@ public final class Checkpoints {
     }
 
     public void onTick(long nowNanos) {
-        bytesLeft = Math.min(bytesLeft + BYTES_A_TICK, BYTES_A_TICK);
-        var each = wanted.entrySet().iterator();
+        bytesLeft = Math.min(bytesLeft + BYTES_PER_TICK, BYTES_PER_TICK);
+        var each = pending.entrySet().iterator();
         int written = 0;
         while (each.hasNext() && written < WRITTEN_MAX) {
             var next = each.next();
-            Subject replica = next.getKey();
+            Checkpointable replica = next.getKey();
             long bytes = replica.logSizeBytes();
             boolean due = replica.stopped() || isDue(next.getValue(), bytes, nowNanos);
             if (due && bytesLeft > 0 && replica.checkpoint()) {
@@ -100,7 +100,7 @@ public final class Checkpoints {
         }
     }
 
-    private boolean isDue(Wanted checkpoint, long logBytes, long nowNanos) {
+    private boolean isDue(PendingCheckpoint checkpoint, long logBytes, long nowNanos) {
         checkpoint.longestBytes = Math.max(checkpoint.longestBytes, logBytes);
         return logBytes <= shortBytes
                 || logBytes <= checkpoint.longestBytes / 2
@@ -109,7 +109,7 @@ public final class Checkpoints {
     }
 
     /** Cancels the checkpoint of a dropped replica. */
-    public void forget(Subject replica) {
-        wanted.remove(replica);
+    public void cancel(Checkpointable replica) {
+        pending.remove(replica);
     }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * a fraction of the remaining room, so the bound is never reached.
  */
 public final class LogBudget {
-    static final long LOOK_EVERY_NANOS = 200_000_000L;
+    static final long CHECK_EVERY_NANOS = 200_000_000L;
 
     /**
      * The time in which the logs would reach the bound if they kept their allowed rate of growth.
@@ -27,76 +27,76 @@ public final class LogBudget {
     private static final long FULL_AFTER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** An unused allowance expires after this time. */
-    private static final long SAVED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    private static final long BURST_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final long bytesMax;
 
     /** The bound on the logs that cannot be cut. It is at least what a single log may have. */
-    private final long keptBytesMax;
+    private final long retainedBytesMax;
 
-    private long nextLookNanos;
-    private boolean hasRoom = true;
+    private long nextCheckNanos;
+    private boolean hasCapacity = true;
 
     // The sums of all shares.
     private long countedBytes;
-    private long countedKeptBytes;
+    private long countedRetainedBytes;
     private long catchUpBytes;
 
     private long bytes;
-    private long keptBytes;
-    private long lookedAtNanos;
+    private long retainedBytes;
+    private long checkedAtNanos;
 
     /** The bytes by which the logs that cannot be cut may grow. A large entry makes it negative. */
     private double allowedBytes;
 
     /** A replica, as the budget sees it. */
-    public interface Holder {
+    public interface LogOwner {
         boolean leads();
 
         long logSizeBytes();
 
-        RetainedLog keptLog();
+        RetainedLog retainedLog();
 
         /**
          * Cuts as much of the log as may be cut.
          *
          * @return the bytes that were freed
          */
-        long leaveBehind(long nowNanos);
+        long forceTruncation(long nowNanos);
     }
 
     /** One replica's part of the sums. The replica updates it, so an idle one costs no time. */
     public final class Share {
         private long logBytes;
-        private RetainedLog kept = RetainedLog.NONE;
+        private RetainedLog retained = RetainedLog.NONE;
         private boolean isClosed;
 
-        public void update(Holder replica) {
+        public void update(LogOwner replica) {
             if (!isClosed) {
-                become(replica.logSizeBytes(), replica.keptLog());
+                set(replica.logSizeBytes(), replica.retainedLog());
             }
         }
 
         /** Takes a dropped replica out of the sums for good. */
         public void close() {
-            become(0, RetainedLog.NONE);
+            set(0, RetainedLog.NONE);
             isClosed = true;
         }
 
-        private void become(long newBytes, RetainedLog newKept) {
+        private void set(long newBytes, RetainedLog newRetained) {
             countedBytes += newBytes - logBytes;
-            countedKeptBytes += newKept.bytes() - kept.bytes();
-            catchUpBytes += newKept.forSnapshotBytes() - kept.forSnapshotBytes();
+            countedRetainedBytes += newRetained.bytes() - retained.bytes();
+            catchUpBytes += newRetained.forSnapshotBytes() - retained.forSnapshotBytes();
             logBytes = newBytes;
-            kept = newKept;
+            retained = newRetained;
         }
     }
 
     public LogBudget(Limits limits, long nowNanos) {
         this.bytesMax = limits.allLogsBytes();
-        this.keptBytesMax = Math.max(bytesMax, limits.catchUpBytes());
-        this.nextLookNanos = nowNanos;
-        this.lookedAtNanos = nowNanos;
+        this.retainedBytesMax = Math.max(bytesMax, limits.catchUpBytes());
+        this.nextCheckNanos = nowNanos;
+        this.checkedAtNanos = nowNanos;
     }
 
     /** Returns the size of all logs at the last measurement. */
@@ -105,16 +105,16 @@ public final class LogBudget {
     }
 
     /** Returns whether there is room for the entries that accumulate while a snapshot is sent. */
-    public boolean hasRoom() {
-        return hasRoom;
+    public boolean hasCapacity() {
+        return hasCapacity;
     }
 
     /**
      * Returns whether a replica may add an entry to its log, and charges it. Call it once per
      * entry.
      */
-    public boolean takes(Holder replica, int entryBytes) {
-        if (!isTight() || replica.keptLog().bytes() == 0) {
+    public boolean tryCharge(LogOwner replica, int entryBytes) {
+        if (!isTight() || replica.retainedLog().bytes() == 0) {
             return true;
         }
         boolean isAllowed = allowedBytes > 0;
@@ -123,47 +123,47 @@ public final class LogBudget {
     }
 
     private boolean isTight() {
-        return keptBytes >= keptBytesMax / 2;
+        return retainedBytes >= retainedBytesMax / 2;
     }
 
-    private void allow(long nowNanos) {
-        double perNano = Math.max(0, keptBytesMax - keptBytes) / (double) FULL_AFTER_NANOS;
-        long elapsedNanos = Math.min(nowNanos - lookedAtNanos, SAVED_NANOS_MAX);
-        lookedAtNanos = nowNanos;
+    private void refill(long nowNanos) {
+        double perNano = Math.max(0, retainedBytesMax - retainedBytes) / (double) FULL_AFTER_NANOS;
+        long elapsedNanos = Math.min(nowNanos - checkedAtNanos, BURST_NANOS_MAX);
+        checkedAtNanos = nowNanos;
         allowedBytes =
                 isTight()
-                        ? Math.min(allowedBytes + perNano * elapsedNanos, perNano * SAVED_NANOS_MAX)
+                        ? Math.min(allowedBytes + perNano * elapsedNanos, perNano * BURST_NANOS_MAX)
                         : 0;
     }
 
     /** Takes the sums if that is due, and cuts the longest logs. */
-    public void onTick(Collection<? extends Holder> replicas, long nowNanos) {
-        if (nowNanos - nextLookNanos < 0) {
+    public void onTick(Collection<? extends LogOwner> replicas, long nowNanos) {
+        if (nowNanos - nextCheckNanos < 0) {
             return;
         }
-        nextLookNanos = nowNanos + LOOK_EVERY_NANOS;
+        nextCheckNanos = nowNanos + CHECK_EVERY_NANOS;
         bytes = countedBytes;
-        keptBytes = countedKeptBytes;
-        allow(nowNanos);
+        retainedBytes = countedRetainedBytes;
+        refill(nowNanos);
         if (bytes > bytesMax) {
-            cutLongest(replicas, bytes - bytesMax, nowNanos);
+            truncateLongest(replicas, bytes - bytesMax, nowNanos);
         }
-        hasRoom = catchUpBytes == 0 || catchUpBytes < bytesMax;
+        hasCapacity = catchUpBytes == 0 || catchUpBytes < bytesMax;
     }
 
-    private static void cutLongest(
-            Collection<? extends Holder> replicas, long bytesWanted, long nowNanos) {
-        List<? extends Holder> longestFirst =
+    private static void truncateLongest(
+            Collection<? extends LogOwner> replicas, long bytesWanted, long nowNanos) {
+        List<? extends LogOwner> longestFirst =
                 replicas.stream()
                         .filter(replica -> replica.leads() && replica.logSizeBytes() > 0)
-                        .sorted(Comparator.comparingLong(Holder::logSizeBytes).reversed())
+                        .sorted(Comparator.comparingLong(LogOwner::logSizeBytes).reversed())
                         .toList();
-        long cut = 0;
-        for (Holder replica : longestFirst) {
-            if (cut >= bytesWanted) {
+        long freedBytes = 0;
+        for (LogOwner replica : longestFirst) {
+            if (freedBytes >= bytesWanted) {
                 break;
             }
-            cut += replica.leaveBehind(nowNanos);
+            freedBytes += replica.forceTruncation(nowNanos);
         }
     }
 }

@@ -35,7 +35,7 @@ public interface ArchiveCopy {
         /** The archive's copy begins above the LSN. */
         SUPERSEDED,
         /** The object store does not answer. */
-        AWAY,
+        UNAVAILABLE,
         /** An object is missing or altered. */
         DAMAGED
     }
@@ -48,5 +48,5 @@ public interface ArchiveCopy {
     void read(Read read, Collector collector, Consumer<Outcome> then);
 
     /** Reports that the archive differs at this LSN from all replicas, so that it gets a base. */
-    void contradict(GroupId group, long lsn);
+    void reportMismatch(GroupId group, long lsn);
 }

@@ -36,7 +36,7 @@ public interface ShardPort {
      *
      * @param record immutable: the thread that writes the WAL encodes it
      */
-    void appendLog(GroupId group, ReplicaRecord record);
+    void appendToWal(GroupId group, ReplicaRecord record);
 
     /**
      * Applies a batch to the store; reported by {@code StorageShard.onStoreApplied}. Batches are
@@ -70,7 +70,7 @@ public interface ShardPort {
      * Makes the reads where {@link #scanStore} scans, or none of them if the waiter's time passes
      * first.
      */
-    void readStore(ChainedReads reads, Tenant waiter, Runnable then, Consumer<String> damaged);
+    void readStore(ChainedReads reads, Tenant tenant, Runnable then, Consumer<String> damaged);
 
     VectorCache vectorCache();
 
@@ -115,7 +115,7 @@ public interface ShardPort {
      * took from the change log. Other entries reach it through {@link StoreBatch#logged}. Entries
      * must come in the order of the log; one that the change log has is ignored.
      */
-    void keepInLog(GroupId group, LogEntry entry);
+    void appendToChangeLog(GroupId group, LogEntry entry);
 
     /**
      * Records that the change log lacks a group's entries up to an LSN, because a snapshot has
@@ -123,7 +123,7 @@ public interface ShardPort {
      * with the next {@link #flushStore}, which must come before the replica's own log forgets the
      * gap.
      */
-    void logBegins(GroupId group, long lsn);
+    void recordChangeLogGap(GroupId group, long lsn);
 
     /**
      * Reads from the node's change log, also for a group without a replica here. One other thread
@@ -132,23 +132,23 @@ public interface ShardPort {
      * @param afterLsn the exclusive lower bound
      * @param toLsn the inclusive upper bound
      * @param then gets the LSN from which on the entries are complete; if it is above {@code
-     *     afterLsn}, entries between the two may be missing. It gets {@link #NOT_IN_LOG} if the
-     *     change log does not know the group, which for a hosted replica means that it never had an
-     *     entry
+     *     afterLsn}, entries between the two may be missing. It gets {@link #NOT_IN_CHANGE_LOG} if
+     *     the change log does not know the group, which for a hosted replica means that it never
+     *     had an entry
      */
-    void readLog(
+    void readChangeLog(
             GroupId group, long afterLsn, long toLsn, LogCollector collector, LongConsumer then);
 
     /**
      * Returns when the newest entry of the change log expires, in milliseconds since 1970, or zero
      * if there is none.
      */
-    long logKeptUntilMillis();
+    long changeLogExpiryMillis();
 
-    HealingPort healing();
+    StreamRepairPort streamRepair();
 
     /** A node keeps entries for lagging members for this long. */
-    Duration BACKLOG_KEPT = Duration.ofHours(1);
+    Duration BACKLOG_RETENTION = Duration.ofHours(1);
 
     /**
      * Gives the change log committed entries that members lack. They go into files apart from those
@@ -157,17 +157,17 @@ public interface ShardPort {
      * @param entries in the order of the log; those at or below the last kept entry are skipped
      * @return false if there is no room, in which case none is kept
      */
-    boolean keepInBacklog(GroupId group, List<LogEntry> entries);
+    boolean appendToBacklog(GroupId group, List<LogEntry> entries);
 
     /** Returns whether the change log has a backlog of the group. */
     boolean hasBacklog(GroupId group);
 
-    /** Reads the group's backlog, as {@link #readLog} reads its stream records. */
+    /** Reads the group's backlog, as {@link #readChangeLog} reads its stream records. */
     void readBacklog(
             GroupId group, long afterLsn, long toLsn, LogCollector collector, Runnable then);
 
     /** Stands for an LSN when the change log does not know the group. */
-    long NOT_IN_LOG = Long.MAX_VALUE;
+    long NOT_IN_CHANGE_LOG = Long.MAX_VALUE;
 
     /** Takes entries in the order of their LSNs. */
     @FunctionalInterface
@@ -191,22 +191,22 @@ public interface ShardPort {
      * Makes durable what the change log was given, backlogs too, even while the store waits for
      * room.
      */
-    void flushLog(Runnable then);
+    void flushChangeLog(Runnable then);
 
     /** Hints that a request waits for the batches that the store was given so far. */
-    void hastenStore(Urgency urgency);
+    void expediteStore(Urgency urgency);
 
     /**
      * Reports how far an index has got with a partition that this shard leads. It is called before
      * the writes that the index lacks are answered.
      *
      * @param recordedBytes the size of all change records that the partition ever had
-     * @param takenBytes the size of those that the index has taken
+     * @param appliedBytes the size of those that the index has taken
      */
-    void indexProgressed(TableId index, GroupId source, long recordedBytes, long takenBytes);
+    void indexProgressed(TableId index, GroupId source, long recordedBytes, long appliedBytes);
 
     /** Reports that a partition which this shard leads has begun or finished repairing an index. */
-    void repairsIndex(GroupId source, TableId index, boolean repairs);
+    void indexRepairChanged(GroupId source, TableId index, boolean repairs);
 
     /**
      * Waits a short while at most until a global secondary index has all earlier writes to its
@@ -270,7 +270,7 @@ public interface ShardPort {
     /**
      * Reports that this node has begun to serve a group as its leader, or has lost the leadership.
      */
-    void serves(GroupId group, boolean serves);
+    void servingChanged(GroupId group, boolean serves);
 
     /**
      * Reports that this node has gained or lost the leadership of the system group, in a ballot

@@ -4,10 +4,10 @@ import java.util.function.Consumer;
 
 /** What the process provides to a shard for the archive, under the rules of {@link ShardPort}. */
 public interface SpoolPort {
-    SpoolIntake intake();
+    SpoolSink sink();
 
     /** Returns how far settled times stay behind the clock. It is the same on all nodes. */
-    long settleLagMicros();
+    long closeLagMicros();
 
     /** Reads a clock that runs on while the process pauses, and is never set. */
     long monotonicMicros();

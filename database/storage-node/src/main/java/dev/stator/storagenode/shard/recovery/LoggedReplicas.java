@@ -15,7 +15,7 @@ import dev.stator.replication.Limits;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.RecoveredReplica;
 import dev.stator.storagenode.shard.port.ShardPort;
-import dev.stator.storagenode.shard.port.SpoolIntake;
+import dev.stator.storagenode.shard.port.SpoolSink;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,17 +33,17 @@ public final class LoggedReplicas {
 
     private final ShardPort port;
     private final ReplayBound bound;
-    private final SequencedMap<GroupId, Logged> replicas = new TreeMap<>();
+    private final SequencedMap<GroupId, LoggedReplica> replicas = new TreeMap<>();
     private final SequencedMap<GroupId, ReplicaRecord.Dropped> dropped = new TreeMap<>();
 
     /**
      * The groups that have records but no checkpoint so far. Their earlier records went with a
      * deleted segment, and a later checkpoint must cover them all.
      */
-    private final SequencedSet<GroupId> unintroduced = new LinkedHashSet<>();
+    private final SequencedSet<GroupId> withoutCheckpoint = new LinkedHashSet<>();
 
     private GroupRanges ended = GroupRanges.NONE;
-    private ReplayBound.Ends ends = ReplayBound.Ends.UNKNOWN;
+    private ReplayBound.DurableEnds ends = ReplayBound.DurableEnds.UNKNOWN;
 
     /** The highest group id whose log was lost with the node's disk, or {@link #NO_GROUP}. */
     private long logsLostUpTo = NO_GROUP;
@@ -51,9 +51,10 @@ public final class LoggedReplicas {
     /**
      * A replica that the WAL has.
      *
-     * @param keptLsn as in {@link ReplicaRecord.Hosted}
+     * @param changeLogLsn as in {@link ReplicaRecord.Hosted}
      */
-    public record Logged(ReplicaDescriptor descriptor, RecoveredReplica durable, long keptLsn) {}
+    public record LoggedReplica(
+            ReplicaDescriptor descriptor, RecoveredReplica durable, long changeLogLsn) {}
 
     public LoggedReplicas(ShardPort port, Limits limits) {
         this.bound = new ReplayBound(limits);
@@ -80,27 +81,32 @@ public final class LoggedReplicas {
 
     void replay(GroupId group, ReplicaRecord record) {
         switch (record) {
-            case ReplicaRecord.Hosted(ReplicaDescriptor descriptor, var state, long keptLsn) -> {
-                Logged fresh = new Logged(descriptor, new RecoveredReplica(), keptLsn);
+            case ReplicaRecord.Hosted(
+                            ReplicaDescriptor descriptor,
+                            var state,
+                            long changeLogLsn) -> {
+                LoggedReplica fresh =
+                        new LoggedReplica(descriptor, new RecoveredReplica(), changeLogLsn);
                 fresh.durable.replay(state);
                 replicas.put(group, fresh);
                 dropped.remove(group);
-                unintroduced.remove(group);
-                bound.grown(fresh.durable.sizeBytes(), replicas.values(), ends);
+                withoutCheckpoint.remove(group);
+                bound.onGrowth(fresh.durable.sizeBytes(), replicas.values(), ends);
             }
             case ReplicaRecord.Progress(var progress) -> {
-                Logged known = replicas.get(group);
+                LoggedReplica known = replicas.get(group);
                 if (known != null) {
                     long bytesBefore = known.durable.sizeBytes();
                     known.durable.replay(progress);
-                    bound.grown(known.durable.sizeBytes() - bytesBefore, replicas.values(), ends);
+                    bound.onGrowth(
+                            known.durable.sizeBytes() - bytesBefore, replicas.values(), ends);
                 } else {
-                    unintroduced.add(group);
+                    withoutCheckpoint.add(group);
                 }
             }
             case ReplicaRecord.Dropped tombstone -> {
                 replicas.remove(group);
-                unintroduced.remove(group);
+                withoutCheckpoint.remove(group);
                 dropped.put(group, tombstone);
             }
             case ReplicaRecord.Ended(GroupRanges groups) -> ended = ended.with(groups.ranges());
@@ -112,20 +118,21 @@ public final class LoggedReplicas {
      * Takes the last LSN of each group in the store and in the change log. Call it before the first
      * record.
      */
-    public void filesEndAt(Map<Long, StorePosition> positions, Map<Long, Long> keptLsns) {
-        ends = new ReplayBound.Ends(positions, keptLsns);
+    public void filesEndAt(Map<Long, StorePosition> positions, Map<Long, Long> changeLogLsns) {
+        ends = new ReplayBound.DurableEnds(positions, changeLogLsns);
     }
 
     /**
      * Checks that every group with records has a checkpoint or a tombstone. Call it after the last
      * record.
      */
-    public void checkIntroduced() {
+    public void checkComplete() {
         Invariants.check(
-                unintroduced.isEmpty(), "the log speaks of replicas that it does not introduce");
+                withoutCheckpoint.isEmpty(),
+                "the log speaks of replicas that it does not introduce");
     }
 
-    public Collection<Logged> replicas() {
+    public Collection<LoggedReplica> replicas() {
         return replicas.values();
     }
 
@@ -142,7 +149,7 @@ public final class LoggedReplicas {
         ended = GroupRanges.NONE;
         replicas.clear();
         dropped.clear();
-        ends = ReplayBound.Ends.UNKNOWN;
+        ends = ReplayBound.DurableEnds.UNKNOWN;
     }
 
     /**
@@ -151,11 +158,11 @@ public final class LoggedReplicas {
      * record and before the start.
      */
     public void markLostChanges(Map<Long, StorePosition> positions) {
-        replicas.forEach((group, known) -> port.logBegins(group, known.durable.baseLsn()));
+        replicas.forEach((group, known) -> port.recordChangeLogGap(group, known.durable.baseLsn()));
         for (GroupId group : dropped.keySet()) {
             StorePosition position = positions.get(group.value());
             if (position != null) {
-                port.logBegins(group, position.appliedLsn());
+                port.recordChangeLogGap(group, position.appliedLsn());
             }
         }
     }
@@ -168,7 +175,7 @@ public final class LoggedReplicas {
      */
     public boolean completeChanges(Map<Long, StorePosition> positions) {
         boolean lacked = markLostEnds(positions);
-        for (Logged known : replicas.values()) {
+        for (LoggedReplica known : replicas.values()) {
             GroupId group = known.descriptor.group();
             StorePosition position = positions.getOrDefault(group.value(), StorePosition.NONE);
             lacked |= completeChanges(group, known.durable, position);
@@ -180,10 +187,10 @@ public final class LoggedReplicas {
     private boolean markLostEnds(Map<Long, StorePosition> positions) {
         boolean lacked = false;
         int groups = 0;
-        for (Logged known : replicas.values()) {
+        for (LoggedReplica known : replicas.values()) {
             GroupId group = known.descriptor.group();
-            if (known.keptLsn > ends.keptLsns().getOrDefault(group.value(), 0L)) {
-                port.logBegins(group, known.keptLsn);
+            if (known.changeLogLsn > ends.changeLogLsns().getOrDefault(group.value(), 0L)) {
+                port.recordChangeLogGap(group, known.changeLogLsn);
                 lacked = true;
                 // A replica without items may have cut its log before the change log was synced.
                 long appliedLsn =
@@ -192,21 +199,21 @@ public final class LoggedReplicas {
             }
         }
         if (groups > 0) {
-            port.healing().reportLostEnds(groups);
+            port.streamRepair().reportLostEnds(groups);
         }
         return lacked;
     }
 
     private boolean completeChanges(GroupId group, RecoveredReplica log, StorePosition position) {
         if (isAhead(position, log)) {
-            port.logBegins(group, position.appliedLsn());
+            port.recordChangeLogGap(group, position.appliedLsn());
             return true;
         }
         boolean lacked = false;
-        long keptLsn = ends.keptLsns().getOrDefault(group.value(), 0L);
-        for (LogEntry entry : log.entries(keptLsn, position.appliedLsn())) {
+        long changeLogLsn = ends.changeLogLsns().getOrDefault(group.value(), 0L);
+        for (LogEntry entry : log.entries(changeLogLsn, position.appliedLsn())) {
             if (StreamEntry.isStreamed(entry)) {
-                port.keepInLog(group, entry);
+                port.appendToChangeLog(group, entry);
                 lacked = true;
             }
         }
@@ -219,20 +226,20 @@ public final class LoggedReplicas {
      *
      * @return whether there were any
      */
-    public boolean completeSpool(SpoolIntake spool, Map<Long, StorePosition> positions) {
-        boolean gave = false;
-        for (Logged known : replicas.values()) {
+    public boolean completeSpool(SpoolSink spool, Map<Long, StorePosition> positions) {
+        boolean hasSubmitted = false;
+        for (LoggedReplica known : replicas.values()) {
             ReplicaDescriptor replica = known.descriptor;
             StorePosition position = positions.get(replica.group().value());
-            if (position != null && spool.spools(replica.tableId())) {
+            if (position != null && spool.isArchived(replica.tableId())) {
                 List<LogEntry> entries = known.durable.entries(0, position.appliedLsn());
                 if (!entries.isEmpty() && isApplied(entries.getLast(), position)) {
-                    spool.giveAgain(replica.group(), new TableId(replica.tableId()), entries);
-                    gave = true;
+                    spool.resubmit(replica.group(), new TableId(replica.tableId()), entries);
+                    hasSubmitted = true;
                 }
             }
         }
-        return gave;
+        return hasSubmitted;
     }
 
     /**

@@ -24,44 +24,45 @@ import java.util.Map;
 final class ReplayBound {
     private final long bytesMax;
     private long bytes;
-    private long cutAtBytes;
+    private long truncateAtBytes;
 
     ReplayBound(Limits limits) {
         this.bytesMax = 2 * limits.allLogsBytes();
-        this.cutAtBytes = bytesMax;
+        this.truncateAtBytes = bytesMax;
     }
 
     /** The last LSN of each group in the node's store and in its change log. */
-    record Ends(Map<Long, StorePosition> positions, Map<Long, Long> keptLsns) {
-        static final Ends UNKNOWN = new Ends(Map.of(), Map.of());
+    record DurableEnds(Map<Long, StorePosition> positions, Map<Long, Long> changeLogLsns) {
+        static final DurableEnds UNKNOWN = new DurableEnds(Map.of(), Map.of());
     }
 
     /** Counts added bytes, and cuts the longest logs if the bound is passed. */
-    void grown(long addedBytes, Collection<LoggedReplicas.Logged> replicas, Ends ends) {
+    void onGrowth(
+            long addedBytes, Collection<LoggedReplicas.LoggedReplica> replicas, DurableEnds ends) {
         bytes += addedBytes;
-        if (bytes <= cutAtBytes) {
+        if (bytes <= truncateAtBytes) {
             return;
         }
         bytes = bytesOf(replicas);
         if (bytes > bytesMax) {
             double keptPart = 0.75 * bytesMax / bytes;
             long shortBytes = bytesMax / 8 / replicas.size();
-            for (LoggedReplicas.Logged replica : replicas) {
+            for (LoggedReplicas.LoggedReplica replica : replicas) {
                 long logBytes = replica.durable().sizeBytes();
                 if (logBytes > shortBytes && !hasLogReplica(replica)) {
-                    cut(replica, (long) (logBytes * keptPart), ends);
+                    truncate(replica, (long) (logBytes * keptPart), ends);
                 }
             }
             bytes = bytesOf(replicas);
         }
-        cutAtBytes = Math.max(bytesMax, bytes + bytesMax / 8);
+        truncateAtBytes = Math.max(bytesMax, bytes + bytesMax / 8);
     }
 
-    private static long bytesOf(Collection<LoggedReplicas.Logged> replicas) {
+    private static long bytesOf(Collection<LoggedReplicas.LoggedReplica> replicas) {
         return replicas.stream().mapToLong(replica -> replica.durable().sizeBytes()).sum();
     }
 
-    private static boolean hasLogReplica(LoggedReplicas.Logged replica) {
+    private static boolean hasLogReplica(LoggedReplicas.LoggedReplica replica) {
         return replica.durable().hadLogReplica()
                 || replica.descriptor().members().stream()
                         .anyMatch(member -> member.role() == Member.Role.LOG);
@@ -71,16 +72,18 @@ final class ReplayBound {
      * Cuts one log. The entry that the store applied last stays, because the start compares its
      * ballot.
      */
-    private static void cut(LoggedReplicas.Logged replica, long keptBytes, Ends ends) {
+    private static void truncate(
+            LoggedReplicas.LoggedReplica replica, long keptBytes, DurableEnds ends) {
         GroupId group = replica.descriptor().group();
         RecoveredReplica log = replica.durable();
         long appliedLsn =
                 ends.positions().getOrDefault(group.value(), StorePosition.NONE).appliedLsn();
-        long keptLsn = ends.keptLsns().getOrDefault(group.value(), 0L);
-        log.truncateToSize(keptBytes, entry -> entry.lsn() < appliedLsn && isKept(entry, keptLsn));
+        long changeLogLsn = ends.changeLogLsns().getOrDefault(group.value(), 0L);
+        log.truncateToSize(
+                keptBytes, entry -> entry.lsn() < appliedLsn && isKept(entry, changeLogLsn));
     }
 
-    private static boolean isKept(LogEntry entry, long keptLsn) {
-        return entry.lsn() <= keptLsn || !StreamEntry.isStreamed(entry);
+    private static boolean isKept(LogEntry entry, long changeLogLsn) {
+        return entry.lsn() <= changeLogLsn || !StreamEntry.isStreamed(entry);
     }
 }

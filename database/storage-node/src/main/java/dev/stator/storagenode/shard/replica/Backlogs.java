@@ -40,17 +40,17 @@ public final class Backlogs {
     private final Function<GroupId, OptionalLong> sizes;
 
     /** The groups in which a member lacked entries at the last cut. It is never iterated. */
-    private final Map<GroupId, Kept> kept = new HashMap<>();
+    private final Map<GroupId, BacklogState> states = new HashMap<>();
 
-    private final SequencedMap<Reader, Runnable> waiting = new LinkedHashMap<>();
+    private final SequencedMap<ReaderId, Runnable> waiting = new LinkedHashMap<>();
     private int reads;
 
-    private static final class Kept {
+    private static final class BacklogState {
         private final long sinceNanos;
         private long bytes;
-        private boolean givenUp;
+        private boolean isAbandoned;
 
-        Kept(long sinceNanos) {
+        BacklogState(long sinceNanos) {
             this.sinceNanos = sinceNanos;
         }
     }
@@ -60,7 +60,7 @@ public final class Backlogs {
      *
      * @param index the index that the node feeds, or NONE if the node itself is catching up
      */
-    record Reader(GroupId group, NodeId node, TableId index) {}
+    record ReaderId(GroupId group, NodeId node, TableId index) {}
 
     /**
      * @param sizes returns the size of a group's items, if the census has counted them
@@ -86,18 +86,19 @@ public final class Backlogs {
         ReplicationGroup group = replica.group();
         long afterLsn = Math.max(group.baseLsn(), group.neededAboveLsn(shard.nowNanos()));
         if (afterLsn >= toLsn || !replica.isUsable()) {
-            kept.remove(replica.id());
+            states.remove(replica.id());
             return;
         }
-        Kept backlog = kept.computeIfAbsent(replica.id(), _ -> new Kept(shard.nowNanos()));
-        backlog.givenUp |= isOutgrown(replica, backlog);
-        if (backlog.givenUp) {
+        BacklogState backlog =
+                states.computeIfAbsent(replica.id(), _ -> new BacklogState(shard.nowNanos()));
+        backlog.isAbandoned |= isOutgrown(replica, backlog);
+        if (backlog.isAbandoned) {
             return;
         }
         for (long lsn = afterLsn + 1; lsn <= toLsn; lsn++) {
             backlog.bytes += group.entry(lsn).sizeBytes();
         }
-        backlog.givenUp = !give(group, afterLsn, toLsn);
+        backlog.isAbandoned = !append(group, afterLsn, toLsn);
     }
 
     /**
@@ -107,48 +108,48 @@ public final class Backlogs {
      * @return false if there is no room
      */
     boolean keepForIndexes(HostedReplica replica, long toLsn) {
-        return give(replica.group(), replica.group().baseLsn(), toLsn);
+        return append(replica.group(), replica.group().baseLsn(), toLsn);
     }
 
-    private boolean give(ReplicationGroup group, long afterLsn, long toLsn) {
+    private boolean append(ReplicationGroup group, long afterLsn, long toLsn) {
         List<LogEntry> entries = new ArrayList<>();
-        entries.add(BacklogReading.placeholder(afterLsn, group.ballotAt(afterLsn)));
+        entries.add(BacklogPage.placeholder(afterLsn, group.ballotAt(afterLsn)));
         for (long lsn = afterLsn + 1; lsn <= toLsn; lsn++) {
             LogEntry entry = group.entry(lsn);
             if (!StreamEntry.isStreamed(entry)) {
                 entries.add(entry);
             }
         }
-        return shard.port().keepInBacklog(group.id(), entries);
+        return shard.port().appendToBacklog(group.id(), entries);
     }
 
     /** Returns whether the backlog's start has expired, or the backlog is larger than the items. */
-    private boolean isOutgrown(HostedReplica replica, Kept backlog) {
-        return shard.nowNanos() - backlog.sinceNanos >= ShardPort.BACKLOG_KEPT.toNanos()
+    private boolean isOutgrown(HostedReplica replica, BacklogState backlog) {
+        return shard.nowNanos() - backlog.sinceNanos >= ShardPort.BACKLOG_RETENTION.toNanos()
                 || (backlog.bytes > shard.limits().catchUpBytes()
                         && backlog.bytes > sizes.apply(replica.id()).orElse(Long.MAX_VALUE));
     }
 
     boolean has(GroupId group) {
-        Kept backlog = kept.get(group);
-        return (backlog == null || !backlog.givenUp) && shard.port().hasBacklog(group);
+        BacklogState backlog = states.get(group);
+        return (backlog == null || !backlog.isAbandoned) && shard.port().hasBacklog(group);
     }
 
     /** Forgets the backlog of a stopped replica. */
     void forget(GroupId group) {
-        kept.remove(group);
+        states.remove(group);
     }
 
     /** Reads the next entries for a follower. */
     void read(HostedReplica replica, NodeId follower) {
         Supplier<Optional<BacklogSender>> sender = replica.group()::backlogs;
         await(
-                new Reader(replica.id(), follower, TableId.NONE),
+                new ReaderId(replica.id(), follower, TableId.NONE),
                 () -> sender.get().flatMap(present -> present.wantedBy(follower)),
-                (stretch, run) ->
+                (range, run) ->
                         sender.get()
                                 .ifPresent(present -> {
-                                    present.onRead(follower, stretch, run, shard.nowNanos());
+                                    present.onRead(follower, range, run, shard.nowNanos());
                                     shard.wake(replica);
                                 }));
     }
@@ -159,24 +160,23 @@ public final class Backlogs {
      * @param then gets the first entries of the stretch, without a gap. It is not called if the
      *     reader asks for another stretch before its turn
      */
-    void read(Reader reader, BacklogRange stretch, Consumer<List<LogEntry>> then) {
+    void read(ReaderId reader, BacklogRange range, Consumer<List<LogEntry>> then) {
         await(
                 reader,
-                () -> Optional.of(stretch),
+                () -> Optional.of(range),
                 (_, run) -> {
-                    boolean follows = !run.isEmpty() && run.getFirst().lsn() == stretch.afterLsn();
+                    boolean follows = !run.isEmpty() && run.getFirst().lsn() == range.afterLsn();
                     then.accept(follows ? run.subList(1, run.size()) : List.of());
                 });
     }
 
     /** Queues a read. Readers take turns. */
     private void await(
-            Reader reader,
+            ReaderId reader,
             Supplier<Optional<BacklogRange>> wanted,
             BiConsumer<BacklogRange, List<LogEntry>> then) {
         waiting.put(
-                reader,
-                () -> wanted.get().ifPresent(stretch -> read(reader.group(), stretch, then)));
+                reader, () -> wanted.get().ifPresent(range -> read(reader.group(), range, then)));
         beginReads();
     }
 
@@ -187,22 +187,22 @@ public final class Backlogs {
     }
 
     private void read(
-            GroupId group, BacklogRange stretch, BiConsumer<BacklogRange, List<LogEntry>> then) {
+            GroupId group, BacklogRange range, BiConsumer<BacklogRange, List<LogEntry>> then) {
         reads++;
         ShardPort port = shard.port();
-        BacklogReading reading = new BacklogReading(stretch);
-        long afterLsn = Math.max(0, stretch.afterLsn() - 1);
+        BacklogPage page = new BacklogPage(range);
+        long afterLsn = Math.max(0, range.afterLsn() - 1);
         LongConsumer done =
                 _ -> {
                     reads--;
-                    then.accept(stretch, reading.run());
+                    then.accept(range, page.run());
                     beginReads();
                 };
         port.readBacklog(
                 group,
                 afterLsn,
-                stretch.toLsn(),
-                reading.ofBacklog(),
-                () -> port.readLog(group, afterLsn, stretch.toLsn(), reading.ofStreams(), done));
+                range.toLsn(),
+                page.ofBacklog(),
+                () -> port.readChangeLog(group, afterLsn, range.toLsn(), page.ofStreams(), done));
     }
 }

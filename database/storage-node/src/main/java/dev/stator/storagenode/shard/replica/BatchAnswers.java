@@ -21,12 +21,12 @@ final class BatchAnswers {
         @Nullable PartitionResponse fill(PartitionResponse answer) {
             Invariants.check(batch.answers[index] == null, "a write is answered twice");
             batch.answers[index] = answer;
-            return --batch.missing == 0 ? batch.whole() : null;
+            return --batch.missing == 0 ? batch.combined() : null;
         }
     }
 
     /** A refusal of all writes is one of the batch, so that the router retries them together. */
-    private PartitionResponse whole() {
+    private PartitionResponse combined() {
         List<PartitionResponse> all = List.of(answers);
         PartitionResponse first = all.getFirst();
         boolean isServed =

@@ -1,11 +1,11 @@
 package dev.stator.storagenode.shard.replica;
 
 import dev.stator.replication.LogEntry;
-import dev.stator.storagenode.partition.ChangeReading;
+import dev.stator.storagenode.partition.StreamPageBuilder;
 import dev.stator.storagenode.shard.port.ShardPort;
 
 /** Fills a page of a stream from the change log. */
-public record ChangeCollector(ChangeReading page) implements ShardPort.LogCollector {
+public record ChangeCollector(StreamPageBuilder page) implements ShardPort.LogCollector {
     @Override
     public boolean collect(LogEntry entry, long writtenMillis) {
         return page.offer(entry);

@@ -20,7 +20,7 @@ final class Freshness {
     private long freshNanos;
 
     private Ballot lastNotice = Ballot.NONE;
-    private long saidLsn;
+    private long announcedLsn;
 
     /**
      * Whether a notice waits to be applied. The oldest one is kept, so that one is reached even
@@ -43,12 +43,12 @@ final class Freshness {
     /**
      * Takes a leader's notice of its committed LSN.
      *
-     * @param heard whether the replica currently hears the leader. If not, the notice may be old,
-     *     from an earlier run of either node, and is only a lower bound
+     * @param isReachable whether the replica currently hears the leader. If not, the notice may be
+     *     old, from an earlier run of either node, and is only a lower bound
      */
-    void leaderSaid(Ballot ballot, long committedLsn, boolean heard, long nowNanos) {
-        saidLsn = Math.max(saidLsn, committedLsn);
-        if (!heard) {
+    void onCommitNotice(Ballot ballot, long committedLsn, boolean isReachable, long nowNanos) {
+        announcedLsn = Math.max(announcedLsn, committedLsn);
+        if (!isReachable) {
             return;
         }
         lastNotice = ballot;
@@ -57,7 +57,7 @@ final class Freshness {
             awaitedLsn = committedLsn;
             awaitedSinceNanos = nowNanos;
         }
-        settle();
+        renewIfApplied();
     }
 
     /** Takes the next committed entry or, at a start, the last entry that the store has applied. */
@@ -70,10 +70,10 @@ final class Freshness {
 
     void applied(long lsn) {
         appliedLsn = Math.max(appliedLsn, lsn);
-        settle();
+        renewIfApplied();
     }
 
-    private void settle() {
+    private void renewIfApplied() {
         if (awaits && appliedLsn >= awaitedLsn && hasAppliedEntryOf(lastNotice)) {
             awaits = false;
             renew(awaitedSinceNanos);
@@ -99,7 +99,7 @@ final class Freshness {
     boolean hasAllOf(Ballot leader) {
         return !leader.equals(Ballot.NONE)
                 && leader.equals(lastNotice)
-                && appliedLsn >= saidLsn
+                && appliedLsn >= announcedLsn
                 && hasAppliedEntryOf(leader);
     }
 

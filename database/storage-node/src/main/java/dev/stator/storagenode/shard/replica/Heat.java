@@ -87,7 +87,8 @@ final class Heat {
     }
 
     /** Counts the same units for the call's key, while the replica is above its cap. */
-    void offerKey(ReplicaCaps.Examined call, double capSeconds, boolean isOverCap, long nowNanos) {
+    void offerKey(
+            ReplicaCaps.ExaminedCall call, double capSeconds, boolean isOverCap, long nowNanos) {
         wasOverCap |= isOverCap;
         if (hotKeys == null && isOverCap) {
             hotKeys = new HotKeys(call.key(), partition.localSchema().isPresent());
@@ -106,9 +107,9 @@ final class Heat {
         }
         long mixed = (offered + beganNanos) * 0x9E3779B97F4A7C15L;
         mixed = (mixed ^ (mixed >>> 32)) * 0xBF58476D1CE4E5B9L;
-        long place = Math.unsignedMultiplyHigh(mixed, offered);
-        if (place < SAMPLE_KEYS) {
-            keys.set((int) place, key);
+        long slot = Math.unsignedMultiplyHigh(mixed, offered);
+        if (slot < SAMPLE_KEYS) {
+            keys.set((int) slot, key);
         }
     }
 
@@ -177,17 +178,17 @@ final class Heat {
      */
     private Optional<PlacementKey> middle(List<PlacementKey> sorted) {
         Optional<PlacementKey> best = Optional.empty();
-        int leastFault = Integer.MAX_VALUE;
+        int leastImbalance = Integer.MAX_VALUE;
         for (int i = 1; i < sorted.size(); i++) {
             Optional<PlacementKey> bound =
                     SplitPoints.between(
                             sorted.get(i - 1), sorted.get(i), partition.localSchema().isPresent());
             boolean isInside = bound.isPresent() && !bound.get().isBetweenCollections();
-            int fault =
+            int imbalance =
                     Math.abs(2 * i - sorted.size()) + (isInside ? sorted.size() / SMALLER_PART : 0);
-            if (bound.isPresent() && fault < leastFault) {
+            if (bound.isPresent() && imbalance < leastImbalance) {
                 best = bound;
-                leastFault = fault;
+                leastImbalance = imbalance;
             }
         }
         return best;

@@ -19,12 +19,12 @@ import dev.stator.replication.ReplicationGroup;
 import dev.stator.replication.RetainedLog;
 import dev.stator.storagenode.partition.Partition;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
-import dev.stator.storagenode.shard.context.AwakeReplicas;
 import dev.stator.storagenode.shard.context.ShardContext;
+import dev.stator.storagenode.shard.context.TickScheduler;
 import dev.stator.storagenode.shard.context.WakeQueue;
 import dev.stator.storagenode.shard.log.Checkpoints;
 import dev.stator.storagenode.shard.log.LogBudget;
-import dev.stator.storagenode.shard.log.LogTickets;
+import dev.stator.storagenode.shard.log.WalWrites;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostedReplica
         implements GroupPort,
-                Checkpoints.Subject,
-                LogBudget.Holder,
-                LogTickets.Writer,
-                AwakeReplicas.Sleeper {
+                Checkpoints.Checkpointable,
+                LogBudget.LogOwner,
+                WalWrites.Writer,
+                TickScheduler.Tickable {
     private final ShardContext shard;
     private final ReplicaHost host;
 
@@ -54,7 +54,7 @@ public final class HostedReplica
     private long recordsPersisted;
 
     /** What the last checkpoint says of the change log; see {@link ReplicaRecord.Hosted}. */
-    private long keptLsn;
+    private long changeLogLsn;
 
     private boolean wantsFlush;
     private boolean stopped;
@@ -121,7 +121,7 @@ public final class HostedReplica
 
     /** Starts a replica of which the node has lost everything, its votes included. */
     public void startWithoutLog() {
-        storage.startVoid();
+        storage.startWithoutItems();
         group.loseLog();
     }
 
@@ -131,7 +131,7 @@ public final class HostedReplica
      * @param before the promise and LSN that the node's previous replica of the group has left
      */
     public void join(ReplicaRecord.Removal before) {
-        storage.startVoid();
+        storage.startWithoutItems();
         group.join(before.promised(), before.lsn(), shard.nowNanos());
     }
 
@@ -206,26 +206,26 @@ public final class HostedReplica
         return group.leads();
     }
 
-    public void handOver(long nowNanos) {
+    public void transferLeadership(long nowNanos) {
         group.transferLeadership(nowNanos);
         shard.wake(this);
     }
 
     @Override
-    public RetainedLog keptLog() {
+    public RetainedLog retainedLog() {
         return group.retainedLog();
     }
 
     @Override
-    public long leaveBehind(long nowNanos) {
+    public long forceTruncation(long nowNanos) {
         long before = group.logSizeBytes();
         group.forceTruncation(nowNanos);
-        long cut = before - group.logSizeBytes();
-        if (cut > 0) {
+        long freedBytes = before - group.logSizeBytes();
+        if (freedBytes > 0) {
             logShare.update(this);
             shard.wake(this); // The followers must learn of the cut.
         }
-        return cut;
+        return freedBytes;
     }
 
     /** Stops the replica for good: it neither votes nor answers. The group goes on without it. */
@@ -253,7 +253,7 @@ public final class HostedReplica
         flushLater();
         if (message instanceof GroupMessage.Accept accept
                 && accept.ballot().equals(group.leaderBallot())) {
-            storage.leaderSaid(accept);
+            storage.onCommitNotice(accept);
         }
     }
 
@@ -263,7 +263,7 @@ public final class HostedReplica
      */
     private @Nullable GroupMessage withinBounds(GroupMessage message) {
         if (message instanceof GroupMessage.Accept accept
-                && !shard.intake().takes(id(), accept, group.logSizeBytes())) {
+                && !shard.backPressure().accepts(id(), accept, group.logSizeBytes())) {
             return accept.ballot().equals(group.leaderBallot()) ? null : accept.withoutEntries();
         }
         return message;
@@ -278,7 +278,7 @@ public final class HostedReplica
 
     /** Wakes the replica after progress of a disk. That progress gives a follower no timed work. */
     public void wakeUnlessFollower() {
-        if (leads() || campaigns()) {
+        if (leads() || isCandidate()) {
             shard.wake(this);
         }
     }
@@ -295,15 +295,15 @@ public final class HostedReplica
     }
 
     @Override
-    public long onTick(boolean mayCampaign) {
+    public long onTick(boolean mayStartElection) {
         if (stopped) {
             return ReplicationGroup.IDLE;
         }
         boolean feeds = indexes.advance();
-        long idleNanos = group.onTick(shard.nowNanos(), mayCampaign);
+        long idleNanos = group.onTick(shard.nowNanos(), mayStartElection);
         long expiryNanos = storage.expireItems();
         logShare.update(this);
-        return feeds || indexes.holdsCut() ? 0 : Math.min(idleNanos, expiryNanos);
+        return feeds || indexes.delaysTruncation() ? 0 : Math.min(idleNanos, expiryNanos);
     }
 
     @Override
@@ -312,7 +312,7 @@ public final class HostedReplica
     }
 
     @Override
-    public boolean campaigns() {
+    public boolean isCandidate() {
         return !stopped && group.isCandidate();
     }
 
@@ -341,7 +341,7 @@ public final class HostedReplica
     @Override
     public void send(NodeId to, GroupMessage message) {
         if (message instanceof GroupMessage.PreVote
-                && Invitations.isOfChild(group.configuration())) {
+                && CreateReplicaRequests.isOfChild(group.configuration())) {
             unanswered(to); // The member's parent may never reach the split, and the child may need
             // its vote.
         }
@@ -355,29 +355,29 @@ public final class HostedReplica
                         ? new ReplicaRecord.Hosted(
                                 descriptor.withMembers(group.baseMembers()),
                                 checkpoint,
-                                noteKept(checkpoint.baseLsn()))
+                                updateChangeLogLsn(checkpoint.baseLsn()))
                         : new ReplicaRecord.Progress(record);
-        shard.tickets().append(this, written, shard.nowNanos());
+        shard.walWrites().append(this, written, shard.nowNanos());
     }
 
-    private long noteKept(long baseLsn) {
-        keptLsn = keptUpTo(baseLsn);
-        return keptLsn;
+    private long updateChangeLogLsn(long baseLsn) {
+        changeLogLsn = changeLogLsnAt(baseLsn);
+        return changeLogLsn;
     }
 
-    private long keptUpTo(long baseLsn) {
-        return storage.changes().keptUpTo(baseLsn, partition().committedLsn());
+    private long changeLogLsnAt(long baseLsn) {
+        return storage.changes().changeLogLsnAt(baseLsn, partition().committedLsn());
     }
 
     /** Takes what the WAL's last checkpoint says of the change log. */
-    public void recoverKept(long lsn) {
-        keptLsn = lsn;
+    public void recoverChangeLogLsn(long lsn) {
+        changeLogLsn = lsn;
     }
 
     /** Asks for a checkpoint if the last one could not say how far the change log reaches. */
     public void recordChangeLogEnd() {
-        if (keptLsn == 0 && !stopped && keptUpTo(group.baseLsn()) > 0) {
-            shard.checkpoints().want(this, shard.nowNanos());
+        if (changeLogLsn == 0 && !stopped && changeLogLsnAt(group.baseLsn()) > 0) {
+            shard.checkpoints().request(this, shard.nowNanos());
         }
     }
 
@@ -397,7 +397,7 @@ public final class HostedReplica
     public boolean storeKeepsUp() {
         boolean keepsUp = shard.port().storeKeepsUp();
         if (!keepsUp) {
-            shard.port().hastenStore(Urgency.SOON);
+            shard.port().expediteStore(Urgency.SOON);
         }
         return keepsUp;
     }
@@ -434,13 +434,14 @@ public final class HostedReplica
 
     @Override
     public void logStarted() {
-        storage.giveUpForLog();
+        storage.becomeLogReplica();
         host.joined(this);
     }
 
     @Override
     public void unanswered(NodeId member) {
-        shard.send(shard.storageOf(member), Invitations.of(this, member, shard::newCallId));
+        shard.send(
+                shard.storageOf(member), CreateReplicaRequests.of(this, member, shard::newCallId));
     }
 
     @Override

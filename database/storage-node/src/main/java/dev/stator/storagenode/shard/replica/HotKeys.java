@@ -44,7 +44,7 @@ final class HotKeys {
     }
 
     /** A Query counts for its collection only, and a Scan for none: it would follow each split. */
-    void offer(ReplicaCaps.Examined call, double capSeconds, long nowNanos) {
+    void offer(ReplicaCaps.ExaminedCall call, double capSeconds, long nowNanos) {
         PlacementKey key = call.key();
         lowest = key.compareTo(lowest) < 0 ? key : lowest;
         highest = key.compareTo(highest) > 0 ? key : highest;

@@ -30,7 +30,7 @@ import dev.stator.replication.NodeId;
 import dev.stator.storagenode.indexes.EntryListing;
 import dev.stator.storagenode.indexes.EntryLookup;
 import dev.stator.storagenode.indexes.FeedHost;
-import dev.stator.storagenode.indexes.Propagator;
+import dev.stator.storagenode.indexes.FeedSender;
 import dev.stator.storagenode.partition.Partition;
 import dev.stator.storagenode.partition.PartitionHost.Collector;
 import dev.stator.storagenode.partition.PartitionHost.ScanEnd;
@@ -44,40 +44,40 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Does a replica's work for global secondary indexes, both as the source of changes and as a
- * partition of an index. It connects the partition with a {@link Propagator}, and both with the
+ * partition of an index. It connects the partition with a {@link FeedSender}, and both with the
  * network.
  */
 public final class IndexMaintenance implements FeedHost {
     private final HostedReplica replica;
     private final ShardContext shard;
-    private final Propagator propagator;
-    private final UntakenLog untaken;
+    private final FeedSender feedSender;
+    private final UnappliedLog unapplied;
 
     /** Auto-admin's open question, or null. */
-    private @Nullable Question question;
+    private @Nullable DefineRequest pendingDefine;
 
     /**
      * Auto-admin's question whether this partition knows its table's indexes and has backfilled
      * them. Auto-admin repeats it, but the replica also answers as soon as the answer changes.
      */
-    private static final class Question {
+    private static final class DefineRequest {
         private final Address from;
         private final DefineTable define;
 
         /**
          * The indexes that the last answer named as backfilled, or null before the first answer.
          */
-        private @Nullable List<TableId> told;
+        private @Nullable List<TableId> reported;
 
-        Question(Address from, DefineTable define) {
+        DefineRequest(Address from, DefineTable define) {
             this.from = from;
             this.define = define;
         }
 
-        boolean isAboutMoreThan(List<TableId> backfilled) {
+        boolean awaitsBackfill(List<TableId> backfilled) {
             for (SecondaryIndex.Global index : define.definition().schema().globalIndexes()) {
-                boolean isMade = index.state().status() == IndexStatus.CREATING;
-                if (isMade && !backfilled.contains(index.placement().id())) {
+                boolean isCreating = index.state().status() == IndexStatus.CREATING;
+                if (isCreating && !backfilled.contains(index.placement().id())) {
                     return true;
                 }
             }
@@ -88,13 +88,13 @@ public final class IndexMaintenance implements FeedHost {
     IndexMaintenance(HostedReplica replica, ShardContext shard, Backlogs backlogs) {
         this.replica = replica;
         this.shard = shard;
-        this.propagator = new Propagator(this);
-        this.untaken = new UntakenLog(replica, shard, backlogs);
+        this.feedSender = new FeedSender(this);
+        this.unapplied = new UnappliedLog(replica, shard, backlogs);
     }
 
     void leadershipChanged() {
-        question = null;
-        propagator.reset();
+        pendingDefine = null;
+        feedSender.reset();
     }
 
     /**
@@ -103,34 +103,34 @@ public final class IndexMaintenance implements FeedHost {
      * @return whether work is still under way
      */
     boolean advance() {
-        boolean underWay = propagator.advance();
-        Question open = question;
+        boolean isBusy = feedSender.advance();
+        DefineRequest open = pendingDefine;
         if (open != null) {
-            if (open.told == null) {
+            if (open.reported == null) {
                 define(open);
-            } else if (!open.told.equals(propagator.backfilled())) {
-                tell(open);
+            } else if (!open.reported.equals(feedSender.backfilled())) {
+                answerDefine(open);
             }
         }
-        return underWay || question != null;
+        return isBusy || pendingDefine != null;
     }
 
     /**
      * Returns how far the log may be cut, given that the group wants to cut it up to {@code toLsn}.
      */
     long release(long toLsn) {
-        return untaken.release(toLsn);
+        return unapplied.release(toLsn);
     }
 
     /** Returns whether a cut is held back, so that the group must ask again. */
-    boolean holdsCut() {
-        return untaken.holdsCut();
+    boolean delaysTruncation() {
+        return unapplied.delaysTruncation();
     }
 
     /** Feeds newly committed changes to the indexes. One call covers many entries. */
     void committed() {
         if (replica.isUsable() && replica.partition().committed().records().bytes() > 0) {
-            propagator.advance();
+            feedSender.advance();
         }
     }
 
@@ -138,34 +138,34 @@ public final class IndexMaintenance implements FeedHost {
      * Publishes how far each index lags. It is called before a write is answered, so that a later
      * read of an index can wait for that write.
      */
-    void tellProgress() {
-        propagator.tellProgress();
+    void reportProgress() {
+        feedSender.reportProgress();
     }
 
-    public Propagator propagator() {
-        return propagator;
+    public FeedSender feedSender() {
+        return feedSender;
     }
 
-    public SequencedMap<TableId, Propagator.Lag> lags() {
-        return propagator.lags();
+    public SequencedMap<TableId, FeedSender.Lag> lags() {
+        return feedSender.lags();
     }
 
     /** Returns the size of the change records that some index has not taken. */
-    public long untakenBytes() {
-        propagator.advance();
-        return propagator.untakenBytes();
+    public long unappliedBytes() {
+        feedSender.advance();
+        return feedSender.unappliedBytes();
     }
 
     /** Returns whether an index is being repaired from this partition. */
-    public boolean repairs() {
-        return propagator.repairs();
+    public boolean isRepairing() {
+        return feedSender.isRepairing();
     }
 
     /**
      * Returns whether it is known how far each index has got, and so whether one needs a repair.
      */
     public boolean knowsPositions() {
-        return propagator.knowsPositions();
+        return feedSender.knowsPositions();
     }
 
     // ---- Messages
@@ -174,13 +174,13 @@ public final class IndexMaintenance implements FeedHost {
         switch (message) {
             case DefineTable define -> {
                 if (replica.group().leads()) { // A follower would never end the question.
-                    question = new Question(from, define);
-                    define(question);
+                    pendingDefine = new DefineRequest(from, define);
+                    define(pendingDefine);
                 }
             }
             case EndStreamShard end -> endStreamShard(from, end);
-            case ApplyChanges take -> take(from, take);
-            case AskLog ask -> tellLog(from, ask);
+            case ApplyChanges changes -> applyChanges(from, changes);
+            case AskLog ask -> sendEntries(from, ask);
             case ListEntries list ->
                     list(
                             from,
@@ -200,43 +200,43 @@ public final class IndexMaintenance implements FeedHost {
                                                     answer)
                                             .begin());
             case ChangesApplied _, EntriesListed _, LogEntries _ -> {
-                propagator.answered(from.node(), message);
+                feedSender.onAnswer(from.node(), message);
                 advance();
             }
-            case ChangesRefused _ -> propagator.answered(from.node(), message);
+            case ChangesRefused _ -> feedSender.onAnswer(from.node(), message);
             case TableDefined _ ->
                     throw new IllegalArgumentException("not for a storage node: " + message);
         }
     }
 
-    private void define(Question asked) {
+    private void define(DefineRequest request) {
         if (replica.isUsable()) {
             replica.partition()
                     .metadata()
                     .defineTable(
-                            asked.define.version(),
-                            asked.define.definition(),
+                            request.define.version(),
+                            request.define.definition(),
                             () -> {
-                                propagator.advance();
-                                tell(asked);
+                                feedSender.advance();
+                                answerDefine(request);
                             });
         }
     }
 
-    private void tell(Question asked) {
-        List<TableId> backfilled = propagator.backfilled();
-        asked.told = backfilled;
-        if (asked.equals(question) && !asked.isAboutMoreThan(backfilled)) {
-            question = null;
+    private void answerDefine(DefineRequest request) {
+        List<TableId> backfilled = feedSender.backfilled();
+        request.reported = backfilled;
+        if (request.equals(pendingDefine) && !request.awaitsBackfill(backfilled)) {
+            pendingDefine = null;
         }
         send(
-                asked.from,
+                request.from,
                 new TableDefined(
-                        asked.define.callId(),
-                        asked.define.group(),
-                        asked.define.version(),
+                        request.define.callId(),
+                        request.define.group(),
+                        request.define.version(),
                         backfilled,
-                        replica.partition().tableCatalog().flatMap(TableMetadata::stream)));
+                        replica.partition().tableMetadata().flatMap(TableMetadata::stream)));
     }
 
     private void endStreamShard(Address from, EndStreamShard end) {
@@ -251,42 +251,42 @@ public final class IndexMaintenance implements FeedHost {
                         replica.group().lastLsn() + 1,
                         () ->
                                 partition
-                                        .tableCatalog()
-                                        .ifPresent(catalog ->
+                                        .tableMetadata()
+                                        .ifPresent(metadata ->
                                                 send(
                                                         from,
                                                         new TableDefined(
                                                                 end.callId(),
                                                                 end.group(),
-                                                                catalog.version(),
-                                                                propagator.backfilled(),
-                                                                catalog.stream()))));
+                                                                metadata.version(),
+                                                                feedSender.backfilled(),
+                                                                metadata.stream()))));
     }
 
-    private void take(Address from, ApplyChanges take) {
+    private void applyChanges(Address from, ApplyChanges changes) {
         if (!replica.isUsable()) {
             send(
                     from,
                     new ChangesRefused(
-                            take.callId(), take.group(), take.source(), Optional.empty()));
+                            changes.callId(), changes.group(), changes.source(), Optional.empty()));
             return;
         }
         replica.partition()
-                .takeChanges(
-                        take,
+                .applyChanges(
+                        changes,
                         position ->
                                 send(
                                         from,
                                         position.isPresent()
                                                 ? new ChangesApplied(
-                                                        take.callId(),
-                                                        take.group(),
-                                                        take.source(),
+                                                        changes.callId(),
+                                                        changes.group(),
+                                                        changes.source(),
                                                         position.get())
                                                 : new ChangesRefused(
-                                                        take.callId(),
-                                                        take.group(),
-                                                        take.source(),
+                                                        changes.callId(),
+                                                        changes.group(),
+                                                        changes.source(),
                                                         replica.storage().leader())));
     }
 
@@ -294,10 +294,10 @@ public final class IndexMaintenance implements FeedHost {
      * Answers a request for entries. A member that lacks them stays silent, since it may have them
      * soon.
      */
-    private void tellLog(Address from, AskLog ask) {
+    private void sendEntries(Address from, AskLog ask) {
         long toLsn = Math.min(ask.toLsn(), replica.group().committedLsn());
         if (ask.afterLsn() < toLsn) {
-            untaken.read(
+            unapplied.read(
                     from.node(),
                     ask.index(),
                     ask.afterLsn(),
@@ -341,8 +341,8 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     @Override
-    public Optional<TableMetadata> catalog() {
-        return replica.isUsable() ? replica.partition().tableCatalog() : Optional.empty();
+    public Optional<TableMetadata> metadata() {
+        return replica.isUsable() ? replica.partition().tableMetadata() : Optional.empty();
     }
 
     @Override
@@ -356,19 +356,19 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     @Override
-    public boolean remembersAfter(long lsn) {
+    public boolean isInMemoryAfter(long lsn) {
         return lsn >= replica.group().baseLsn();
     }
 
     @Override
-    public LogEntry committed(long lsn) {
+    public LogEntry logEntry(long lsn) {
         return replica.group().entry(lsn);
     }
 
     @Override
     public void readBacklog(
             TableId index, long afterLsn, long toLsn, Consumer<List<LogEntry>> then) {
-        untaken.read(shard.address().node(), index, afterLsn, toLsn, then);
+        unapplied.read(shard.address().node(), index, afterLsn, toLsn, then);
     }
 
     @Override
@@ -386,20 +386,20 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     @Override
-    public void endRows() {
+    public void keepRecordsInLog() {
         if (shard.port().featureLevel() >= FeatureLevel.RECORDS_IN_LOG) {
             replica.partition().metadata().changeRecords(new Command.RecordsInLog());
         }
     }
 
     @Override
-    public void repairs(TableId index, boolean repairs) {
-        shard.port().repairsIndex(replica.id(), index, repairs);
+    public void repairChanged(TableId index, boolean repairs) {
+        shard.port().indexRepairChanged(replica.id(), index, repairs);
     }
 
     @Override
-    public void hastenStore() {
-        replica.storage().hastenStore(Urgency.SOON);
+    public void expediteStore() {
+        replica.storage().expediteStore(Urgency.SOON);
     }
 
     @Override
@@ -415,7 +415,7 @@ public final class IndexMaintenance implements FeedHost {
 
     @Override
     public void scan(StoreRange range, Collector collector, ScanEnd end) {
-        new PatientScan(replica.storage(), range, collector, end).read();
+        new RetryingScan(replica.storage(), range, collector, end).read();
     }
 
     @Override
@@ -424,7 +424,7 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     @Override
-    public void trim(long upToLsn, long upToBytes) {
+    public void truncateRecords(long upToLsn, long upToBytes) {
         replica.partition()
                 .metadata()
                 .changeRecords(new Command.RecordsTruncated(upToLsn, upToBytes));

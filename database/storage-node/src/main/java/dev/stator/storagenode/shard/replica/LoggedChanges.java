@@ -3,7 +3,7 @@ package dev.stator.storagenode.shard.replica;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
-import dev.stator.storagenode.partition.ChangeReading;
+import dev.stator.storagenode.partition.StreamPageBuilder;
 import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.function.LongConsumer;
 
@@ -20,48 +20,48 @@ public final class LoggedChanges {
     private final GroupId group;
 
     /** The last entry with a record that the replica has applied in this run, or zero. */
-    private long givenLsn;
+    private long appendedLsn;
 
     /**
      * The same since the replica has its present items. A replica without items follows any cut.
      */
-    private long owedLsn;
+    private long requiredLsn;
 
     LoggedChanges(ShardPort port, GroupId group) {
         this.port = port;
         this.group = group;
     }
 
-    void given(long lsn) {
-        givenLsn = lsn;
-        owedLsn = lsn;
+    void appended(long lsn) {
+        appendedLsn = lsn;
+        requiredLsn = lsn;
     }
 
     void itemsLost() {
-        owedLsn = 0;
+        requiredLsn = 0;
     }
 
     /** Returns whether the change log was given entries of the group in this run of the node. */
-    public boolean hasGiven() {
-        return givenLsn > 0;
+    public boolean hasAppended() {
+        return appendedLsn > 0;
     }
 
     /**
      * Returns how far the change log must reach below the base of the replica's log. A replica
      * without items cuts its log before its last record is synced, so that counts too.
      *
-     * @param takenLsn the last entry that was applied. A base above it begins a log replica
+     * @param committedLsn the last entry that was applied. A base above it begins a log replica
      */
-    long keptUpTo(long baseLsn, long takenLsn) {
-        long durableLsn = port.healing().durableLsn(group);
+    long changeLogLsnAt(long baseLsn, long committedLsn) {
+        long durableLsn = port.streamRepair().durableLsn(group);
         Invariants.check(
-                baseLsn > takenLsn || owedLsn > baseLsn || owedLsn <= durableLsn,
+                baseLsn > committedLsn || requiredLsn > baseLsn || requiredLsn <= durableLsn,
                 "a log is cut only below the records that the change log has synced",
-                owedLsn,
+                requiredLsn,
                 durableLsn);
         return port.featureLevel() < FeatureLevel.CHANGE_LOG_ENDS
                 ? 0
-                : Math.max(Math.min(durableLsn, baseLsn), givenLsn <= baseLsn ? givenLsn : 0);
+                : Math.max(Math.min(durableLsn, baseLsn), appendedLsn <= baseLsn ? appendedLsn : 0);
     }
 
     /**
@@ -69,13 +69,14 @@ public final class LoggedChanges {
      *
      * @param then gets the LSN up to which entries may be missing, or zero
      */
-    void read(long afterLsn, long toLsn, ChangeReading page, LongConsumer then) {
-        long knownLsn = givenLsn;
-        port.readLog(
+    void read(long afterLsn, long toLsn, StreamPageBuilder page, LongConsumer then) {
+        long knownLsn = appendedLsn;
+        port.readChangeLog(
                 group,
                 afterLsn,
                 toLsn,
                 new ChangeCollector(page),
-                complete -> then.accept(complete == ShardPort.NOT_IN_LOG ? knownLsn : complete));
+                complete ->
+                        then.accept(complete == ShardPort.NOT_IN_CHANGE_LOG ? knownLsn : complete));
     }
 }

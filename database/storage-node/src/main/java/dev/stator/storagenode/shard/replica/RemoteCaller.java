@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 record RemoteCaller(
         Address address,
         long callId,
-        Tenant waiter,
+        Tenant tenant,
         long deadlineNanos,
-        ReplicaCaps.@Nullable Examined examined,
+        ReplicaCaps.@Nullable ExaminedCall examined,
         BatchAnswers.@Nullable Slot slot)
         implements PartitionHost.Caller {
     static RemoteCaller of(
             Address from,
             PartitionCall call,
-            ReplicaCaps.@Nullable Examined examined,
+            ReplicaCaps.@Nullable ExaminedCall examined,
             BatchAnswers.@Nullable Slot slot,
             long nowNanos) {
         long deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(call.timeLeftMillis());
@@ -39,18 +39,18 @@ record RemoteCaller(
 
     @Override
     public long account() {
-        return waiter.account();
+        return tenant.account();
     }
 
-    boolean hasGivenUp(long nowNanos) {
-        return waiter.hasDeadline() && nowNanos - deadlineNanos >= 0;
+    boolean hasTimedOut(long nowNanos) {
+        return tenant.hasDeadline() && nowNanos - deadlineNanos >= 0;
     }
 
     /** Returns the waiter with the time that it has left now. */
-    Tenant waiterAt(long nowNanos) {
+    Tenant tenantAt(long nowNanos) {
         long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);
-        return waiter.hasDeadline()
-                ? new Tenant(waiter.account(), (int) Math.max(1, millis))
-                : waiter;
+        return tenant.hasDeadline()
+                ? new Tenant(tenant.account(), (int) Math.max(1, millis))
+                : tenant;
     }
 }

@@ -26,7 +26,7 @@ final class ReplicaCaps {
      *
      * @param key of the item, or where the range begins
      */
-    record Examined(
+    record ExaminedCall(
             PartitionRequest<?> request,
             PlacementKey key,
             ConsumedUnits least,
@@ -48,7 +48,7 @@ final class ReplicaCaps {
     }
 
     /** Returns null for a call that no cap applies to. */
-    @Nullable Examined examine(
+    @Nullable ExaminedCall examine(
             Throttling throttling, Partition partition, PartitionCall call, long nowNanos) {
         if (!call.tenant().isClient() || call.tenant().account() == Tenant.PROBES) {
             return null;
@@ -65,7 +65,7 @@ final class ReplicaCaps {
         }
         Verdict verdict = buckets.admit(throttling, request, least, nowNanos);
         boolean isEnforced = throttling.mode() == ThrottlingMode.PROVISIONED;
-        return new Examined(request, key, least, verdict, isEnforced);
+        return new ExaminedCall(request, key, least, verdict, isEnforced);
     }
 
     private static @Nullable PlacementKey keyOf(PartitionRequest<?> request) {
@@ -83,7 +83,8 @@ final class ReplicaCaps {
     }
 
     /** Settles a call, counts its units as heat, and returns the answer for its router. */
-    PartitionResponse answer(Examined call, PartitionResponse response, Heat heat, long nowNanos) {
+    PartitionResponse answer(
+            ExaminedCall call, PartitionResponse response, Heat heat, long nowNanos) {
         ConsumedUnits cost =
                 call.isThrottled() ? call.least() : ConsumedUnits.of(call.request(), response);
         if (call.isEnforced()) {

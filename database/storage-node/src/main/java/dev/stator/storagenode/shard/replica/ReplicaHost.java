@@ -23,7 +23,7 @@ public interface ReplicaHost {
     void onDefect(ReplicaStorage storage);
 
     /** Has the replica dropped once the current events are handled: its group has removed it. */
-    void removed(HostedReplica replica, ReplicaRecord.Removal left);
+    void removed(HostedReplica replica, ReplicaRecord.Removal removal);
 
     /** Reports that a joining replica has its first log. */
     void joined(HostedReplica replica);
@@ -35,7 +35,7 @@ public interface ReplicaHost {
     void leadershipChanged(HostedReplica replica, Ballot ballot, boolean leads);
 
     /** Reports the request rates of a window that has ended, and whether they call for a split. */
-    void found(SplitFinding finding);
+    void onSplitFinding(SplitFinding finding);
 
     /** Reports a call, so that snapshots give way to clients. */
     void onCall();
@@ -44,7 +44,7 @@ public interface ReplicaHost {
     void onProposed(GroupId group, long lsn);
 
     /** Reports that the store was given the batch of a committed entry. */
-    void onTaken(HostedReplica replica, long lsn, StoreBatch batch);
+    void onBatch(HostedReplica replica, long lsn, StoreBatch batch);
 
     /**
      * Returns whether a committed entry is a split or waits behind one. The host applies it later.
@@ -61,7 +61,7 @@ public interface ReplicaHost {
     void forgetSnapshot(GroupId group);
 
     /** Records in the store that the group has no items here. */
-    void markVoid(GroupId group);
+    void markNoStore(GroupId group);
 
     /** Reports that a read of the replica has met damage, which starts a repair. */
     void damaged(HostedReplica replica, String detail);

@@ -28,12 +28,12 @@ import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.ReplicationGroup;
-import dev.stator.storagenode.partition.ChangeReading;
 import dev.stator.storagenode.partition.Partition;
 import dev.stator.storagenode.partition.PartitionHost;
 import dev.stator.storagenode.partition.PartitionHost.Collector;
 import dev.stator.storagenode.partition.PartitionHost.ScanEnd;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
+import dev.stator.storagenode.partition.StreamPageBuilder;
 import dev.stator.storagenode.partition.UnappliableEntryException;
 import dev.stator.storagenode.shard.context.ShardContext;
 import dev.stator.storagenode.shard.port.ShardPort;
@@ -73,7 +73,7 @@ public final class ReplicaStorage implements PartitionHost {
     private @Nullable WaitingReads waitingReads;
 
     /** Whether the store lacks the replica's items. Only a whole snapshot or a split ends that. */
-    private boolean isVoid;
+    private boolean lacksItems;
 
     private Heat heat;
 
@@ -103,11 +103,11 @@ public final class ReplicaStorage implements PartitionHost {
         this.changes = new LoggedChanges(shard.port(), descriptor.group());
         this.reportAtNanos = shard.nowNanos();
         this.heat = new Heat(descriptor, shard.nowNanos());
-        boolean isWhole = !position.isNoStore() && position.appliedLsn() >= group.baseLsn();
-        Partition found = isWhole ? partitionAt(position) : null;
+        boolean isIntact = !position.isNoStore() && position.appliedLsn() >= group.baseLsn();
+        Partition found = isIntact ? partitionAt(position) : null;
         this.partition =
                 found == null ? new Partition(descriptor, this, shard.itemCache(id())) : found;
-        this.isVoid = found == null;
+        this.lacksItems = found == null;
     }
 
     /** Returns the partition at a position, or null if the stored state cannot be decoded. */
@@ -126,13 +126,14 @@ public final class ReplicaStorage implements PartitionHost {
 
     /** Tells the group what the store holds. */
     void start(StorePosition position) {
-        if (!isVoid) {
+        if (!lacksItems) {
             PartitionState state = PartitionState.decode(position.state());
-            holds(position.appliedLsn(), state.appliedBallot());
+            initFreshness(position.appliedLsn(), state.appliedBallot());
             group.startFrom(position.appliedLsn(), state.appliedBallot(), configuration(state));
         } else {
             if (position.appliedLsn() == 0 && !position.isNoStore()) {
-                host.markVoid(id()); // An undecodable position stays: another version may read it.
+                host.markNoStore(
+                        id()); // An undecodable position stays: another version may read it.
             }
             group.loseStore();
         }
@@ -143,7 +144,7 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     /** Records that the store has applied the log up to this entry. */
-    private void holds(long lsn, Ballot ballot) {
+    private void initFreshness(long lsn, Ballot ballot) {
         freshness.committed(lsn, ballot);
         freshness.applied(lsn);
     }
@@ -153,7 +154,7 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     public boolean hasItems() {
-        return !isVoid;
+        return !lacksItems;
     }
 
     public boolean isDamaged() {
@@ -178,8 +179,8 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     /** Starts without items, until a snapshot is installed. */
-    void startVoid() {
-        isVoid = true;
+    void startWithoutItems() {
+        lacksItems = true;
     }
 
     // ---- Calls and entries
@@ -222,7 +223,7 @@ public final class ReplicaStorage implements PartitionHost {
             return;
         }
         Throttling throttling = shard.port().throttling();
-        ReplicaCaps.Examined examined =
+        ReplicaCaps.ExaminedCall examined =
                 throttling.mode() == ThrottlingMode.OFF
                         ? null
                         : caps(throttling).examine(throttling, partition, call, shard.nowNanos());
@@ -260,10 +261,10 @@ public final class ReplicaStorage implements PartitionHost {
     /**
      * Applies a committed entry to the partition, and gives its batch to the store.
      *
-     * @param fitted adapts the batch to this node's store
+     * @param adapt adapts the batch to this node's store
      */
-    public void apply(LogEntry entry, UnaryOperator<StoreBatch> fitted) {
-        if (replica.stopped() || defect != null || isVoid) {
+    public void apply(LogEntry entry, UnaryOperator<StoreBatch> adapt) {
+        if (replica.stopped() || defect != null || lacksItems) {
             return; // What follows an entry that was not applied cannot be applied either.
         }
         StoreBatch effects;
@@ -275,27 +276,27 @@ public final class ReplicaStorage implements PartitionHost {
             host.onDefect(this);
             return;
         }
-        StoreBatch batch = fitted.apply(effects);
+        StoreBatch batch = adapt.apply(effects);
         freshness.committed(entry.lsn(), entry.ballot());
         SpoolPort spool = spool();
         if (spool != null) { // First, so that the flush which has the batch has the entry too.
-            spool.intake().give(id(), descriptor.tableId(), entry, replica.leads());
+            spool.sink().submit(id(), descriptor.tableId(), entry, replica.leads());
         }
         shard.port().applyToStore(batch);
         if (batch.logged().isPresent()) {
-            changes.given(entry.lsn());
+            changes.appended(entry.lsn());
         }
-        host.onTaken(replica, entry.lsn(), batch);
+        host.onBatch(replica, entry.lsn(), batch);
         wakeReads();
         Urgency urgency = partition.urgency();
         if (urgency != null) {
-            hastenStore(urgency);
+            expediteStore(urgency);
         }
     }
 
     /** Returns null unless the replica's table is archived. */
     private @Nullable SpoolPort spool() {
-        return shard.spools(descriptor.tableId()) ? shard.spool() : null;
+        return shard.isArchived(descriptor.tableId()) ? shard.spool() : null;
     }
 
     /** Runs something, perhaps at once, when the spool has the applied entries durably. */
@@ -309,7 +310,7 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     public void onApplied(long lsn) {
-        if (!isVoid) {
+        if (!lacksItems) {
             partition.applied(lsn);
             freshness.applied(lsn);
             replica.indexes().advance();
@@ -317,9 +318,10 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     /** Takes the committed LSN from a message of the current leader. */
-    void leaderSaid(GroupMessage.Accept accept) {
+    void onCommitNotice(GroupMessage.Accept accept) {
         long now = shard.nowNanos();
-        freshness.leaderSaid(accept.ballot(), accept.committedLsn(), group.reachesLeader(now), now);
+        freshness.onCommitNotice(
+                accept.ballot(), accept.committedLsn(), group.reachesLeader(now), now);
     }
 
     /**
@@ -328,7 +330,7 @@ public final class ReplicaStorage implements PartitionHost {
      * @return the time until the next item expires
      */
     long expireItems() {
-        return isVoid ? Long.MAX_VALUE : partition.expireItems(shard.nowNanos());
+        return lacksItems ? Long.MAX_VALUE : partition.expireItems(shard.nowNanos());
     }
 
     // ---- Snapshots and damage
@@ -337,10 +339,10 @@ public final class ReplicaStorage implements PartitionHost {
      * Returns whether a snapshot at this LSN is useful. It is not if the replica has passed that
      * LSN, or if the log is cut above it, since the entries in between would be missing.
      */
-    public boolean isHelpedBy(long snapshotLsn) {
+    public boolean canUseSnapshot(long snapshotLsn) {
         return !group.leads()
                 && snapshotLsn >= group.baseLsn()
-                && (isVoid || snapshotLsn > group.committedLsn());
+                && (lacksItems || snapshotLsn > group.committedLsn());
     }
 
     /**
@@ -350,13 +352,13 @@ public final class ReplicaStorage implements PartitionHost {
      */
     public boolean install(long lsn, byte[] encodedState) {
         if (!group.isRebuiltBy(lsn)) {
-            host.markVoid(id());
+            host.markNoStore(id());
             return false;
         }
-        isVoid = false;
+        lacksItems = false;
         partition = new Partition(descriptor, this, shard.itemCache(id()), lsn, encodedState);
         PartitionState state = PartitionState.decode(encodedState);
-        holds(lsn, state.appliedBallot());
+        initFreshness(lsn, state.appliedBallot());
         group.onSnapshotInstalled(lsn, state.appliedBallot(), configuration(state));
         host.joined(replica);
         shard.wake(replica);
@@ -364,7 +366,7 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     /** Stops the replica if the events just handled have found a defect. */
-    public void settleDefect() {
+    public void stopIfDefective() {
         String found = defect;
         defect = null;
         if (found != null && !replica.stopped()) {
@@ -377,36 +379,39 @@ public final class ReplicaStorage implements PartitionHost {
      * Turns the replica into a log replica. Its position in the store is voided too, so that its
      * items do not count as whole after a restart.
      */
-    public void giveUpForLog() {
+    public void becomeLogReplica() {
         Invariants.check(
-                isVoid || partition.committedLsn() < group.committedLsn(),
+                lacksItems || partition.committedLsn() < group.committedLsn(),
                 "a log replica gives up only items that its log cannot bring up to date",
                 partition.committedLsn(),
                 group.committedLsn());
         host.forgetSnapshot(id());
-        loseItems();
-        host.markVoid(id());
+        discardItems();
+        host.markNoStore(id());
         shard.wake(replica);
     }
 
     /** Gives up the items, which the first chunk of a snapshot is about to replace. */
-    public void giveUpForSnapshot(long snapshotLsn) {
+    public void discardForSnapshot(long snapshotLsn) {
         Invariants.check(
-                isVoid || snapshotLsn > partition.committedLsn(),
+                lacksItems || snapshotLsn > partition.committedLsn(),
                 "items are given up only for newer ones",
                 snapshotLsn,
                 partition.committedLsn());
-        loseItems();
+        discardItems();
     }
 
     /**
      * Gives up the items. The change log outlasts them, so it is told up to which LSN it is
      * complete.
      */
-    private void loseItems() {
-        isVoid = true;
+    private void discardItems() {
+        lacksItems = true;
         host.forgetSplits(replica);
-        partition.committed().endOfChanges().ifPresent(end -> shard.port().keepInLog(id(), end));
+        partition
+                .committed()
+                .endOfChanges()
+                .ifPresent(end -> shard.port().appendToChangeLog(id(), end));
         changes.itemsLost();
         partition.close();
         wakeReads();
@@ -421,10 +426,10 @@ public final class ReplicaStorage implements PartitionHost {
 
     @Override
     public OptionalLong propose(byte[] command) {
-        boolean hasRoom = !CommandCodec.needsFreeSpace(command) || !diskIsFull();
-        if (!hasRoom
-                || !shard.intake().takesProposals()
-                || !shard.logs().takes(replica, command.length)) {
+        boolean hasSpace = !CommandCodec.needsFreeSpace(command) || !diskIsFull();
+        if (!hasSpace
+                || !shard.backPressure().acceptsProposals()
+                || !shard.logs().tryCharge(replica, command.length)) {
             return OptionalLong.empty();
         }
         OptionalLong lsn = group.propose(command);
@@ -450,7 +455,7 @@ public final class ReplicaStorage implements PartitionHost {
         SplitLimits limits = shard.port().splitLimits();
         if (heat.isWindowOver(limits, shard.nowNanos())) {
             int level = shard.port().featureLevel();
-            host.found(
+            host.onSplitFinding(
                     heat.endWindow(
                             limits, partition.descriptor().range(), level, shard.nowNanos()));
         }
@@ -458,12 +463,12 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     /** Resets the heat after a split: the load of the whole partition says nothing about a part. */
-    public void coolDown() {
+    public void resetHeat() {
         heat = new Heat(descriptor, shard.nowNanos());
     }
 
     private boolean diskIsFull() {
-        return shard.fullDisks().lacksRoom(replica.group(), shard.nowNanos());
+        return shard.fullDisks().lacksSpace(replica.group(), shard.nowNanos());
     }
 
     @Override
@@ -472,8 +477,8 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     @Override
-    public void hastenStore(Urgency urgency) {
-        shard.port().hastenStore(urgency);
+    public void expediteStore(Urgency urgency) {
+        shard.port().expediteStore(urgency);
     }
 
     @Override
@@ -482,7 +487,7 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     @Override
-    public boolean servesEventually() {
+    public boolean servesEventualReads() {
         long now = shard.nowNanos();
         boolean upToDate =
                 group.leads()
@@ -515,14 +520,14 @@ public final class ReplicaStorage implements PartitionHost {
 
     @Override
     public void read(ChainedReads reads, Caller caller, Runnable then, Runnable damaged) {
-        Tenant waiter =
+        Tenant tenant =
                 caller instanceof RemoteCaller remote
-                        ? remote.waiterAt(shard.nowNanos())
+                        ? remote.tenantAt(shard.nowNanos())
                         : Tenant.NONE;
         shard.port()
                 .readStore(
                         reads,
-                        waiter,
+                        tenant,
                         then,
                         detail -> {
                             damaged(detail);
@@ -556,17 +561,18 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     @Override
-    public long forgottenLsn() {
+    public long baseLsn() {
         return group.baseLsn();
     }
 
     @Override
-    public LogEntry remembered(long lsn) {
+    public LogEntry logEntry(long lsn) {
         return group.entry(lsn);
     }
 
     @Override
-    public void readLog(long afterLsn, long toLsn, ChangeReading page, LongConsumer then) {
+    public void readChangeLog(
+            long afterLsn, long toLsn, StreamPageBuilder page, LongConsumer then) {
         changes.read(afterLsn, toLsn, page, then);
     }
 
@@ -591,19 +597,19 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     @Override
-    public long maySettleMicros() {
+    public long maxClosedMicros() {
         SpoolPort spool = shard.spool();
-        return spool == null ? 0 : shard.wallClockMicros() - spool.settleLagMicros();
+        return spool == null ? 0 : shard.wallClockMicros() - spool.closeLagMicros();
     }
 
     @Override
-    public boolean hasGivenUp(Caller caller) {
-        return caller instanceof RemoteCaller remote && remote.hasGivenUp(shard.nowNanos());
+    public boolean hasTimedOut(Caller caller) {
+        return caller instanceof RemoteCaller remote && remote.hasTimedOut(shard.nowNanos());
     }
 
     @Override
     public void answer(Caller caller, PartitionResponse response) {
-        if (caller instanceof OwnCaller own) {
+        if (caller instanceof InternalCaller own) {
             own.answered(response);
             return;
         }
@@ -612,22 +618,22 @@ public final class ReplicaStorage implements PartitionHost {
         }
         if (response instanceof PartitionResponse.Written
                 || response instanceof PartitionResponse.Finished) {
-            replica.indexes().tellProgress();
+            replica.indexes().reportProgress();
         }
-        PartitionResponse told =
-                !remote.waiter().hasDeadline()
+        PartitionResponse sent =
+                !remote.tenant().hasDeadline()
                                 && response instanceof PartitionResponse.Written written
                         ? written.withIndexes(List.of())
                         : response;
         shard.calls().countWork(caller.account(), response);
-        ReplicaCaps.Examined examined = remote.examined();
+        ReplicaCaps.ExaminedCall examined = remote.examined();
         if (examined != null && caps != null) {
-            told = caps.answer(examined, told, heat, shard.nowNanos());
+            sent = caps.answer(examined, sent, heat, shard.nowNanos());
         }
         BatchAnswers.Slot slot = remote.slot();
-        PartitionResponse whole = slot == null ? told : slot.fill(told);
-        if (whole != null) {
-            shard.send(remote.address(), new Message.PartitionAnswer(remote.callId(), whole));
+        PartitionResponse combined = slot == null ? sent : slot.fill(sent);
+        if (combined != null) {
+            shard.send(remote.address(), new Message.PartitionAnswer(remote.callId(), combined));
         }
     }
 

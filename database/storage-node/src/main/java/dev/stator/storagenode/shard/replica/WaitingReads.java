@@ -13,13 +13,13 @@ import java.util.function.Predicate;
  * The reads that wait at one leader for the next record of its stream. When a wait ends, the read
  * is served like one that has just arrived, so waiting changes no answer.
  */
-final class WaitingReads implements ParkedReads.Holder {
-    private static final class Read {
+final class WaitingReads implements ParkedReads.ReplicaReads {
+    private static final class ParkedRead {
         final RemoteCaller caller;
         final long untilNanos;
         ReadChanges request;
 
-        Read(RemoteCaller caller, ReadChanges request, long nowNanos) {
+        ParkedRead(RemoteCaller caller, ReadChanges request, long nowNanos) {
             this.caller = caller;
             this.request = request;
             this.untilNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(request.waitMillis());
@@ -28,7 +28,7 @@ final class WaitingReads implements ParkedReads.Holder {
 
     private final ShardContext shard;
     private final HostedReplica replica;
-    private final List<Read> reads = new ArrayList<>();
+    private final List<ParkedRead> reads = new ArrayList<>();
 
     WaitingReads(ShardContext shard, HostedReplica replica) {
         this.shard = shard;
@@ -37,7 +37,7 @@ final class WaitingReads implements ParkedReads.Holder {
 
     /** Parks a read if it would find nothing, and serves it otherwise. */
     void take(RemoteCaller caller, ReadChanges request) {
-        Read read = new Read(caller, request, shard.nowNanos());
+        ParkedRead read = new ParkedRead(caller, request, shard.nowNanos());
         if (keepsWaiting(read) && shard.parkedReads().add(this)) {
             reads.add(read);
         } else {
@@ -53,7 +53,7 @@ final class WaitingReads implements ParkedReads.Holder {
     }
 
     @Override
-    public void review() {
+    public void recheck() {
         release(read -> !keepsWaiting(read));
     }
 
@@ -68,15 +68,15 @@ final class WaitingReads implements ParkedReads.Holder {
     }
 
     /** Moves a read that finds nothing to the end of the log, so that no entry is read twice. */
-    private boolean keepsWaiting(Read read) {
-        boolean isQuiet = replica.isUsable() && replica.partition().isQuiet(read.request);
-        if (isQuiet) {
+    private boolean keepsWaiting(ParkedRead read) {
+        boolean isCaughtUp = replica.isUsable() && replica.partition().isCaughtUp(read.request);
+        if (isCaughtUp) {
             read.request = read.request.from(replica.partition().committedLsn(), 0);
         }
-        return isQuiet;
+        return isCaughtUp;
     }
 
-    private void release(Predicate<Read> isOver) {
+    private void release(Predicate<ParkedRead> isOver) {
         reads.removeIf(read -> {
             boolean ends = isOver.test(read);
             if (ends) {
@@ -87,7 +87,7 @@ final class WaitingReads implements ParkedReads.Holder {
         });
     }
 
-    private void serve(Read read) {
+    private void serve(ParkedRead read) {
         if (replica.isUsable()) {
             replica.partition().handle(read.caller, read.request);
         } else {

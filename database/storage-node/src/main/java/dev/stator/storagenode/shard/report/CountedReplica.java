@@ -7,7 +7,7 @@ import dev.stator.storagenode.shard.replica.HostedReplica;
 import java.util.SequencedMap;
 
 /** Presents a replica to the census. */
-record CountedReplica(HostedReplica replica) implements Census.Subject {
+record CountedReplica(HostedReplica replica) implements ItemCountScan.Countable {
     @Override
     public GroupId id() {
         return replica.id();

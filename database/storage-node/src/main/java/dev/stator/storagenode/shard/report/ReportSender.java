@@ -49,7 +49,7 @@ public final class ReportSender {
     static final int MEMDS_NODES_MAX = 8;
 
     /** The system group begins on the first so many storage nodes. */
-    private static final int FOUNDERS = 3;
+    private static final int INITIAL_NODES = 3;
 
     /** A node gets all routes in at most so many parts, one a second. */
     private static final int PARTS_MAX = 10;
@@ -78,17 +78,17 @@ public final class ReportSender {
     private List<NodeId> admins;
 
     private @Nullable GroupRoute system;
-    private boolean hasNewcomer;
+    private boolean hasNewCatchUp;
     private long memDsTurn;
     private long adminTurn;
 
-    public ReportSender(NodeId self, List<NodeId> founders, BiConsumer<Address, Message> send) {
+    public ReportSender(NodeId self, List<NodeId> initialNodes, BiConsumer<Address, Message> send) {
         this.self = self;
         this.send = send;
-        this.nodes = founders;
-        this.memDsNodes = founders;
-        this.storageNodes = founders;
-        this.admins = founders.stream().limit(FOUNDERS).toList();
+        this.nodes = initialNodes;
+        this.memDsNodes = initialNodes;
+        this.storageNodes = initialNodes;
+        this.admins = initialNodes.stream().limit(INITIAL_NODES).toList();
         this.memDsTurn = self.hashCode();
         this.adminTurn = self.hashCode();
     }
@@ -99,12 +99,12 @@ public final class ReportSender {
     }
 
     /** Takes the cluster's new list of nodes. */
-    public void become(List<ClusterNode> present) {
+    public void setNodes(List<ClusterNode> present) {
         nodes = ids(present);
         memDsNodes = ids(NodeList.with(NodeRole.MEMDS, present));
         storageNodes = ids(NodeList.with(NodeRole.STORAGE, present));
         catchingUp.keySet().retainAll(nodes);
-        routes.shareWith(storageNodes.size());
+        routes.setNodeCount(storageNodes.size());
         chooseAdmins();
     }
 
@@ -113,7 +113,7 @@ public final class ReportSender {
     }
 
     /** Takes the route of the system group from this node's auto-admin. */
-    public void follow(GroupRoute route) {
+    public void setSystemRoute(GroupRoute route) {
         if (!route.equals(system)) {
             system = route;
             chooseAdmins();
@@ -125,7 +125,7 @@ public final class ReportSender {
         List<NodeId> before = admins;
         admins =
                 system == null
-                        ? storageNodes.stream().limit(FOUNDERS).toList()
+                        ? storageNodes.stream().limit(INITIAL_NODES).toList()
                         : nodesOf(system)
                                 .filter(node ->
                                         storageNodes.contains(node) || !nodes.contains(node))
@@ -141,36 +141,36 @@ public final class ReportSender {
     /** Begins to send a node all routes that concern it, since it may know none. */
     public void catchUp(NodeId node) {
         catchingUp.put(node, RouteReporter.START);
-        hasNewcomer = true;
+        hasNewCatchUp = true;
     }
 
-    public boolean hasNews() {
-        return hasNewcomer || routes.hasNews();
+    public boolean hasUpdates() {
+        return hasNewCatchUp || routes.hasUpdates();
     }
 
     /** Sends routes that have changed, and the first part to each node that is to catch up. */
-    public void tellNews(Source source) {
-        routes.takeNews()
-                .ifPresent(news -> {
-                    tellMemDs(memDsNodes, news, source);
-                    tellAdmins(news);
-                    tellMembers(news);
+    public void sendUpdates(Source source) {
+        routes.takeUpdates()
+                .ifPresent(updates -> {
+                    sendToMemDs(memDsNodes, updates, source);
+                    sendToAdmins(updates);
+                    sendToMembers(updates);
                 });
-        if (hasNewcomer) {
-            hasNewcomer = false;
+        if (hasNewCatchUp) {
+            hasNewCatchUp = false;
             new TreeMap<>(catchingUp)
                     .forEach((node, after) -> {
                         if (after.equals(RouteReporter.START)) {
-                            tellPart(node, after, source);
+                            sendPart(node, after, source);
                         }
                     });
         }
     }
 
     /** A member logs and counts what has changed when it leads next, so it needs the last route. */
-    private void tellMembers(PushRoutes news) {
+    private void sendToMembers(PushRoutes updates) {
         Map<NodeId, List<GroupRoute>> byNode = new TreeMap<>();
-        for (GroupRoute route : news.routes()) {
+        for (GroupRoute route : updates.routes()) {
             (route.group().equals(GroupId.SYSTEM) ? nodes.stream() : nodesOf(route))
                     .filter(node -> !admins.contains(node))
                     .forEach(node ->
@@ -179,8 +179,8 @@ public final class ReportSender {
         byNode.forEach((node, own) -> send.accept(Address.admin(node), new PushRoutes(own)));
     }
 
-    private void tellPart(NodeId node, GroupId after, Source source) {
-        int size = Math.max(RouteReporter.NEWS_GROUPS, routes.ledCount() / PARTS_MAX + 1);
+    private void sendPart(NodeId node, GroupId after, Source source) {
+        int size = Math.max(RouteReporter.UPDATE_GROUPS, routes.ledCount() / PARTS_MAX + 1);
         List<GroupRoute> part = routes.routesAfter(after, size);
         if (part.size() < size) {
             catchingUp.remove(node);
@@ -188,51 +188,54 @@ public final class ReportSender {
             catchingUp.put(node, part.getLast().group());
         }
         if (!part.isEmpty() && memDsNodes.contains(node)) {
-            tellMemDs(List.of(node), new PushRoutes(part), source);
+            sendToMemDs(List.of(node), new PushRoutes(part), source);
         }
         boolean isAdmin = admins.contains(node);
-        List<GroupRoute> told =
+        List<GroupRoute> reported =
                 part.stream()
                         .filter(route ->
                                 isAdmin
                                         || route.group().equals(GroupId.SYSTEM)
                                         || route.hasMember(node))
                         .toList();
-        if (!told.isEmpty()) {
-            send.accept(Address.admin(node), new PushRoutes(told));
+        if (!reported.isEmpty()) {
+            send.accept(Address.admin(node), new PushRoutes(reported));
             if (isAdmin) {
-                send.accept(Address.admin(node), counted(told, source));
+                send.accept(Address.admin(node), counted(reported, source));
             }
         }
     }
 
-    private static ContentsCounted counted(List<GroupRoute> told, Source source) {
+    private static ContentsCounted counted(List<GroupRoute> reported, Source source) {
         return new ContentsCounted(
-                told.stream().flatMap(route -> source.contents(route.group()).stream()).toList());
+                reported.stream()
+                        .flatMap(route -> source.contents(route.group()).stream())
+                        .toList());
     }
 
     /** Sends what is repeated each second, and returns the routes of the slice. */
-    public List<GroupRoute> tellSlice(Source source) {
+    public List<GroupRoute> sendPage(Source source) {
         if (routes.beginsPass()) {
             memDsTurn += MEMDS_NODES_MAX;
         }
-        PushRoutes slice = routes.nextRoutes();
-        tellMemDs(inTurn(memDsNodes, memDsTurn, MEMDS_NODES_MAX), slice, source);
-        tellAdmins(slice);
-        tellAdmins(
+        PushRoutes page = routes.nextRoutes();
+        sendToMemDs(roundRobin(memDsNodes, memDsTurn, MEMDS_NODES_MAX), page, source);
+        sendToAdmins(page);
+        sendToAdmins(
                 new ProgressReported(
-                        slice.routes().stream()
+                        page.routes().stream()
                                 .map(route ->
                                         new GroupProgress(
                                                 route.group(),
                                                 route.ballotRound(),
                                                 source.missingEntries(route.group())))
                                 .toList()));
-        tellAdmins(counted(slice.routes(), source));
-        tellReplicas();
-        routes.find(GroupId.SYSTEM).ifPresent(route -> tell(nodes, new PushRoutes(List.of(route))));
-        new TreeMap<>(catchingUp).forEach((node, after) -> tellPart(node, after, source));
-        return slice.routes();
+        sendToAdmins(counted(page.routes(), source));
+        sendReplicas();
+        routes.find(GroupId.SYSTEM)
+                .ifPresent(route -> sendTo(nodes, new PushRoutes(List.of(route))));
+        new TreeMap<>(catchingUp).forEach((node, after) -> sendPart(node, after, source));
+        return page.routes();
     }
 
     /**
@@ -240,14 +243,14 @@ public final class ReportSender {
      * more, so the other nodes take turns too, until the leader hears it and tells it of its
      * removal.
      */
-    private void tellReplicas() {
+    private void sendReplicas() {
         Set<NodeId> receivers = new LinkedHashSet<>(admins);
         receivers.add(self);
-        receivers.addAll(inTurn(storageNodes, adminTurn++, 1));
-        tell(receivers, routes.nextReplicas());
+        receivers.addAll(roundRobin(storageNodes, adminTurn++, 1));
+        sendTo(receivers, routes.nextReplicas());
     }
 
-    private static List<NodeId> inTurn(List<NodeId> all, long turn, int count) {
+    private static List<NodeId> roundRobin(List<NodeId> all, long turn, int count) {
         return all.size() <= count
                 ? all
                 : IntStream.range(0, count)
@@ -256,26 +259,26 @@ public final class ReportSender {
     }
 
     /** Sends splits before routes, because MemDS takes a route only for a group that it knows. */
-    private void tellMemDs(List<NodeId> receivers, PushRoutes told, Source source) {
-        PushSplits made =
+    private void sendToMemDs(List<NodeId> receivers, PushRoutes reported, Source source) {
+        PushSplits splits =
                 new PushSplits(
-                        told.routes().stream()
+                        reported.routes().stream()
                                 .flatMap(route -> source.lastSplit(route.group()).stream())
                                 .toList());
         for (NodeId node : receivers) {
-            if (!made.splits().isEmpty()) {
-                send.accept(Address.memDs(node), made);
+            if (!splits.splits().isEmpty()) {
+                send.accept(Address.memDs(node), splits);
             }
-            send.accept(Address.memDs(node), told);
+            send.accept(Address.memDs(node), reported);
         }
     }
 
     /** Sends a report to the auto-admins that lead, or may lead next. */
-    public void tellAdmins(Message report) {
-        tell(admins, report);
+    public void sendToAdmins(Message report) {
+        sendTo(admins, report);
     }
 
-    private void tell(Collection<NodeId> receivers, Message report) {
+    private void sendTo(Collection<NodeId> receivers, Message report) {
         receivers.forEach(node -> send.accept(Address.admin(node), report));
     }
 }

@@ -17,52 +17,52 @@ import java.util.TreeSet;
  */
 public final class RouteReporter {
     /** The most groups in one message of changes: about 50 KB on the wire. */
-    static final int NEWS_GROUPS = 512;
+    static final int UPDATE_GROUPS = 512;
 
     /**
      * The groups in one slice. At one slice a second, 10,000 groups take less than three minutes. A
      * receiver forgets a group that it has not heard of for five.
      */
-    static final int SLICE_GROUPS = 64;
+    static final int PAGE_GROUPS = 64;
 
     /** Many nodes send smaller slices, so that a receiver gets about so many groups a second. */
     private static final int RECEIVED_GROUPS = 2_048;
 
     /** The most slices that cover all groups. With more groups the slices grow. */
-    private static final int SLICES_MAX = 180;
+    private static final int PAGES_MAX = 180;
 
     static final GroupId START = new GroupId(0);
 
     private final TreeMap<GroupId, GroupRoute> led = new TreeMap<>();
     private final TreeSet<GroupId> held = new TreeSet<>();
-    private final TreeMap<GroupId, GroupRoute> news = new TreeMap<>();
-    private GroupId routesTold = START;
-    private GroupId replicasTold = START;
-    private int sliceGroupsMin = SLICE_GROUPS;
+    private final TreeMap<GroupId, GroupRoute> updates = new TreeMap<>();
+    private GroupId routesCursor = START;
+    private GroupId replicasCursor = START;
+    private int pageGroupsMin = PAGE_GROUPS;
 
     /** Records that this node leads the group, or that the group's members have changed. */
-    public void leads(GroupRoute route) {
+    public void addLed(GroupRoute route) {
         GroupRoute before = led.put(route.group(), route);
         if (!route.equals(before)) {
-            news.put(route.group(), route);
+            updates.put(route.group(), route);
         }
     }
 
     /** Records that this node has stopped leading the group. The next leader reports the change. */
-    public void leadsNoMore(GroupId group) {
+    public void removeLed(GroupId group) {
         led.remove(group);
-        news.remove(group);
+        updates.remove(group);
     }
 
     /** Records that this node has a replica of the group. */
-    public void holds(GroupId group) {
+    public void addReplica(GroupId group) {
         held.add(group);
     }
 
     /** Records that this node has dropped its replica of the group. */
-    public void holdsNoMore(GroupId group) {
+    public void removeReplica(GroupId group) {
         held.remove(group);
-        leadsNoMore(group);
+        removeLed(group);
     }
 
     public Optional<GroupRoute> find(GroupId group) {
@@ -75,46 +75,46 @@ public final class RouteReporter {
 
     /** Returns whether the next slice of routes begins with the first group. */
     boolean beginsPass() {
-        return routesTold.equals(START);
+        return routesCursor.equals(START);
     }
 
     /** Reports a group again after a split, if this node leads it. */
-    public void tellAgain(GroupId group) {
+    public void reportAgain(GroupId group) {
         GroupRoute route = led.get(group);
         if (route != null) {
-            news.put(group, route);
+            updates.put(group, route);
         }
     }
 
-    boolean hasNews() {
-        return !news.isEmpty();
+    boolean hasUpdates() {
+        return !updates.isEmpty();
     }
 
-    void shareWith(int nodes) {
-        sliceGroupsMin = Math.min(SLICE_GROUPS, RECEIVED_GROUPS / Math.max(1, nodes));
+    void setNodeCount(int nodes) {
+        pageGroupsMin = Math.min(PAGE_GROUPS, RECEIVED_GROUPS / Math.max(1, nodes));
     }
 
-    private int sliceGroups(int all) {
-        return Math.max(sliceGroupsMin, all / SLICES_MAX + 1);
+    private int pageGroups(int all) {
+        return Math.max(pageGroupsMin, all / PAGES_MAX + 1);
     }
 
     /** Returns the routes that have changed since the last call, if any. */
-    Optional<PushRoutes> takeNews() {
-        if (news.isEmpty()) {
+    Optional<PushRoutes> takeUpdates() {
+        if (updates.isEmpty()) {
             return Optional.empty();
         }
         List<GroupRoute> routes = new ArrayList<>();
-        while (!news.isEmpty() && routes.size() < NEWS_GROUPS) {
-            routes.add(news.pollFirstEntry().getValue());
+        while (!updates.isEmpty() && routes.size() < UPDATE_GROUPS) {
+            routes.add(updates.pollFirstEntry().getValue());
         }
         return Optional.of(new PushRoutes(routes));
     }
 
     /** Returns the next slice of the groups that this node leads. */
     PushRoutes nextRoutes() {
-        int size = sliceGroups(led.size());
-        List<GroupRoute> routes = routesAfter(routesTold, size);
-        routesTold = routes.size() < size ? START : routes.getLast().group();
+        int size = pageGroups(led.size());
+        List<GroupRoute> routes = routesAfter(routesCursor, size);
+        routesCursor = routes.size() < size ? START : routes.getLast().group();
         return new PushRoutes(routes);
     }
 
@@ -131,15 +131,15 @@ public final class RouteReporter {
 
     /** Returns the next slice of the replicas that this node has. */
     ReplicasHeld nextReplicas() {
-        int size = sliceGroups(held.size());
+        int size = pageGroups(held.size());
         List<GroupId> groups = new ArrayList<>();
-        for (GroupId group : held.tailSet(replicasTold, false)) {
+        for (GroupId group : held.tailSet(replicasCursor, false)) {
             if (groups.size() == size) {
                 break;
             }
             groups.add(group);
         }
-        replicasTold = groups.size() < size ? START : groups.getLast();
+        replicasCursor = groups.size() < size ? START : groups.getLast();
         return new ReplicasHeld(groups);
     }
 }

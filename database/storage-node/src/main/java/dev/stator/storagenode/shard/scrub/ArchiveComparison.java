@@ -27,35 +27,36 @@ import org.jspecify.annotations.Nullable;
  */
 final class ArchiveComparison {
     /** A pass pauses with this many unchecked claims. A new leader repeats their ranges. */
-    static final int CLAIMS_MAX = 128;
+    static final int PENDING_MAX = 128;
 
     /** How often a pass goes back because a base has replaced the copy that its claims need. */
-    private static final int RETURNS_MAX = 2;
+    private static final int REWINDS_MAX = 2;
 
-    private record Claim(Step step, Bytes from, Bytes to, KeyRange items, Digest digest) {}
+    private record PendingCheck(
+            ScrubStep step, Bytes from, Bytes to, KeyRange items, Digest digest) {}
 
     /** The range of a failed claim, and the key at which the pass goes on afterwards. */
     private record Recheck(Bytes from, Bytes to, Bytes resumeAt) {}
 
-    private final Witness witness;
-    private final Progress progress;
-    private final Deque<Claim> claims = new ArrayDeque<>();
+    private final ArchiveSource source;
+    private final PassProgress progress;
+    private final Deque<PendingCheck> pending = new ArrayDeque<>();
 
     /** The question about the first claim. */
-    private @Nullable ArchiveQuestion checking;
+    private @Nullable ArchiveQuery checking;
 
     /** Whether the first claim has failed or was superseded, which the next step takes up. */
     private boolean isBlocked;
 
     private @Nullable Recheck recheck;
     private boolean recheckHasFound;
-    private int returns;
+    private int rewinds;
 
     /** The last step at which the archive differed from replicas that agreed. */
-    private @Nullable Step contradicting;
+    private @Nullable ScrubStep lastMismatch;
 
-    ArchiveComparison(Witness witness, Progress progress) {
-        this.witness = witness;
+    ArchiveComparison(ArchiveSource source, PassProgress progress) {
+        this.source = source;
         this.progress = progress;
     }
 
@@ -69,100 +70,101 @@ final class ArchiveComparison {
     }
 
     /** Returns whether the archive may have a copy that this pass cannot ask. */
-    boolean isAway() {
+    boolean isUnavailable() {
         return coverage() == ArchiveCoverage.AWAY;
     }
 
     /** Notes the digest of the items on which the replicas have agreed. */
-    void claim(Step step, Bytes from, Bytes to, Digest digest) {
+    void addPending(ScrubStep step, Bytes from, Bytes to, Digest digest) {
         if (takesPart()) {
             step.items(from, to)
-                    .ifPresent(items -> claims.add(new Claim(step, from, to, items, digest)));
+                    .ifPresent(
+                            items -> pending.add(new PendingCheck(step, from, to, items, digest)));
         }
     }
 
     /** Returns the state of the pass as far as it is checked, from which a new leader goes on. */
     ScrubState checkedState() {
-        if (recheck == null && claims.isEmpty()) {
+        if (recheck == null && pending.isEmpty()) {
             return progress.state();
         }
-        Bytes from = recheck != null ? recheck.from() : claims.element().from();
-        long uncheckedBytes = claims.stream().mapToLong(claim -> claim.digest().bytes()).sum();
+        Bytes from = recheck != null ? recheck.from() : pending.element().from();
+        long uncheckedBytes = pending.stream().mapToLong(check -> check.digest().bytes()).sum();
         return progress.state()
                 .with(progress.pass().at(new ScrubPass.Cursor(0, from), -uncheckedBytes));
     }
 
-    boolean hasClaims() {
-        return !claims.isEmpty();
+    boolean hasPending() {
+        return !pending.isEmpty();
     }
 
     /** Returns whether the next step must wait for the archive. */
     boolean holdsBack() {
         return !isBlocked
-                && !claims.isEmpty()
+                && !pending.isEmpty()
                 && recheck == null
-                && (claims.size() >= CLAIMS_MAX || progress.cursor().key().equals(Digester.END));
+                && (pending.size() >= PENDING_MAX || progress.cursor().key().equals(Digester.END));
     }
 
     /** Checks the claims that the archive has reached. */
-    void checkClaims() {
-        while (!claims.isEmpty() && !isBlocked && recheck == null) {
-            Claim first = claims.element();
+    void checkPending() {
+        while (!pending.isEmpty() && !isBlocked && recheck == null) {
+            PendingCheck first = pending.element();
             if (checking == null) {
-                checking = witness.ask(first.step(), first.items(), false);
+                checking = source.query(first.step(), first.items(), false);
             }
-            ArchiveQuestion question = checking;
-            if (!witness.advance(question, progress.pass().isWanted())) {
+            ArchiveQuery query = checking;
+            if (!source.advance(query, progress.pass().isWanted())) {
                 return;
             }
-            if (question.digest()
+            if (query.digest()
                     .filter(its -> its.ofItems().equals(first.digest().ofItems()))
                     .isPresent()) {
-                claims.remove();
+                pending.remove();
                 checking = null;
-            } else if (question.digest().isPresent()
-                    || (question.outcome() == Outcome.SUPERSEDED && returns++ < RETURNS_MAX)) {
+            } else if (query.digest().isPresent()
+                    || (query.outcome() == Outcome.SUPERSEDED && rewinds++ < REWINDS_MAX)) {
                 isBlocked = true;
             } else {
-                leaveOut(question.outcome());
+                excludeArchive(query.outcome());
             }
         }
     }
 
-    private void leaveOut(Outcome outcome) {
+    private void excludeArchive(Outcome outcome) {
         ArchiveCoverage reason =
                 switch (outcome) {
                     case NOT_ARCHIVED -> ArchiveCoverage.NONE;
                     case GAP, SUPERSEDED -> ArchiveCoverage.GAP;
                     case DAMAGED -> ArchiveCoverage.DAMAGED;
-                    case READ, BEHIND, AWAY -> ArchiveCoverage.AWAY;
+                    case READ, BEHIND, UNAVAILABLE -> ArchiveCoverage.AWAY;
                 };
-        progress.cover(progress.pass().coverage().with(reason));
+        progress.setCoverage(progress.pass().coverage().with(reason));
         if (isBlocked && Objects.requireNonNull(checking).digest().isPresent()) {
-            contradict(claims.element().step(), 0, claims.element().from());
+            recordMismatch(pending.element().step(), 0, pending.element().from());
         }
-        claims.clear();
+        pending.clear();
         checking = null;
         isBlocked = false;
     }
 
     /** Moves the cursor to or from a recheck. It is called between steps. */
-    void steerCursor() {
+    void adjustCursor() {
         Bytes cursor = progress.cursor().key();
         if (recheck != null && (cursor.compareTo(recheck.to()) >= 0 || !takesPart())) {
             if (!recheckHasFound) {
                 // The rows have been written since, or the archive does not answer any more.
-                progress.find(Kind.ARCHIVE, Optional.empty(), 0, recheck.from());
+                progress.addFinding(Kind.ARCHIVE, Optional.empty(), 0, recheck.from());
             }
             moveTo(recheck.resumeAt());
             recheck = null;
         } else if (isBlocked) {
-            Claim first = claims.remove();
+            PendingCheck first = pending.remove();
             if (Objects.requireNonNull(checking).digest().isPresent()) {
                 recheck = new Recheck(first.from(), first.to(), cursor);
                 recheckHasFound = false;
             } else {
-                claims.clear();
+                pending.clear();
             }
             moveTo(first.from());
             checking = null;
@@ -183,38 +185,38 @@ final class ArchiveComparison {
      * Asks for each row of a range. Returns empty if the archive has no say there. One that had a
      * gap or damage earlier in the pass may have this range.
      */
-    Optional<ArchiveQuestion> askForRows(Step step, Bytes from, Bytes to) {
+    Optional<ArchiveQuery> askForRows(ScrubStep step, Bytes from, Bytes to) {
         return step.items(from, to)
-                .filter(_ -> coverage() != ArchiveCoverage.NONE && !isAway())
-                .map(items -> witness.ask(step, items, true));
+                .filter(_ -> coverage() != ArchiveCoverage.NONE && !isUnavailable())
+                .map(items -> source.query(step, items, true));
     }
 
     /** Goes on with a question of {@link #askForRows}, and returns whether it is over. */
-    boolean advance(ArchiveQuestion question) {
-        return witness.advance(question, true);
+    boolean advance(ArchiveQuery query) {
+        return source.advance(query, true);
     }
 
     /**
      * Takes such a question once it is over. Returns false if the step is to be repeated, because
      * the archive has a copy only at later LSNs.
      */
-    boolean conclude(ArchiveQuestion question) {
-        if (question.outcome() == Outcome.SUPERSEDED) {
-            if (returns++ < RETURNS_MAX) {
+    boolean conclude(ArchiveQuery query) {
+        if (query.outcome() == Outcome.SUPERSEDED) {
+            if (rewinds++ < REWINDS_MAX) {
                 return false;
             }
-            leaveOut(Outcome.BEHIND);
-        } else if (question.digest().isEmpty()) {
-            leaveOut(question.outcome());
+            excludeArchive(Outcome.BEHIND);
+        } else if (query.digest().isEmpty()) {
+            excludeArchive(query.outcome());
         }
         return true;
     }
 
     /** Records that the archive differs in some rows from all replicas that were compared. */
-    void contradict(Step step, long rows, Bytes key) {
-        progress.find(Kind.ARCHIVE, Optional.empty(), rows, key);
+    void recordMismatch(ScrubStep step, long rows, Bytes key) {
+        progress.addFinding(Kind.ARCHIVE, Optional.empty(), rows, key);
         recheckHasFound = true;
-        contradicting = step;
+        lastMismatch = step;
     }
 
     /**
@@ -224,13 +226,13 @@ final class ArchiveComparison {
     void finish() {
         ScrubPass pass = progress.pass();
         List<ScrubFinding> findings = progress.state().findings();
-        if (contradicting != null
+        if (lastMismatch != null
                 && pass.coverage().missed().isEmpty()
                 && findings.stream()
                         .filter(finding -> finding.pass() == pass.number())
                         .noneMatch(finding -> finding.kind().leavesRowsDifferent())) {
-            witness.contradict(contradicting);
+            source.reportMismatch(lastMismatch);
         }
-        contradicting = null;
+        lastMismatch = null;
     }
 }

@@ -9,9 +9,9 @@ import dev.stator.protocol.scrub.ScrubFinding;
 import dev.stator.protocol.scrub.ScrubPass;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.storagenode.indexes.FeedHost;
+import dev.stator.storagenode.indexes.FeedSender;
 import dev.stator.storagenode.indexes.IndexAudit;
 import dev.stator.storagenode.indexes.IndexAudit.Side;
-import dev.stator.storagenode.indexes.Propagator;
 import dev.stator.storagenode.shard.context.ShardContext;
 import dev.stator.storagenode.shard.replica.HostedReplica;
 import java.nio.ByteBuffer;
@@ -31,7 +31,7 @@ final class IndexComparison {
     static final int LISTED_TIMES = 8;
 
     static final int SEGMENTS_MAX = 256;
-    private static final int PATIENCE_LEASES = 10;
+    private static final int TIMEOUT_LEASES = 10;
 
     /** The key of a cursor is one of these bytes and a placement key. */
     private static final byte AMONG_ITEMS = 0;
@@ -40,21 +40,21 @@ final class IndexComparison {
 
     private final ShardContext shard;
     private final HostedReplica replica;
-    private final Progress progress;
-    private final Propagator propagator;
+    private final PassProgress progress;
+    private final FeedSender feedSender;
     private @Nullable IndexAudit audit;
     private long endsNanos;
 
-    IndexComparison(ShardContext shard, HostedReplica replica, Progress progress) {
+    IndexComparison(ShardContext shard, HostedReplica replica, PassProgress progress) {
         this.shard = shard;
         this.replica = replica;
         this.progress = progress;
-        this.propagator = replica.indexes().propagator();
+        this.feedSender = replica.indexes().feedSender();
     }
 
     /** Moves the cursor to the next index, and returns false if there is none. */
     boolean moveToNextIndex() {
-        TableId next = propagator.auditable().higher(new TableId(progress.cursor().index()));
+        TableId next = feedSender.auditable().higher(new TableId(progress.cursor().index()));
         if (next != null) {
             progress.moveTo(cursor(next.value(), AMONG_ITEMS, PlacementKey.FIRST));
         }
@@ -84,16 +84,16 @@ final class IndexComparison {
         Optional<KeyRange> rest =
                 ahead.intersect(
                         isAmongItems() ? replica.partition().descriptor().range() : listed());
-        if (replica.partition().tableCatalog().isEmpty()) {
+        if (replica.partition().tableMetadata().isEmpty()) {
             retry(); // A new catalog may not be applied yet.
-        } else if (!propagator.auditable().contains(index)) {
+        } else if (!feedSender.auditable().contains(index)) {
             leaveIndex(); // It was deleted.
         } else if (rest.isEmpty()) {
             moveOn(Optional.empty());
         } else {
-            audit = propagator.audit(index, isAmongItems() ? Side.ITEMS : Side.ENTRIES, rest.get());
-            endsNanos = shard.nowNanos() + PATIENCE_LEASES * shard.timing().leaseNanos();
-            replica.indexes().hastenStore();
+            audit = feedSender.audit(index, isAmongItems() ? Side.ITEMS : Side.ENTRIES, rest.get());
+            endsNanos = shard.nowNanos() + TIMEOUT_LEASES * shard.timing().leaseNanos();
+            replica.indexes().expediteStore();
         }
     }
 
@@ -111,9 +111,9 @@ final class IndexComparison {
         return KeyRange.segment(Math.floorMod(pass, segments), segments);
     }
 
-    void onTaken(StoreBatch batch) {
+    void onBatch(StoreBatch batch) {
         if (audit != null) {
-            audit.onTaken(batch);
+            audit.onBatch(batch);
         }
     }
 
@@ -130,9 +130,9 @@ final class IndexComparison {
             return false;
         }
         audit = null;
-        propagator.endAudit();
+        feedSender.endAudit();
         progress.read(FeedHost.PAGE_BYTES);
-        running.result().ifPresentOrElse(this::settle, this::retry);
+        running.result().ifPresentOrElse(this::onResult, this::retry);
         return true;
     }
 
@@ -140,17 +140,18 @@ final class IndexComparison {
         if (progress.attempt() < ReplicaComparison.ATTEMPTS_MAX) {
             progress.pause();
         } else {
-            progress.cover(progress.pass().coverage().withIndex(false));
+            progress.setCoverage(progress.pass().coverage().withIndex(false));
             leaveIndex();
         }
     }
 
-    private void settle(IndexAudit.Result result) {
+    private void onResult(IndexAudit.Result result) {
         if (!result.wrong().isEmpty()) {
             Bytes key =
                     Bytes.wrap(StoreKey.of(progress.cursor().index(), result.wrong().getFirst()));
-            progress.find(ScrubFinding.Kind.INDEX, Optional.empty(), result.wrong().size(), key);
-        } else if (result.isDoubtful() && progress.attempt() == 1) {
+            progress.addFinding(
+                    ScrubFinding.Kind.INDEX, Optional.empty(), result.wrong().size(), key);
+        } else if (result.isInconclusive() && progress.attempt() == 1) {
             return; // The next step checks the page again.
         }
         moveOn(result.next());
@@ -164,7 +165,7 @@ final class IndexComparison {
         } else if (isAmongItems()) {
             progress.moveTo(cursor(index, AMONG_ENTRIES, PlacementKey.FIRST));
         } else {
-            progress.cover(progress.pass().coverage().withIndex(true));
+            progress.setCoverage(progress.pass().coverage().withIndex(true));
             leaveIndex();
         }
     }

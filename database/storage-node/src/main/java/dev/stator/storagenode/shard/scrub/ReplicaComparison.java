@@ -51,41 +51,41 @@ final class ReplicaComparison {
     private static final int DIGEST_LEASES = 5;
 
     /** A healing waits for a file of evidence and for a flush of the store. */
-    private static final int HEAL_LEASES = 30;
+    private static final int REPAIR_LEASES = 30;
 
     private final ShardContext shard;
     private final HostedReplica replica;
-    private final Progress progress;
+    private final PassProgress progress;
     private final ArchiveComparison archive;
 
     /** The members that this pass asks no more, because they did not answer in time. */
     private final Set<NodeId> lagging = new TreeSet<>();
 
     /** The members that this pass has tried to heal in vain. */
-    private final Set<NodeId> unhealable = new TreeSet<>();
+    private final Set<NodeId> unrepairable = new TreeSet<>();
 
-    private Step step;
+    private ScrubStep step;
     private List<NodeId> members = List.of();
     private List<NodeId> asked = List.of();
-    private @Nullable Poll poll;
-    private Consumer<Poll> afterPoll = _ -> {};
-    private @Nullable ArchiveQuestion question;
-    private Consumer<Optional<Digest>> afterQuestion = _ -> {};
+    private @Nullable MemberPoll poll;
+    private Consumer<MemberPoll> afterPoll = _ -> {};
+    private @Nullable ArchiveQuery query;
+    private Consumer<Optional<Digest>> afterQuery = _ -> {};
 
     ReplicaComparison(
             ShardContext shard,
             HostedReplica replica,
-            Progress progress,
+            PassProgress progress,
             ArchiveComparison archive) {
         this.shard = shard;
         this.replica = replica;
         this.progress = progress;
         this.archive = archive;
-        this.step = new Step(replica.partition().descriptor(), 0, 0, 0);
+        this.step = new ScrubStep(replica.partition().descriptor(), 0, 0, 0);
     }
 
     /** Begins a step whose entry is committed. */
-    void begin(Step logged) {
+    void begin(ScrubStep logged) {
         step = logged;
         List<Member> all = replica.group().configuration().all();
         members = all.stream().map(Member::node).distinct().toList();
@@ -109,34 +109,34 @@ final class ReplicaComparison {
     boolean advance() {
         while (true) {
             if (poll != null && poll.advance()) {
-                Poll over = poll;
+                MemberPoll finished = poll;
                 poll = null;
-                afterPoll.accept(over);
-            } else if (question != null && archive.advance(question)) {
-                ArchiveQuestion over = question;
-                question = null;
-                if (archive.conclude(over)) {
-                    afterQuestion.accept(over.digest());
+                afterPoll.accept(finished);
+            } else if (query != null && archive.advance(query)) {
+                ArchiveQuery finished = query;
+                query = null;
+                if (archive.conclude(finished)) {
+                    afterQuery.accept(finished.digest());
                 }
             } else {
-                return poll == null && question == null;
+                return poll == null && query == null;
             }
         }
     }
 
     void onAnswer(NodeId member, ScrubMessage answer) {
         if (poll != null) {
-            poll.take(member, answer);
+            poll.onAnswer(member, answer);
         }
     }
 
     private void ask(
-            Collection<NodeId> some, ScrubMessage wanted, int leases, Consumer<Poll> then) {
-        poll = new Poll(shard, wanted, some, leases * shard.timing().leaseNanos());
+            Collection<NodeId> nodes, ScrubMessage wanted, int leases, Consumer<MemberPoll> then) {
+        poll = new MemberPoll(shard, wanted, nodes, leases * shard.timing().leaseNanos());
         afterPoll = then;
     }
 
-    private void askForDigests(Collection<NodeId> some, boolean ofEachRow) {
+    private void askForDigests(Collection<NodeId> nodes, boolean ofEachRow) {
         DigestWanted wanted =
                 new DigestWanted(
                         replica.id(),
@@ -144,11 +144,11 @@ final class ReplicaComparison {
                         progress.cursor().key(),
                         step.bytesMax(),
                         ofEachRow);
-        ask(some, wanted, DIGEST_LEASES, over -> compare(over, ofEachRow));
+        ask(nodes, wanted, DIGEST_LEASES, finished -> compare(finished, ofEachRow));
     }
 
-    private void compare(Poll over, boolean ofEachRow) {
-        SortedMap<NodeId, Digest> copies = digests(over);
+    private void compare(MemberPoll finished, boolean ofEachRow) {
+        SortedMap<NodeId, Digest> copies = digests(finished);
         List<NodeId> missed = members.stream().filter(node -> !copies.containsKey(node)).toList();
         ScrubPass.Coverage coverage = progress.pass().coverage();
         boolean mayCome =
@@ -159,14 +159,14 @@ final class ReplicaComparison {
             progress.pause();
             return;
         }
-        lagging.addAll(over.silent());
-        progress.cover(coverage.withRange(copies.keySet(), missed));
-        Difference.at(
+        lagging.addAll(finished.unanswered());
+        progress.setCoverage(coverage.withRange(copies.keySet(), missed));
+        RowDifference.at(
                         Bytes.EMPTY,
                         copies.keySet(),
                         node -> Objects.requireNonNull(copies.get(node)).ofState())
                 .ifPresent(state ->
-                        progress.find(
+                        progress.addFinding(
                                 Kind.STATE,
                                 state.dissenting().stream().findFirst(),
                                 0,
@@ -177,13 +177,13 @@ final class ReplicaComparison {
                         .min(Comparator.naturalOrder())
                         .orElse(Digester.END);
         if (ofEachRow) {
-            narrow(copies, lower(to, archive.recheckedTo()));
+            compareRows(copies, lower(to, archive.recheckedTo()));
         } else if (differ(copies, Digest::ofItems) || differ(copies, Digest::ofOthers)) {
             askForDigests(copies.keySet(), true);
         } else {
             copies.values().stream()
                     .findFirst()
-                    .ifPresent(all -> archive.claim(step, progress.cursor().key(), to, all));
+                    .ifPresent(all -> archive.addPending(step, progress.cursor().key(), to, all));
             moveTo(to);
         }
     }
@@ -197,31 +197,31 @@ final class ReplicaComparison {
     }
 
     /** Compares the rows that the replicas have listed, once the archive has listed its own. */
-    private void narrow(SortedMap<NodeId, Digest> copies, Bytes listedTo) {
-        afterQuestion =
+    private void compareRows(SortedMap<NodeId, Digest> copies, Bytes listedTo) {
+        afterQuery =
                 archived -> {
                     Bytes to = lower(listedTo, archived.map(Digest::to));
-                    List<Difference> differences = Difference.among(copies, archived, to);
-                    settle(
-                            archived.isEmpty() && archive.isAway()
-                                    ? differences.stream().map(Difference::unconfirmed).toList()
+                    List<RowDifference> differences = RowDifference.among(copies, archived, to);
+                    resolve(
+                            archived.isEmpty() && archive.isUnavailable()
+                                    ? differences.stream().map(RowDifference::unconfirmed).toList()
                                     : differences,
                             to);
                 };
-        question = archive.askForRows(step, progress.cursor().key(), listedTo).orElse(null);
-        if (question == null) {
-            afterQuestion.accept(Optional.empty());
+        query = archive.askForRows(step, progress.cursor().key(), listedTo).orElse(null);
+        if (query == null) {
+            afterQuery.accept(Optional.empty());
         }
     }
 
-    private SortedMap<NodeId, Digest> digests(Poll over) {
+    private SortedMap<NodeId, Digest> digests(MemberPoll finished) {
         SortedMap<NodeId, Digest> copies = new TreeMap<>();
-        over.answers()
+        finished.answers()
                 .forEach((node, answer) -> {
                     if (answer instanceof DigestFound found) {
                         copies.put(node, found.digest());
                     } else if (answer instanceof NoDigest none && none.isUnreadable()) {
-                        progress.find(
+                        progress.addFinding(
                                 Kind.UNREADABLE, Optional.of(node), 0, progress.cursor().key());
                     }
                 });
@@ -234,16 +234,16 @@ final class ReplicaComparison {
     }
 
     /** Records the differences up to the first one that can be healed, where the cursor stops. */
-    private void settle(List<Difference> differences, Bytes to) {
+    private void resolve(List<RowDifference> differences, Bytes to) {
         for (int i = 0; i < differences.size(); i++) {
-            Difference difference = differences.get(i);
+            RowDifference difference = differences.get(i);
             Optional<NodeId> wrong =
                     difference.wrong().stream()
-                            .filter(node -> !unhealable.contains(node))
+                            .filter(node -> !unrepairable.contains(node))
                             .min(Comparator.comparing(this::isSelf));
             if (wrong.isPresent()) {
                 moveTo(difference.key());
-                heal(wrong.get(), differences.subList(i, differences.size()));
+                repair(wrong.get(), differences.subList(i, differences.size()));
                 return;
             }
             report(difference);
@@ -251,34 +251,34 @@ final class ReplicaComparison {
         moveTo(to);
     }
 
-    private void report(Difference difference) {
+    private void report(RowDifference difference) {
         Kind kind = difference.kind() == Kind.WRONG ? Kind.UNHEALED : difference.kind();
         if (kind == Kind.ARCHIVE) {
-            archive.contradict(step, 1, difference.key());
+            archive.recordMismatch(step, 1, difference.key());
         } else if (difference.dissenting().isEmpty()) {
-            progress.find(kind, Optional.empty(), 1, difference.key());
+            progress.addFinding(kind, Optional.empty(), 1, difference.key());
         }
         difference
                 .dissenting()
-                .forEach(node -> progress.find(kind, Optional.of(node), 1, difference.key()));
+                .forEach(node -> progress.addFinding(kind, Optional.of(node), 1, difference.key()));
     }
 
-    private void heal(NodeId wrong, List<Difference> differences) {
+    private void repair(NodeId wrong, List<RowDifference> differences) {
         Bytes first = differences.getFirst().key();
-        progress.find(Kind.WRONG, Optional.of(wrong), 0, first);
+        progress.addFinding(Kind.WRONG, Optional.of(wrong), 0, first);
         int attempt = progress.attempt();
         if (attempt > ATTEMPTS_MAX) {
-            unhealable.add(wrong);
+            unrepairable.add(wrong);
         } else if (!isSelf(wrong)) {
-            RepairWanted wanted = healing(wrong, differences);
+            RepairWanted wanted = repairRequest(wrong, differences);
             ask(
                     List.of(wrong),
                     wanted,
-                    HEAL_LEASES,
-                    over -> {
-                        if (over.answers().get(wrong) instanceof RepairEnded ended
+                    REPAIR_LEASES,
+                    finished -> {
+                        if (finished.answers().get(wrong) instanceof RepairEnded ended
                                 && ended.isRepaired()) {
-                            progress.find(
+                            progress.addFinding(
                                     Kind.WRONG, Optional.of(wrong), wanted.keys().size(), first);
                         } else {
                             progress.pause();
@@ -288,7 +288,7 @@ final class ReplicaComparison {
             // The first attempt only lets the next entry log the finding.
             progress.pause();
             if (replica.group().hasSuccessor(shard.nowNanos())) {
-                replica.handOver(shard.nowNanos());
+                replica.transferLeadership(shard.nowNanos());
             }
         }
     }
@@ -297,14 +297,14 @@ final class ReplicaComparison {
      * Returns the order for one range, which begins at the first difference. It ends before a key
      * at which the source is not among the agreeing copies, and before keys of other groups.
      */
-    private RepairWanted healing(NodeId wrong, List<Difference> differences) {
-        Difference first = differences.getFirst();
+    private RepairWanted repairRequest(NodeId wrong, List<RowDifference> differences) {
+        RowDifference first = differences.getFirst();
         NodeId source = first.agreeing().getFirst();
         List<StoreRange> own =
                 StoreKey.allOf(replica.partition().descriptor()).stream()
                         .filter(range -> range.contains(first.key().unsafeArray()))
                         .toList();
-        List<Difference> healed =
+        List<RowDifference> repaired =
                 differences.stream()
                         .takeWhile(each ->
                                 each.agreeing().contains(source)
@@ -313,14 +313,14 @@ final class ReplicaComparison {
                                                         range.contains(each.key().unsafeArray())))
                         .filter(each -> each.wrong().contains(wrong))
                         .toList();
-        for (Difference each : healed) {
+        for (RowDifference each : repaired) {
             Invariants.check(
                     each.agreeing().size() >= 2 && !each.agreeing().contains(wrong),
                     "a row is healed only if two other replicas agree on it",
                     wrong,
                     each.agreeing());
         }
-        List<Bytes> keys = healed.stream().map(Difference::key).toList();
+        List<Bytes> keys = repaired.stream().map(RowDifference::key).toList();
         return new RepairWanted(replica.id(), step.lsn(), source, keys);
     }
 }

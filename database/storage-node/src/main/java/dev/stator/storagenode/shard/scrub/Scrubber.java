@@ -51,15 +51,15 @@ public final class Scrubber {
     private final ScrubPort port;
     private final NavigableMap<GroupId, HostedReplica> replicas;
 
-    private final Witness witness;
-    private final Copies copies;
-    private final SequencedMap<GroupId, LedPass> passes = new LinkedHashMap<>();
+    private final ArchiveSource archive;
+    private final ScrubViews views;
+    private final SequencedMap<GroupId, PassCoordinator> passes = new LinkedHashMap<>();
     private final SequencedSet<GroupId> due = new LinkedHashSet<>();
 
     /** The groups for which an operator waits, with the number that the pass must exceed. */
     private final SequencedMap<GroupId, Long> wanted = new LinkedHashMap<>();
 
-    private @Nullable LedPass stepping;
+    private @Nullable PassCoordinator stepping;
     private long stepBeganNanos;
     private long nextStepNanos;
     private GroupId lastSearched = START;
@@ -80,15 +80,15 @@ public final class Scrubber {
         this.port = port;
         this.replicas = replicas;
 
-        this.witness = new Witness(shard, port);
-        this.copies = new Copies(shard, port, repairs);
+        this.archive = new ArchiveSource(shard, port);
+        this.views = new ScrubViews(shard, port, repairs);
         this.nextStepNanos = shard.nowNanos();
         this.nextSearchNanos = shard.nowNanos();
         this.offNanos = shard.nowNanos();
     }
 
-    private Schedule schedule() {
-        return new Schedule(port.limits());
+    private ScrubSchedule schedule() {
+        return new ScrubSchedule(port.limits());
     }
 
     private boolean isOn() {
@@ -96,22 +96,22 @@ public final class Scrubber {
     }
 
     /** Called right after the store was given the batch of a committed entry. */
-    public void onTaken(HostedReplica replica, long lsn, StoreBatch batch) {
+    public void onBatch(HostedReplica replica, long lsn, StoreBatch batch) {
         if (replica.partition().committed().changedLsn() != lsn) {
-            copies.onScrubEntry(replica);
+            views.onScrubEntry(replica);
             if (stepping != null) {
                 stepping.onScrubEntry(replica, lsn);
             }
         } else if (stepping != null) {
-            stepping.onTaken(replica, batch);
+            stepping.onBatch(replica, batch);
         }
     }
 
     public void onMessage(Address from, ScrubMessage message) {
         switch (message) {
-            case ScrubMessage.DigestWanted asked ->
-                    copies.onDigestWanted(replicas.get(message.group()), from, asked);
-            case ScrubMessage.RepairWanted asked -> copies.onHealWanted(from, asked);
+            case ScrubMessage.DigestWanted request ->
+                    views.onDigestWanted(replicas.get(message.group()), from, request);
+            case ScrubMessage.RepairWanted request -> views.onRepairWanted(from, request);
             case ScrubMessage.DigestFound _,
                     ScrubMessage.NoDigest _,
                     ScrubMessage.RepairEnded _ -> {
@@ -124,10 +124,10 @@ public final class Scrubber {
 
     /** Goes on with the step under way. It is called between events. */
     public void advance() {
-        if (witness.takeNews()) {
-            passes.values().forEach(LedPass::checkClaims);
+        if (archive.takeUpdates()) {
+            passes.values().forEach(PassCoordinator::checkPending);
         }
-        LedPass pass = stepping;
+        PassCoordinator pass = stepping;
         if (pass != null && pass.advance()) {
             stepping = null;
             long bytes = Math.max(STEP_BYTES_MIN, pass.progress().takeUnpacedBytes());
@@ -138,19 +138,19 @@ public final class Scrubber {
                                     shard.port().wallClockMillis(),
                                     shard.calls().load(shard.nowNanos()) >= 1);
             nextStepNanos = stepBeganNanos + bytes * SECOND_NANOS / rate;
-            pass.checkClaims();
+            pass.checkPending();
             beginStep();
         }
     }
 
     public void onTick() {
-        copies.onTick();
-        passes.values().forEach(LedPass::checkClaims);
+        views.onTick();
+        passes.values().forEach(PassCoordinator::checkPending);
         if (shard.nowNanos() - nextSearchNanos >= 0) {
             long everyMillis =
                     Math.min(
                             SEARCH_EVERY_MILLIS_MAX,
-                            port.limits().periodMillis() / Schedule.RETRY_PART);
+                            port.limits().periodMillis() / ScrubSchedule.RETRY_PART);
             nextSearchNanos = shard.nowNanos() + TimeUnit.MILLISECONDS.toNanos(everyMillis);
             if (isOn()) {
                 search();
@@ -209,8 +209,8 @@ public final class Scrubber {
         if (shard.nowNanos() - nextStepNanos < 0) {
             return;
         }
-        passes.values().removeIf(LedPass::isOver);
-        Optional<LedPass> next =
+        passes.values().removeIf(PassCoordinator::isOver);
+        Optional<PassCoordinator> next =
                 ready(true).or(this::beginWanted).or(() -> ready(false)).or(this::beginDue);
         if (next.isPresent()) {
             stepping = next.get();
@@ -219,18 +219,18 @@ public final class Scrubber {
         }
     }
 
-    private Optional<LedPass> ready(boolean isWanted) {
+    private Optional<PassCoordinator> ready(boolean isWanted) {
         return passes.values().stream()
                 .filter(pass -> pass.isReady() && pass.progress().pass().isWanted() == isWanted)
                 .findFirst();
     }
 
-    private Optional<LedPass> beginWanted() {
+    private Optional<PassCoordinator> beginWanted() {
         while (!wanted.isEmpty() && passes.size() < 2 * PASSES_MAX) {
             Map.Entry<GroupId, Long> order = wanted.pollFirstEntry();
             HostedReplica replica = replicas.get(order.getKey());
             if (replica != null && serves(replica)) {
-                LedPass present = passes.get(replica.id());
+                PassCoordinator present = passes.get(replica.id());
                 ScrubState state =
                         present == null
                                 ? replica.partition().committed().scrub()
@@ -238,7 +238,7 @@ public final class Scrubber {
                 if (state.lastPass() <= order.getValue()) {
                     return lead(replica, begin(state, true));
                 } else if (present != null) {
-                    present.progress().hurry();
+                    present.progress().markUrgent();
                 } else if (state.running().isPresent()) {
                     return lead(replica, state.with(state.running().get().wanted()));
                 }
@@ -247,7 +247,7 @@ public final class Scrubber {
         return Optional.empty();
     }
 
-    private Optional<LedPass> beginDue() {
+    private Optional<PassCoordinator> beginDue() {
         while (!due.isEmpty() && passes.size() < PASSES_MAX) {
             HostedReplica replica = replicas.get(due.removeFirst());
             if (replica != null && isDue(replica)) {
@@ -267,14 +267,14 @@ public final class Scrubber {
         return begun.with(pass.covering(pass.coverage().with(ScrubPass.ArchiveCoverage.COMPARED)));
     }
 
-    private Optional<LedPass> lead(HostedReplica replica, ScrubState state) {
-        LedPass pass = new LedPass(shard, port, witness, replica, state);
+    private Optional<PassCoordinator> lead(HostedReplica replica, ScrubState state) {
+        PassCoordinator pass = new PassCoordinator(shard, port, archive, replica, state);
         passes.put(replica.id(), pass);
         return Optional.of(pass);
     }
 
     /** Takes an operator's order for the groups that this shard leads. The operator repeats it. */
-    public void take(ScrubOrder order) {
+    public void onOrder(ScrubOrder order) {
         for (ScrubOrder.PassRequest pass : order.passes()) {
             HostedReplica replica = replicas.get(pass.group());
             if (replica != null && serves(replica) && isOn()) {

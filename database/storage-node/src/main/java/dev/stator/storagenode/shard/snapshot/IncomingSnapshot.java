@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class IncomingSnapshot {
     private final ShardContext shard;
     private final SnapshotReceiver receiver;
-    private final SnapshotPace pace;
+    private final SnapshotPacer pacer;
     private final KeyOwnership ownership;
     private final HostedReplica replica;
 
@@ -56,13 +56,13 @@ final class IncomingSnapshot {
 
         private int begun;
         private int written;
-        private long heardAtNanos;
+        private long lastContactNanos;
 
         /** Whether the sender was told that the replica has items to give up. */
         private boolean knowsOfItems;
 
         Transfer(Address sender, long id, long nowNanos) {
-            this.heardAtNanos = nowNanos;
+            this.lastContactNanos = nowNanos;
             this.sender = sender;
             this.id = id;
         }
@@ -75,14 +75,14 @@ final class IncomingSnapshot {
             SnapshotCursor stored) {
         this.shard = shard;
         this.receiver = receiver;
-        this.pace = receiver.pace();
+        this.pacer = receiver.pacer();
         this.ownership = receiver.ownership();
         this.replica = replica;
         this.stored = stored;
     }
 
     SnapshotCursor cursor() {
-        return writer == null ? stored : writer.taken();
+        return writer == null ? stored : writer.accepted();
     }
 
     int waitingChunks() {
@@ -100,8 +100,8 @@ final class IncomingSnapshot {
             send(from, new SnapshotMessage.SnapshotRefused(replica.id(), offer.snapshotId()));
         } else if (!isLate
                 && !completing
-                && !lacksRoom()
-                && replica.storage().isHelpedBy(offer.lsn())) {
+                && !lacksSpace()
+                && replica.storage().canUseSnapshot(offer.lsn())) {
             Transfer offered = new Transfer(from, offer.snapshotId(), shard.nowNanos());
             transfer = offered;
             offered.knowsOfItems = replica.storage().hasItems();
@@ -115,24 +115,24 @@ final class IncomingSnapshot {
 
     /** Takes a chunk. A chunk that was written before is only acknowledged again. */
     void onChunk(Address from, SnapshotChunk chunk) {
-        Transfer of = transfer;
-        if (of == null || !of.sender.equals(from) || of.id != chunk.snapshotId()) {
+        Transfer current = transfer;
+        if (current == null || !current.sender.equals(from) || current.id != chunk.snapshotId()) {
             boolean needsNoOffer = chunk.span().isEmpty() && chunk.index() == 0;
-            if (!needsNoOffer || completing || !replica.storage().isHelpedBy(chunk.lsn())) {
+            if (!needsNoOffer || completing || !replica.storage().canUseSnapshot(chunk.lsn())) {
                 return;
             }
-            of = new Transfer(from, chunk.snapshotId(), shard.nowNanos());
-            transfer = of;
+            current = new Transfer(from, chunk.snapshotId(), shard.nowNanos());
+            transfer = current;
         }
-        of.heardAtNanos = shard.nowNanos();
-        if (chunk.index() < of.written) {
-            send(from, new ChunkAcknowledged(replica.id(), of.id, chunk.index()));
-        } else if (chunk.index() >= of.begun
-                && chunk.index() - of.written < SnapshotTransfer.WINDOW
-                && !of.waiting.containsKey(chunk.index())
-                && (chunk.index() == of.begun || receiver.hasRoom())
+        current.lastContactNanos = shard.nowNanos();
+        if (chunk.index() < current.written) {
+            send(from, new ChunkAcknowledged(replica.id(), current.id, chunk.index()));
+        } else if (chunk.index() >= current.begun
+                && chunk.index() - current.written < SnapshotTransfer.WINDOW
+                && !current.waiting.containsKey(chunk.index())
+                && (chunk.index() == current.begun || receiver.hasCapacity())
                 && chunk.isIntact()) {
-            of.waiting.put(chunk.index(), chunk);
+            current.waiting.put(chunk.index(), chunk);
             advance();
         }
     }
@@ -143,8 +143,8 @@ final class IncomingSnapshot {
      * @return whether this object is still needed: there is a transfer, or the replica lacks items
      */
     boolean onTick() {
-        long patienceNanos = 2 * shard.timing().stallNanos();
-        if (transfer != null && shard.nowNanos() - transfer.heardAtNanos >= patienceNanos) {
+        long timeoutNanos = 2 * shard.timing().stallNanos();
+        if (transfer != null && shard.nowNanos() - transfer.lastContactNanos >= timeoutNanos) {
             transfer = null; // Its sender has given up.
         }
         if (transfer == null && !busy) {
@@ -156,28 +156,28 @@ final class IncomingSnapshot {
 
     /** Writes the next chunk, if it has arrived and the pace allows it. */
     private void advance() {
-        Transfer of = transfer;
-        SnapshotChunk chunk = of == null || busy ? null : of.waiting.get(of.begun);
-        if (of == null
+        Transfer current = transfer;
+        SnapshotChunk chunk = current == null || busy ? null : current.waiting.get(current.begun);
+        if (current == null
                 || chunk == null
                 || !ownership.mayGetRows(replica.id())
                 || !shard.port().storeKeepsUp()
-                || lacksRoom()) {
+                || lacksSpace()) {
             return;
         }
         if (chunk.hasRows() && chunk.span().isPresent()) {
-            if (!pace.allows(shard.nowNanos())) {
+            if (!pacer.allows(shard.nowNanos())) {
                 return;
             }
-            pace.spend(StoreWrite.sizeBytes(chunk.writes()), shard.nowNanos());
+            pacer.spend(StoreWrite.sizeBytes(chunk.writes()), shard.nowNanos());
         }
         boolean begins = writer == null || chunk.index() == 0;
         if (begins && !ownership.admits(replica, chunk.state())) {
             transfer = null;
-            send(of.sender, new SnapshotMessage.SnapshotRefused(replica.id(), of.id));
+            send(current.sender, new SnapshotMessage.SnapshotRefused(replica.id(), current.id));
             return;
         }
-        SnapshotWriter to = writerFor(of, chunk);
+        SnapshotWriter to = writerFor(current, chunk);
         if (to == null) {
             transfer = null;
             return;
@@ -187,34 +187,36 @@ final class IncomingSnapshot {
                 "a snapshot overwrites only a replica that has given up its items",
                 replica.id().value(),
                 chunk.lsn());
-        of.waiting.remove(of.begun++);
+        current.waiting.remove(current.begun++);
         busy = true;
         completing = chunk.last();
-        to.write(chunk, () -> written(of, chunk));
+        to.write(chunk, () -> written(current, chunk));
     }
 
     /**
      * Returns whether a full disk stops the snapshot. The first chunk is exempt: it frees the
      * replica's old rows.
      */
-    private boolean lacksRoom() {
+    private boolean lacksSpace() {
         return shard.port().diskIsFull()
                 && !cursor().isStart()
                 && !replica.id().equals(GroupId.SYSTEM);
     }
 
     /** Returns the writer for a chunk, or null if the chunk is of no use here. */
-    private @Nullable SnapshotWriter writerFor(Transfer of, SnapshotChunk chunk) {
+    private @Nullable SnapshotWriter writerFor(Transfer current, SnapshotChunk chunk) {
         SnapshotCursor from = chunk.span().map(Span::from).orElse(SnapshotCursor.START);
         if (chunk.index() == 0 && from.isStart()) {
             boolean isUnchecked =
-                    replica.storage().hasItems() && chunk.span().isPresent() && !of.knowsOfItems;
-            if (isUnchecked || !replica.storage().isHelpedBy(chunk.lsn())) {
+                    replica.storage().hasItems()
+                            && chunk.span().isPresent()
+                            && !current.knowsOfItems;
+            if (isUnchecked || !replica.storage().canUseSnapshot(chunk.lsn())) {
                 return null;
             }
             endWriter();
             stored = SnapshotCursor.START;
-            replica.storage().giveUpForSnapshot(chunk.lsn());
+            replica.storage().discardForSnapshot(chunk.lsn());
         } else if (!from.equals(cursor())) {
             return null;
         }
@@ -224,17 +226,17 @@ final class IncomingSnapshot {
         return writer;
     }
 
-    private void written(Transfer of, SnapshotChunk chunk) {
+    private void written(Transfer current, SnapshotChunk chunk) {
         busy = false;
-        of.written++;
-        receiver.took(replica.id(), StoreWrite.sizeBytes(chunk.writes()));
+        current.written++;
+        receiver.onChunkWritten(replica.id(), StoreWrite.sizeBytes(chunk.writes()));
         if (chunk.last()) {
             receiver.forget(replica.id());
             if (!replica.storage().install(chunk.lsn(), chunk.state())) {
                 return;
             }
         }
-        send(of.sender, new ChunkAcknowledged(replica.id(), of.id, chunk.index()));
+        send(current.sender, new ChunkAcknowledged(replica.id(), current.id, chunk.index()));
         advance();
     }
 
@@ -254,10 +256,10 @@ final class IncomingSnapshot {
      * transfer begins at once.
      */
     private void fail() {
-        Transfer of = transfer;
+        Transfer current = transfer;
         end();
-        if (of != null && shard.port().featureLevel() >= FeatureLevel.SPLITS) {
-            send(of.sender, new SnapshotMessage.SnapshotRefused(replica.id(), of.id));
+        if (current != null && shard.port().featureLevel() >= FeatureLevel.SPLITS) {
+            send(current.sender, new SnapshotMessage.SnapshotRefused(replica.id(), current.id));
         }
     }
 

@@ -28,40 +28,40 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the store's damage for one shard. The store reports which keys it cannot read, and each
- * replica with such keys gets a {@link Repair}. The shard also reads rows for the repairs of other
- * nodes.
+ * replica with such keys gets a {@link ReplicaRepair}. The shard also reads rows for the repairs of
+ * other nodes.
  */
 public final class Repairs {
     /** The most replicas that fetch rows at a time, and also the most reads for other nodes. */
     static final int FETCHES_MAX = 4;
 
     private final ShardContext shard;
-    private final SnapshotPace pace;
+    private final SnapshotPacer pacer;
     private final StoreViews views;
     private final KeyOwnership ownership;
     private final SnapshotReceiver receiver;
-    private final Map<HostedReplica, Repair> repairs = new LinkedHashMap<>();
+    private final Map<HostedReplica, ReplicaRepair> repairs = new LinkedHashMap<>();
     private final List<Runnable> retries = new ArrayList<>();
 
     /** The last damage that this shard has reported as belonging to none of its replicas. */
     private @Nullable StoreRanges disowned;
 
-    private long lookAtNanos;
+    private long checkAtNanos;
     private long lastId;
     private int reads;
 
     Repairs(
             ShardContext shard,
-            SnapshotPace pace,
+            SnapshotPacer pacer,
             StoreViews views,
             KeyOwnership ownership,
             SnapshotReceiver receiver) {
         this.shard = shard;
-        this.pace = pace;
+        this.pacer = pacer;
         this.views = views;
         this.ownership = ownership;
         this.receiver = receiver;
-        this.lookAtNanos = shard.nowNanos();
+        this.checkAtNanos = shard.nowNanos();
         this.lastId = shard.leases().incarnation() << 32;
     }
 
@@ -69,9 +69,9 @@ public final class Repairs {
      * Returns whether the replica has keys that the store cannot read, or a read has just failed.
      */
     public boolean isDamaged(HostedReplica replica) {
-        Repair repair = repairs.isEmpty() ? null : repairs.get(replica);
+        ReplicaRepair repair = repairs.isEmpty() ? null : repairs.get(replica);
         return replica.isUsable()
-                && (hasDamagedKeys(replica) || (repair != null && repair.wasMetLately()));
+                && (hasDamagedKeys(replica) || (repair != null && repair.hasRecentFailure()));
     }
 
     private boolean hasDamagedKeys(HostedReplica replica) {
@@ -81,22 +81,22 @@ public final class Repairs {
     }
 
     /** Starts or prolongs a repair after a failed read. */
-    public void met(HostedReplica replica, String detail) {
+    public void onReadFailed(HostedReplica replica, String detail) {
         if (replica.isUsable()) {
-            repairOf(replica, detail).met();
+            repairOf(replica, detail).onReadFailed();
         }
     }
 
-    private Repair repairOf(HostedReplica replica, String detail) {
-        Repair repair = repairs.computeIfAbsent(replica, this::newRepair);
+    private ReplicaRepair repairOf(HostedReplica replica, String detail) {
+        ReplicaRepair repair = repairs.computeIfAbsent(replica, this::newRepair);
         if (repair.noteDamage()) {
             shard.port().damageFound(replica.id(), detail);
         }
         return repair;
     }
 
-    private Repair newRepair(HostedReplica replica) {
-        return new Repair(shard, pace, replica, () -> ++lastId);
+    private ReplicaRepair newRepair(HostedReplica replica) {
+        return new ReplicaRepair(shard, pacer, replica, () -> ++lastId);
     }
 
     /**
@@ -105,18 +105,18 @@ public final class Repairs {
      * @param then is told whether the store was given all of them; at once if the replica is under
      *     repair
      */
-    public void heal(
+    public void repairWrongRows(
             HostedReplica replica, StoreRange range, NodeId member, Consumer<Boolean> then) {
-        Repair repair = repairs.computeIfAbsent(replica, this::newRepair);
-        if (repair.fetches() || isDamaged(replica)) {
+        ReplicaRepair repair = repairs.computeIfAbsent(replica, this::newRepair);
+        if (repair.isFetching() || isDamaged(replica)) {
             then.accept(false);
         } else {
-            repair.heal(range, member, then);
+            repair.repairWrongRows(range, member, then);
         }
     }
 
     /** Returns the replica's repair, or null if it has none. */
-    private @Nullable Repair of(HostedReplica replica) {
+    private @Nullable ReplicaRepair of(HostedReplica replica) {
         return repairs.isEmpty() ? null : repairs.get(replica);
     }
 
@@ -131,13 +131,13 @@ public final class Repairs {
     }
 
     private long fetches() {
-        return repairs.values().stream().filter(Repair::fetches).count();
+        return repairs.values().stream().filter(ReplicaRepair::isFetching).count();
     }
 
     void onTick(Collection<HostedReplica> replicas) {
-        if (shard.nowNanos() - lookAtNanos >= 0) {
-            lookAtNanos = shard.nowNanos() + shard.timing().retransmitNanos();
-            look(replicas);
+        if (shard.nowNanos() - checkAtNanos >= 0) {
+            checkAtNanos = shard.nowNanos() + shard.timing().retransmitNanos();
+            checkDamage(replicas);
             List<Runnable> due = List.copyOf(retries);
             retries.clear();
             due.forEach(Runnable::run);
@@ -146,13 +146,13 @@ public final class Repairs {
             return;
         }
         long fetches = fetches();
-        for (Map.Entry<HostedReplica, Repair> each : List.copyOf(repairs.entrySet())) {
+        for (Map.Entry<HostedReplica, ReplicaRepair> each : List.copyOf(repairs.entrySet())) {
             HostedReplica replica = each.getKey();
-            Repair repair = each.getValue();
-            if (repair.heals() || isDamaged(replica)) {
-                fetches -= repair.fetches() ? 1 : 0;
+            ReplicaRepair repair = each.getValue();
+            if (repair.isForScrub() || isDamaged(replica)) {
+                fetches -= repair.isFetching() ? 1 : 0;
                 repair.onTick(fetches < FETCHES_MAX);
-                fetches += repair.fetches() ? 1 : 0;
+                fetches += repair.isFetching() ? 1 : 0;
             } else {
                 repairs.remove(replica);
                 if (replica.isUsable() && repair.hadDamage()) {
@@ -162,7 +162,7 @@ public final class Repairs {
         }
     }
 
-    private void look(Collection<HostedReplica> replicas) {
+    private void checkDamage(Collection<HostedReplica> replicas) {
         StoreRanges damage = shard.port().damage();
         if (!damage.isEmpty()) {
             for (HostedReplica replica : replicas) {
@@ -182,19 +182,19 @@ public final class Repairs {
      * may get a replica again.
      */
     private boolean mayNeed(StoreRanges damage) {
-        return !damage.isEmpty() && (ownership.haveAnyOf(damage) || receiver.hasOrphans());
+        return !damage.isEmpty() && (ownership.ownsAnyOf(damage) || receiver.hasOrphans());
     }
 
     /** Passes the batch of a committed entry to the replica's repair, if it has one. */
-    public void onTaken(HostedReplica replica, StoreBatch batch) {
-        Repair repair = of(replica);
+    public void onBatch(HostedReplica replica, StoreBatch batch) {
+        ReplicaRepair repair = of(replica);
         if (repair != null) {
-            repair.onTaken(batch);
+            repair.onBatch(batch);
         }
     }
 
     void onRowsFound(HostedReplica replica, RowsFound found) {
-        Repair repair = of(replica);
+        ReplicaRepair repair = of(replica);
         if (repair != null) {
             repair.onRowsFound(found);
         }
@@ -211,13 +211,13 @@ public final class Repairs {
             return;
         }
         if (replica.storage().appliedLsn() < wanted.notBelowLsn()) {
-            shard.port().hastenStore(Urgency.NOW);
+            shard.port().expediteStore(Urgency.NOW);
             return;
         }
         SnapshotView view = views.open();
         StorePosition position = view.position(replica.id());
         if (position.appliedLsn() >= wanted.notBelowLsn() && holds(replica, position, wanted)) {
-            new Reading(view, from, wanted, position.appliedLsn()).begin();
+            new RowReader(view, from, wanted, position.appliedLsn()).begin();
         } else {
             views.close(view);
         }
@@ -230,30 +230,30 @@ public final class Repairs {
     }
 
     /** Reads the first rows of a wanted range that are sound here, up to the size of a chunk. */
-    private final class Reading implements Collector {
+    private final class RowReader implements Collector {
         private final SnapshotView view;
-        private final Address asker;
+        private final Address requester;
         private final RowsWanted wanted;
         private final long lsn;
         private final int chunkBytes = shard.limits().snapshotChunkBytes();
         private final List<StoreWrite> rows = new ArrayList<>();
         private long bytes;
 
-        Reading(SnapshotView view, Address asker, RowsWanted wanted, long lsn) {
+        RowReader(SnapshotView view, Address requester, RowsWanted wanted, long lsn) {
             this.view = view;
-            this.asker = asker;
+            this.requester = requester;
             this.wanted = wanted;
             this.lsn = lsn;
         }
 
         void begin() {
             reads++;
-            StoreRanges sound = StoreRanges.of(wanted.range()).without(shard.port().damage());
-            if (sound.isEmpty()) {
+            StoreRanges intact = StoreRanges.of(wanted.range()).without(shard.port().damage());
+            if (intact.isEmpty()) {
                 end(new StoreRange(wanted.range().to(), wanted.range().to()));
                 return;
             }
-            StoreRange first = sound.ranges().getFirst();
+            StoreRange first = intact.ranges().getFirst();
             view.scan(
                     new ShardPort.StoreScan(first, true, this),
                     () -> end(bytes < chunkBytes ? first : upToLastRow(first)),
@@ -277,7 +277,7 @@ public final class Repairs {
             if (read != null) {
                 SnapshotMessage found =
                         new RowsFound(wanted.group(), wanted.snapshotId(), read, lsn, rows);
-                shard.send(asker, found);
+                shard.send(requester, found);
             }
         }
     }

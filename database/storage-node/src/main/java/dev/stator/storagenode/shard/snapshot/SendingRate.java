@@ -18,7 +18,7 @@ final class SendingRate {
     /** The lowest rate, whatever the latency of writes: a snapshot has to finish. */
     static final long BYTES_PER_SECOND_MIN = 1L << 20;
 
-    static final long BYTES_PER_SECOND_MAX = SnapshotPace.BYTES_PER_SECOND;
+    static final long BYTES_PER_SECOND_MAX = SnapshotPacer.BYTES_PER_SECOND;
 
     /** After this long without a timed write, the highest rate applies. */
     static final long TIMED_NANOS_MAX = 10_000_000_000L;
@@ -39,7 +39,7 @@ final class SendingRate {
     private static final int STEP_PART = 8;
 
     /** Rows may affect writes for this long after they were sent. */
-    private static final long FELT_NANOS = 2_000_000_000L;
+    private static final long IMPACT_NANOS = 2_000_000_000L;
 
     /**
      * After this time a write counts as that slow and another one is timed, since it may never
@@ -60,7 +60,7 @@ final class SendingRate {
     private long usualNanos;
 
     private long bytesPerSecond = BYTES_PER_SECOND_MIN;
-    private long feltUntilNanos;
+    private long impactUntilNanos;
     private long timedUntilNanos;
     private @Nullable Proposal timed;
 
@@ -68,7 +68,7 @@ final class SendingRate {
 
     SendingRate(long nowNanos) {
         windowBeganNanos = nowNanos;
-        feltUntilNanos = nowNanos;
+        impactUntilNanos = nowNanos;
         timedUntilNanos = nowNanos;
     }
 
@@ -77,12 +77,12 @@ final class SendingRate {
     }
 
     void onRowsSent(long nowNanos) {
-        feltUntilNanos = nowNanos + FELT_NANOS;
+        impactUntilNanos = nowNanos + IMPACT_NANOS;
     }
 
     void onProposed(GroupId group, long lsn, long nowNanos) {
         if (timed != null && nowNanos - timed.atNanos >= AWAITED_NANOS_MAX) {
-            took(nowNanos - timed.atNanos, nowNanos);
+            recordLatency(nowNanos - timed.atNanos, nowNanos);
         }
         if (timed == null) {
             timed = new Proposal(group, lsn, nowNanos);
@@ -91,30 +91,30 @@ final class SendingRate {
 
     void onCommitted(GroupId group, long lsn, long nowNanos) {
         if (timed != null && timed.lsn == lsn && timed.group.equals(group)) {
-            took(nowNanos - timed.atNanos, nowNanos);
+            recordLatency(nowNanos - timed.atNanos, nowNanos);
         }
     }
 
-    private void took(long tookNanos, long nowNanos) {
-        window[writes++] = tookNanos;
+    private void recordLatency(long latencyNanos, long nowNanos) {
+        window[writes++] = latencyNanos;
         timed = null;
         timedUntilNanos = nowNanos + TIMED_NANOS_MAX;
         if (writes == WINDOW_WRITES || nowNanos - windowBeganNanos >= WINDOW_NANOS) {
             Arrays.sort(window, 0, writes);
-            endWindow(window[writes * 9 / 10], feltUntilNanos - nowNanos > 0);
+            endWindow(window[writes * 9 / 10], impactUntilNanos - nowNanos > 0);
             writes = 0;
             windowBeganNanos = nowNanos;
         }
     }
 
-    private void endWindow(long percentileNanos, boolean copies) {
+    private void endWindow(long percentileNanos, boolean isSending) {
         // Writes that stay slow at the lowest rate have another cause.
-        if (!copies || bytesPerSecond < NEARLY_MIN) {
+        if (!isSending || bytesPerSecond < NEARLY_MIN) {
             learn(percentileNanos);
         } else {
             undisturbedInARow = 0;
         }
-        if (copies) {
+        if (isSending) {
             boolean isSlow = percentileNanos * 100 > usualNanos * (100 + TOLERATED_PERCENT);
             long step = bytesPerSecond / STEP_PART;
             long next = isSlow ? bytesPerSecond - step : bytesPerSecond + step / 2;

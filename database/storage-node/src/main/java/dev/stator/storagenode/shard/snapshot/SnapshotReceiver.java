@@ -31,13 +31,13 @@ public final class SnapshotReceiver {
     static final int STALLS_UNTIL_REMOVAL = 4;
 
     private final ShardContext shard;
-    private final SnapshotPace pace;
+    private final SnapshotPacer pacer;
     private final KeyOwnership ownership;
 
     /** The snapshots under way, in the order of their turns. */
     private final SequencedMap<GroupId, IncomingSnapshot> incoming = new LinkedHashMap<>();
 
-    private final Map<GroupId, SnapshotCursor> found = new TreeMap<>();
+    private final Map<GroupId, SnapshotCursor> storedCursors = new TreeMap<>();
 
     /**
      * The partial snapshots that have no replica, with the descriptors of their former replicas.
@@ -45,17 +45,17 @@ public final class SnapshotReceiver {
     private final Map<GroupId, ReplicaDescriptor> orphans = new TreeMap<>();
 
     private final long removalAtNanos;
-    private long takenBytes;
+    private long receivedBytes;
 
-    SnapshotReceiver(ShardContext shard, SnapshotPace pace, KeyOwnership ownership) {
+    SnapshotReceiver(ShardContext shard, SnapshotPacer pacer, KeyOwnership ownership) {
         this.shard = shard;
-        this.pace = pace;
+        this.pacer = pacer;
         this.ownership = ownership;
         this.removalAtNanos = shard.nowNanos() + STALLS_UNTIL_REMOVAL * shard.timing().stallNanos();
     }
 
-    SnapshotPace pace() {
-        return pace;
+    SnapshotPacer pacer() {
+        return pacer;
     }
 
     KeyOwnership ownership() {
@@ -67,7 +67,7 @@ public final class SnapshotReceiver {
         positions.forEach((group, position) -> {
             SnapshotCursor cursor = SnapshotCursor.at(position);
             if (!cursor.isStart()) {
-                found.put(new GroupId(group), cursor);
+                storedCursors.put(new GroupId(group), cursor);
             }
         });
     }
@@ -78,10 +78,10 @@ public final class SnapshotReceiver {
      */
     public void removeUnlessWanted(List<ReplicaDescriptor> former) {
         former.stream()
-                .filter(left -> found.containsKey(left.group()))
-                .forEach(left -> orphans.put(left.group(), left));
+                .filter(descriptor -> storedCursors.containsKey(descriptor.group()))
+                .forEach(descriptor -> orphans.put(descriptor.group(), descriptor));
         former.stream()
-                .filter(left -> !orphans.containsKey(left.group()))
+                .filter(descriptor -> !orphans.containsKey(descriptor.group()))
                 .forEach(ownership::remove);
     }
 
@@ -89,33 +89,33 @@ public final class SnapshotReceiver {
      * Abandons the orphan partial snapshots that overlap a replica which is about to delete its
      * keys.
      */
-    public void giveUpOrphans(ReplicaDescriptor other) {
+    public void abandonOrphans(ReplicaDescriptor other) {
         for (ReplicaDescriptor orphan : orphans.values()) {
             if (orphan.tableId() == other.tableId()
                     && orphan.range().intersect(other.range()).isPresent()
-                    && found.remove(orphan.group()) != null) {
-                ownership.markVoid(orphan.group());
+                    && storedCursors.remove(orphan.group()) != null) {
+                ownership.markNoStore(orphan.group());
             }
         }
     }
 
     /** Abandons the partial snapshot of a replica without items, if its range contains the key. */
-    public void giveUpPart(HostedReplica replica, PlacementKey key) {
+    public void abandonPartialSnapshot(HostedReplica replica, PlacementKey key) {
         IncomingSnapshot snapshot = incoming.get(replica.id());
         SnapshotCursor cursor =
                 snapshot != null
                         ? snapshot.cursor()
-                        : found.getOrDefault(replica.id(), SnapshotCursor.START);
+                        : storedCursors.getOrDefault(replica.id(), SnapshotCursor.START);
         // A stopped replica has forgotten its cursor, but the store still has it.
         if ((replica.stopped() || !cursor.isStart())
                 && replica.descriptorAt(cursor.state()).range().contains(key)) {
             forget(replica.id());
-            ownership.markVoid(replica.id());
+            ownership.markNoStore(replica.id());
         }
     }
 
     /** Returns whether the store has a partial snapshot of a group that has no replica here. */
-    public boolean keepsPartOf(GroupId group) {
+    public boolean hasOrphan(GroupId group) {
         return orphans.containsKey(group);
     }
 
@@ -124,7 +124,7 @@ public final class SnapshotReceiver {
     }
 
     /** Records that the group has a replica, which owns any partial snapshot in the store. */
-    public void hosts(GroupId group) {
+    public void onHosted(GroupId group) {
         orphans.remove(group);
     }
 
@@ -132,7 +132,7 @@ public final class SnapshotReceiver {
     void onMessage(HostedReplica replica, Address from, SnapshotMessage message) {
         IncomingSnapshot snapshot = incoming.get(replica.id());
         if (snapshot == null) {
-            SnapshotCursor stored = found.remove(replica.id());
+            SnapshotCursor stored = storedCursors.remove(replica.id());
             if (stored == null || replica.isUsable()) {
                 stored = SnapshotCursor.START;
             }
@@ -147,7 +147,7 @@ public final class SnapshotReceiver {
     }
 
     /** Returns whether there is room for a chunk that has arrived out of order. */
-    boolean hasRoom() {
+    boolean hasCapacity() {
         return waitingChunks() < WAITING_CHUNKS_MAX;
     }
 
@@ -156,16 +156,16 @@ public final class SnapshotReceiver {
     }
 
     /** Counts a written chunk, and gives the other snapshots their turn. */
-    void took(GroupId group, long bytes) {
+    void onChunkWritten(GroupId group, long bytes) {
         IncomingSnapshot served = incoming.get(group);
         if (served != null) {
             incoming.putLast(group, served);
         }
-        takenBytes += bytes;
+        receivedBytes += bytes;
     }
 
-    public long takenBytes() {
-        return takenBytes;
+    public long receivedBytes() {
+        return receivedBytes;
     }
 
     /** Returns whether no chunk waits to be written. */
@@ -184,7 +184,7 @@ public final class SnapshotReceiver {
         }
         if (!orphans.isEmpty() && shard.nowNanos() - removalAtNanos >= 0) {
             List<ReplicaDescriptor> unwanted = List.copyOf(orphans.values());
-            found.keySet().removeAll(orphans.keySet());
+            storedCursors.keySet().removeAll(orphans.keySet());
             orphans.clear();
             unwanted.forEach(ownership::remove);
         }
@@ -192,7 +192,7 @@ public final class SnapshotReceiver {
 
     /** Ends the group's snapshot and forgets its cursor. */
     public void forget(GroupId group) {
-        found.remove(group);
+        storedCursors.remove(group);
         IncomingSnapshot snapshot = incoming.remove(group);
         if (snapshot != null) {
             snapshot.end();
@@ -203,6 +203,6 @@ public final class SnapshotReceiver {
     void forgetAll() {
         incoming.values().forEach(IncomingSnapshot::end);
         incoming.clear();
-        found.clear();
+        storedCursors.clear();
     }
 }

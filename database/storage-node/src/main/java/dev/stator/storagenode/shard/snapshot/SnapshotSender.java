@@ -16,7 +16,7 @@ public final class SnapshotSender {
     static final int TRANSFERS_MAX = 2;
 
     private final ShardContext shard;
-    private final SnapshotPace pace;
+    private final SnapshotPacer pacer;
     private final StoreViews views;
     private final SplitApplier splits;
     private final Map<Target, SnapshotTransfer> transfers = new LinkedHashMap<>();
@@ -24,16 +24,16 @@ public final class SnapshotSender {
 
     private record Target(GroupId group, NodeId follower) {}
 
-    SnapshotSender(ShardContext shard, SnapshotPace pace, StoreViews views, SplitApplier splits) {
+    SnapshotSender(ShardContext shard, SnapshotPacer pacer, StoreViews views, SplitApplier splits) {
         this.shard = shard;
-        this.pace = pace;
+        this.pacer = pacer;
         this.views = views;
         this.splits = splits;
         this.nextId = shard.leases().incarnation() << 32;
     }
 
-    SnapshotPace pace() {
-        return pace;
+    SnapshotPacer pacer() {
+        return pacer;
     }
 
     StoreViews views() {
@@ -52,7 +52,7 @@ public final class SnapshotSender {
                 && !transfers.containsKey(target)
                 && !keepsTooMuchLog(replica, follower)
                 && transfers.size() < TRANSFERS_MAX
-                && shard.logs().hasRoom()) {
+                && shard.logs().hasCapacity()) {
             SnapshotTransfer transfer =
                     new SnapshotTransfer(shard, this, replica, follower, nextId++);
             transfers.put(target, transfer);
@@ -63,7 +63,7 @@ public final class SnapshotSender {
     /** No writer is slowed for a follower that can be spared, so its snapshot ends at the bound. */
     boolean keepsTooMuchLog(HostedReplica replica, NodeId follower) {
         return (replica.group().logSizeBytes() >= shard.limits().catchUpBytes()
-                        || !shard.logs().hasRoom())
+                        || !shard.logs().hasCapacity())
                 && shard.leases()
                         .isDispensable(follower, replica.group().configuration(), shard.nowNanos());
     }

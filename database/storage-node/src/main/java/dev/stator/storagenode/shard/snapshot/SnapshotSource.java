@@ -30,12 +30,12 @@ final class SnapshotSource {
     static final int CHUNKS_PER_VIEW = 16;
 
     /** Bounds the time for which replaying entries occupies the shard's thread. */
-    private static final int ENTRIES_PER_PIECE_MAX = 256;
+    private static final int ENTRIES_PER_CHUNK_MAX = 256;
 
     private static final byte[] ABOVE_ALL_KEYS = {(byte) 0xFF};
 
     /** The changes or rows that take a receiver from one cursor to the next. */
-    record Piece(
+    record Chunk(
             SnapshotCursor from,
             SnapshotCursor to,
             List<RangeDelete> rangeDeletes,
@@ -103,7 +103,7 @@ final class SnapshotSource {
      * Returns whether the log has the entries that the receiver lacks, and the view is not behind
      * the receiver.
      */
-    boolean canGoOn() {
+    boolean canContinue() {
         long neededLsn = cursor.isStart() ? viewed.appliedLsn() : cursor.lsn();
         return neededLsn >= replica.group().baseLsn()
                 && neededLsn <= viewed.appliedLsn()
@@ -133,7 +133,7 @@ final class SnapshotSource {
      * current one.
      */
     void followLog() {
-        if (!canGoOn()) {
+        if (!canContinue()) {
             return;
         }
         while (countedLsn < replica.storage().appliedLsn()) {
@@ -148,11 +148,11 @@ final class SnapshotSource {
         }
     }
 
-    Piece readChanges() {
+    Chunk readChanges() {
         SnapshotCursor from = cursor;
         List<RangeDelete> deletes = new ArrayList<>();
         List<StoreWrite> writes = new ArrayList<>();
-        long toLsn = Math.min(viewed.appliedLsn(), from.lsn() + ENTRIES_PER_PIECE_MAX);
+        long toLsn = Math.min(viewed.appliedLsn(), from.lsn() + ENTRIES_PER_CHUNK_MAX);
         long bytes = 0;
         while (cursor.lsn() < toLsn && bytes < chunkBytes) {
             StoreBatch batch =
@@ -171,7 +171,7 @@ final class SnapshotSource {
             }
             cursor = new SnapshotCursor(from.key(), batch.appliedLsn(), batch.state());
         }
-        return new Piece(from, cursor, deletes, writes);
+        return new Chunk(from, cursor, deletes, writes);
     }
 
     /**
@@ -179,25 +179,25 @@ final class SnapshotSource {
      *
      * @param fullBytes the size at which a piece is full
      */
-    void readRows(int fullBytes, Consumer<Piece> then, Runnable damaged) {
+    void readRows(int fullBytes, Consumer<Chunk> then, Runnable damaged) {
         Deque<StoreRange> left = new ArrayDeque<>();
         for (StoreRange range : StoreKey.allOf(replica.descriptorAt(viewed.state()))) {
             range.notBelow(cursor.key()).ifPresent(left::add);
         }
         reading = true;
-        new Rows(left, fullBytes, then, damaged).readOn();
+        new ChunkReader(left, fullBytes, then, damaged).readNext();
     }
 
     /** Collects from one range after the other until the piece is full. */
-    private final class Rows implements Collector {
+    private final class ChunkReader implements Collector {
         private final Deque<StoreRange> left;
         private final int fullBytes;
-        private final Consumer<Piece> then;
+        private final Consumer<Chunk> then;
         private final Runnable damaged;
         private final List<StoreWrite> rows = new ArrayList<>();
         private long bytes;
 
-        Rows(Deque<StoreRange> left, int fullBytes, Consumer<Piece> then, Runnable damaged) {
+        ChunkReader(Deque<StoreRange> left, int fullBytes, Consumer<Chunk> then, Runnable damaged) {
             this.left = left;
             this.fullBytes = fullBytes;
             this.then = then;
@@ -211,12 +211,12 @@ final class SnapshotSource {
             return bytes < fullBytes;
         }
 
-        void readOn() {
+        void readNext() {
             boolean isFull = bytes >= fullBytes;
             if (!ended && !isFull && !left.isEmpty()) {
                 view.scan(
                         new ShardPort.StoreScan(left.remove(), true, this),
-                        this::readOn,
+                        this::readNext,
                         this::onDamage);
             } else if (ended || isFull) {
                 deliverIfWanted(false);
@@ -235,7 +235,7 @@ final class SnapshotSource {
         private void deliver(byte[] toKey) {
             SnapshotCursor from = cursor;
             cursor = new SnapshotCursor(toKey, viewed.appliedLsn(), viewed.state());
-            then.accept(new Piece(from, cursor, List.of(), rows));
+            then.accept(new Chunk(from, cursor, List.of(), rows));
         }
 
         /** Delivers the rows before the damage, because the next leader may lack exactly these. */

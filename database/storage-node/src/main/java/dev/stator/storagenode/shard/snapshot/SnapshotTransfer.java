@@ -40,7 +40,7 @@ final class SnapshotTransfer {
 
     private final ShardContext shard;
     private final SnapshotSender sender;
-    private final SnapshotPace pace;
+    private final SnapshotPacer pacer;
     private final HostedReplica replica;
     private final NodeId follower;
     private final long id;
@@ -71,7 +71,7 @@ final class SnapshotTransfer {
             long id) {
         this.shard = shard;
         this.sender = sender;
-        this.pace = sender.pace();
+        this.pacer = sender.pacer();
         this.replica = replica;
         this.follower = follower;
         this.id = id;
@@ -99,8 +99,8 @@ final class SnapshotTransfer {
         }
         if (!maySend() || message instanceof SnapshotMessage.SnapshotRefused) {
             end();
-        } else if (message instanceof SnapshotMessage.ChunkAcknowledged taken) {
-            onTaken(taken.index());
+        } else if (message instanceof SnapshotMessage.ChunkAcknowledged acknowledged) {
+            onAcknowledged(acknowledged.index());
         } else if (message instanceof SnapshotMessage.SnapshotWanted wanted
                 && source == null
                 && check == null) {
@@ -117,32 +117,32 @@ final class SnapshotTransfer {
             check =
                     new SnapshotSource(
                             replica, sender.views(), shard.limits().snapshotChunkBytes());
-            checkOn();
+            checkNext();
         }
     }
 
-    private void checkOn() {
+    private void checkNext() {
         SnapshotSource read = check;
-        if (read != null && !read.isReading() && pace.allowsSending(shard.nowNanos())) {
+        if (read != null && !read.isReading() && pacer.allowsSending(shard.nowNanos())) {
             read.readRows(
                     shard.limits().snapshotChunkBytes(),
-                    piece -> onChecked(read, piece),
+                    chunk -> onChecked(read, chunk),
                     this::end);
         }
     }
 
-    private void onChecked(SnapshotSource read, SnapshotSource.Piece piece) {
+    private void onChecked(SnapshotSource read, SnapshotSource.Chunk chunk) {
         progressAtNanos = shard.nowNanos();
-        long bytes = StoreWrite.sizeBytes(piece.writes()) / CHECKED_PART;
-        pace.spendOnSending(bytes, shard.nowNanos());
+        long bytes = StoreWrite.sizeBytes(chunk.writes()) / CHECKED_PART;
+        pacer.spendOnSending(bytes, shard.nowNanos());
         if (!maySend()) {
             end();
-        } else if (piece.isLast()) {
+        } else if (chunk.isLast()) {
             check = null;
             read.end();
             sendFrom(SnapshotCursor.START);
         } else {
-            checkOn();
+            checkNext();
         }
     }
 
@@ -159,16 +159,16 @@ final class SnapshotTransfer {
         fillWindow();
     }
 
-    private void onTaken(int index) {
+    private void onAcknowledged(int index) {
         while (!unanswered.isEmpty() && unanswered.peek().index() <= index) {
-            SnapshotChunk taken = unanswered.remove();
+            SnapshotChunk acknowledged = unanswered.remove();
             progressAtNanos = shard.nowNanos();
             sentAtNanos = progressAtNanos;
-            if (taken.last()) {
+            if (acknowledged.last()) {
                 end();
-            } else if (taken.hasRows()) {
+            } else if (acknowledged.hasRows()) {
                 // The changes before these rows are on the receiver's disk.
-                replica.group().snapshotBegins(follower, taken.lsn());
+                replica.group().snapshotBegins(follower, acknowledged.lsn());
             }
         }
         fillWindow();
@@ -181,12 +181,12 @@ final class SnapshotTransfer {
                 && !allRead
                 && !from.isReading()
                 && unanswered.size() < WINDOW) {
-            if (!maySend() || !from.canGoOn()) {
+            if (!maySend() || !from.canContinue()) {
                 end();
             } else if (from.hasChanges()) {
                 send(from.readChanges());
-            } else if (!hasSpans || pace.allowsSending(shard.nowNanos())) {
-                from.readRows(rowBytes(), piece -> onRows(from, piece), this::end);
+            } else if (!hasSpans || pacer.allowsSending(shard.nowNanos())) {
+                from.readRows(rowBytes(), chunk -> onRows(from, chunk), this::end);
             } else {
                 return;
             }
@@ -195,39 +195,39 @@ final class SnapshotTransfer {
 
     private int rowBytes() {
         int chunkBytes = shard.limits().snapshotChunkBytes();
-        return hasSpans ? pace.rowBytes(chunkBytes, shard.nowNanos()) : chunkBytes;
+        return hasSpans ? pacer.rowBytes(chunkBytes, shard.nowNanos()) : chunkBytes;
     }
 
-    private void onRows(SnapshotSource from, SnapshotSource.Piece piece) {
-        if (pace.isBusy(shard.nowNanos())
+    private void onRows(SnapshotSource from, SnapshotSource.Chunk chunk) {
+        if (pacer.isBusy(shard.nowNanos())
                 && shard.port().featureLevel() >= FeatureLevel.SHARED_PACING) {
             send(new SnapshotMessage.SenderBusy(replica.id(), id));
         }
-        long bytes = StoreWrite.sizeBytes(piece.writes());
-        pace.spendOnSending(bytes, shard.nowNanos());
-        allRead = piece.isLast();
+        long bytes = StoreWrite.sizeBytes(chunk.writes());
+        pacer.spendOnSending(bytes, shard.nowNanos());
+        allRead = chunk.isLast();
         Optional<LogEntry> end = replica.partition().committed().endOfChanges();
         if (allRead && end.isPresent()) {
             // The receiver's change log begins after the snapshot. The stream records up to there
             // must survive a crash here, after which this replica may never apply them again.
-            shard.port().keepInLog(replica.id(), end.get());
+            shard.port().appendToChangeLog(replica.id(), end.get());
             shard.port()
-                    .flushLog(() -> {
+                    .flushChangeLog(() -> {
                         if (!ended) {
-                            send(piece);
+                            send(chunk);
                         }
                     });
             return;
         }
-        send(piece);
+        send(chunk);
         if (hasSpans && !allRead && maySend()) {
             from.followLog();
         }
         fillWindow();
     }
 
-    private void send(SnapshotSource.Piece piece) {
-        SnapshotCursor to = piece.to();
+    private void send(SnapshotSource.Chunk content) {
+        SnapshotCursor to = content.to();
         SnapshotChunk plain =
                 new SnapshotChunk(
                         replica.id(),
@@ -235,10 +235,10 @@ final class SnapshotTransfer {
                         nextIndex++,
                         to.lsn(),
                         to.state(),
-                        piece.writes(),
-                        piece.isLast());
+                        content.writes(),
+                        content.isLast());
         SnapshotChunk chunk =
-                hasSpans ? plain.spanning(piece.from(), to.key(), piece.rangeDeletes()) : plain;
+                hasSpans ? plain.spanning(content.from(), to.key(), content.rangeDeletes()) : plain;
         if (unanswered.isEmpty()) {
             progressAtNanos = shard.nowNanos();
         }
@@ -267,7 +267,7 @@ final class SnapshotTransfer {
             }
             unanswered.forEach(this::send);
         }
-        checkOn();
+        checkNext();
         fillWindow();
     }
 

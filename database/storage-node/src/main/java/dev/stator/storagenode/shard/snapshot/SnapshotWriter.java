@@ -49,9 +49,9 @@ final class SnapshotWriter {
     private SnapshotCursor stored;
 
     /** The cursor that also includes the open file and the chunk being written. */
-    private SnapshotCursor taken;
+    private SnapshotCursor accepted;
 
-    private long takenBytes;
+    private long acceptedBytes;
     private boolean needsFlush = true;
     private @Nullable OpenFile open;
     private boolean ended;
@@ -88,7 +88,7 @@ final class SnapshotWriter {
         this.chunkBytes = shard.limits().snapshotChunkBytes();
         this.failed = failed;
         this.stored = from;
-        this.taken = from;
+        this.accepted = from;
         List<RangeDelete> above = new ArrayList<>();
         for (StoreRange range : ranges) {
             range.notBelow(from.key()).map(RangeDelete::new).ifPresent(above::add);
@@ -96,8 +96,8 @@ final class SnapshotWriter {
         store(from, above, List.of());
     }
 
-    SnapshotCursor taken() {
-        return taken;
+    SnapshotCursor accepted() {
+        return accepted;
     }
 
     /**
@@ -113,8 +113,8 @@ final class SnapshotWriter {
                 descriptor.group().value(),
                 chunk.lsn());
         Optional<StoreRange> ofFile = rangeOfFile(chunk);
-        taken = chunk.to();
-        takenBytes += StoreWrite.sizeBytes(chunk.writes());
+        accepted = chunk.to();
+        acceptedBytes += StoreWrite.sizeBytes(chunk.writes());
         Runnable next =
                 ofFile.isPresent()
                         ? () -> afterFlush(() -> append(chunk, ofFile.get(), then))
@@ -142,7 +142,7 @@ final class SnapshotWriter {
                 || chunk.span().isEmpty() // Without cursors, a wait would restart it.
                 || !chunk.hasRows()
                 || rows.isEmpty()
-                || takenBytes < BATCHED_CHUNKS * chunkBytes) {
+                || acceptedBytes < BATCHED_CHUNKS * chunkBytes) {
             return Optional.empty();
         }
         return ranges.stream()
@@ -173,9 +173,9 @@ final class SnapshotWriter {
                     apply(new StorePosition(last.lsn(), last.state()), List.of(), last.writes());
                     port.flushStore(unlessEnded(then));
                 };
-        port.logBegins(descriptor.group(), last.lsn());
+        port.recordChangeLogGap(descriptor.group(), last.lsn());
         if (PartitionState.decode(last.state()).records().ownRows()) {
-            port.flushLog(unlessEnded(write));
+            port.flushChangeLog(unlessEnded(write));
         } else {
             write.run();
         }

@@ -11,18 +11,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The snapshots and repairs that a shard sends and receives, at one shared pace. */
 public record Snapshots(
-        SnapshotSender sender, SnapshotReceiver receiver, SnapshotPace pace, Repairs repairs) {
+        SnapshotSender sender, SnapshotReceiver receiver, SnapshotPacer pacer, Repairs repairs) {
 
     public static Snapshots create(
             ShardContext shard, KeyOwnership ownership, SplitApplier splits) {
-        SnapshotPace pace = new SnapshotPace(shard.nowNanos());
+        SnapshotPacer pacer = new SnapshotPacer(shard.nowNanos());
         StoreViews views = new StoreViews(shard.port());
-        SnapshotReceiver receiver = new SnapshotReceiver(shard, pace, ownership);
+        SnapshotReceiver receiver = new SnapshotReceiver(shard, pacer, ownership);
         return new Snapshots(
-                new SnapshotSender(shard, pace, views, splits),
+                new SnapshotSender(shard, pacer, views, splits),
                 receiver,
-                pace,
-                new Repairs(shard, pace, views, ownership, receiver));
+                pacer,
+                new Repairs(shard, pacer, views, ownership, receiver));
     }
 
     /**
@@ -37,7 +37,7 @@ public record Snapshots(
                 || message instanceof SnapshotMessage.ChunkAcknowledged) {
             sender.onMessage(from.node(), message);
         } else if (message instanceof SnapshotMessage.SenderBusy) {
-            pace.onBusySender(nowNanos);
+            pacer.onBusySender(nowNanos);
         } else if (replica != null && !replica.stopped()) {
             switch (message) {
                 case SnapshotMessage.RowsWanted wanted ->

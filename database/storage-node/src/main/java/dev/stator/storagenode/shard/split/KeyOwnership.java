@@ -174,9 +174,9 @@ public final class KeyOwnership {
      * groups' partial snapshots in these ranges are abandoned.
      */
     public List<StoreRange> vacate(ReplicaDescriptor origin) {
-        host.giveUpOrphans(origin);
+        host.abandonOrphans(origin);
         if (awaitsSplit(origin)) {
-            return unheld(origin, List.of(StoreKey.rowsOf(origin.group())));
+            return checkUnowned(origin, List.of(StoreKey.rowsOf(origin.group())));
         }
         KeyRange range = origin.range();
         for (HostedReplica before :
@@ -184,7 +184,7 @@ public final class KeyOwnership {
             if (holdsKeys(before)) {
                 break; // No partial snapshot reaches over keys that a replica holds.
             }
-            host.giveUpPart(before, range.from());
+            host.abandonPartialSnapshot(before, range.from());
         }
         PlacementKey free = range.from();
         List<StoreRange> ranges = new ArrayList<>();
@@ -203,11 +203,11 @@ public final class KeyOwnership {
         }
         ranges.add(StoreKey.rowsOf(origin.group()));
         ranges.sort(Comparator.comparing(StoreRange::from, Arrays::compareUnsigned));
-        return unheld(origin, ranges);
+        return checkUnowned(origin, ranges);
     }
 
     /** Checks that no replica here holds a key of the ranges, and returns them. */
-    private List<StoreRange> unheld(ReplicaDescriptor origin, List<StoreRange> ranges) {
+    private List<StoreRange> checkUnowned(ReplicaDescriptor origin, List<StoreRange> ranges) {
         StoreRanges deleted = StoreRanges.of(ranges);
         PlacementKey from = origin.range().from();
         Stream<HostedReplica> before =
@@ -241,14 +241,14 @@ public final class KeyOwnership {
     }
 
     /** Returns whether any of the keys may belong to a replica of this shard. */
-    public boolean haveAnyOf(StoreRanges keys) {
+    public boolean ownsAnyOf(StoreRanges keys) {
         return tables.values().stream()
                 .flatMap(table -> table.values().stream())
                 .anyMatch(replica -> keys.intersects(keysOf(replica)));
     }
 
     /** Voids the position of a group, which abandons any partial snapshot. */
-    public void markVoid(GroupId group) {
+    public void markNoStore(GroupId group) {
         Invariants.check(
                 host.member(group).filter(replica -> replica.storage().hasItems()).isEmpty(),
                 "the position of a replica with items is never voided");

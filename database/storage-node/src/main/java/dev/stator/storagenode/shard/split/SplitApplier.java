@@ -162,7 +162,7 @@ public final class SplitApplier {
      * store of keys that it lacks, and the log that has them would be cut.
      */
     public boolean awaitsSecondStore(HostedReplica parent) {
-        return uncutChild(parent).isPresent();
+        return untruncatedChild(parent).isPresent();
     }
 
     /**
@@ -170,12 +170,12 @@ public final class SplitApplier {
      * the child cut the log that it keeps for a member that is down.
      */
     public boolean holdsSnapshotBack(HostedReplica parent) {
-        Optional<HostedReplica> child = uncutChild(parent);
-        child.ifPresent(uncut -> uncut.leaveBehind(shard.nowNanos()));
+        Optional<HostedReplica> child = untruncatedChild(parent);
+        child.ifPresent(replica -> replica.forceTruncation(shard.nowNanos()));
         return child.isPresent();
     }
 
-    private Optional<HostedReplica> uncutChild(HostedReplica parent) {
+    private Optional<HostedReplica> untruncatedChild(HostedReplica parent) {
         return parent.partition()
                 .committed()
                 .splits()

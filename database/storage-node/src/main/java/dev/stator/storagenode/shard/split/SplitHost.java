@@ -26,11 +26,11 @@ public interface SplitHost {
      * Abandons the partial snapshots without a replica that overlap a range which is about to be
      * deleted.
      */
-    void giveUpOrphans(ReplicaDescriptor deleted);
+    void abandonOrphans(ReplicaDescriptor deleted);
 
     /**
      * Abandons the partial snapshot of a replica if its range has a key that is about to be
      * deleted.
      */
-    void giveUpPart(HostedReplica replica, PlacementKey key);
+    void abandonPartialSnapshot(HostedReplica replica, PlacementKey key);
 }

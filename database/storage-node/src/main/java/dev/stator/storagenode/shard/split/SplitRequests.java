@@ -27,36 +27,36 @@ public final class SplitRequests {
 
     private final ShardContext shard;
     private final SplitApplier splits;
-    private final Map<HostedReplica, Request> requests = new LinkedHashMap<>();
+    private final Map<HostedReplica, PendingSplit> requests = new LinkedHashMap<>();
 
     public SplitRequests(ShardContext shard, SplitApplier splits) {
         this.shard = shard;
         this.splits = splits;
     }
 
-    public void take(HostedReplica replica, Address from, SplitPartition asked) {
-        Request present = requests.get(replica);
-        if (present == null || present.asked.child().equals(asked.child())) {
-            requests.put(replica, new Request(replica, from, asked));
+    public void add(HostedReplica replica, Address from, SplitPartition order) {
+        PendingSplit present = requests.get(replica);
+        if (present == null || present.order.child().equals(order.child())) {
+            requests.put(replica, new PendingSplit(replica, from, order));
         }
     }
 
     /** Advances every request. It is called between events. */
     public void advance() {
         if (!requests.isEmpty()) {
-            requests.values().removeIf(Request::advance);
+            requests.values().removeIf(PendingSplit::advance);
         }
     }
 
-    private final class Request implements SplitProposer.Group {
+    private final class PendingSplit implements SplitProposer.GroupView {
         private final HostedReplica replica;
         private final Address from;
-        private final SplitPartition asked;
+        private final SplitPartition order;
 
-        Request(HostedReplica replica, Address from, SplitPartition asked) {
+        PendingSplit(HostedReplica replica, Address from, SplitPartition order) {
             this.replica = replica;
             this.from = from;
-            this.asked = asked;
+            this.order = order;
         }
 
         /** Returns whether the request is finished. */
@@ -65,7 +65,7 @@ public final class SplitRequests {
                 return true;
             }
             Optional<SplitDecided> decided =
-                    replica.partition().splitProposer().advance(asked, this, shard.nowNanos());
+                    replica.partition().splitProposer().advance(order, this, shard.nowNanos());
             decided.ifPresent(answer -> shard.send(from, answer));
             return decided.isPresent();
         }
@@ -78,7 +78,7 @@ public final class SplitRequests {
         }
 
         @Override
-        public Optional<String> underWay() {
+        public Optional<String> undrained() {
             return replica.partition().committedLsn() < replica.group().lastLsn()
                     ? Optional.of("writes are under way")
                     : lacking(0, 0).or(this::unanswered);
@@ -102,10 +102,10 @@ public final class SplitRequests {
             if (missing.values().stream().anyMatch(entries -> entries > entriesMax)) {
                 return Optional.of("a member lags");
             }
-            if (replica.indexes().untakenBytes() > bytesMax) {
+            if (replica.indexes().unappliedBytes() > bytesMax) {
                 return Optional.of("an index lags");
             }
-            return replica.indexes().repairs()
+            return replica.indexes().isRepairing()
                     ? Optional.of("an index is being repaired")
                     : Optional.empty();
         }

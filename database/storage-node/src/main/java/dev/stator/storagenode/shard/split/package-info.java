@@ -4,8 +4,8 @@
  * <p>A split passes through these classes, in this order:
  *
  * <ol>
- *   <li>{@code Heat} or {@code Census} finds a partition above the {@code SplitLimits}, and a key
- *       among its {@code SplitPoints}.
+ *   <li>{@code Heat} or {@code ItemCountScan} finds a partition above the {@code SplitLimits}, and
+ *       a key among its {@code SplitPoints}.
  *   <li>In auto-admin, {@code SplitSelector} chooses the split and {@code SplitCoordinator}
  *       requests it.
  *   <li>{@link SplitRequests} holds the request on the leader's shard.

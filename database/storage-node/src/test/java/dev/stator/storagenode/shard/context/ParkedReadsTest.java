@@ -111,10 +111,10 @@ class ParkedReadsTest extends ServingFixture {
     @Test
     void aWaitEndsWithItsTimeAndWakesNoReplica() {
         shard.onTick(0);
-        long asleepNanos = context().awake().idleNanos(0);
+        long asleepNanos = context().scheduler().idleNanos(0);
         read(lastLsn(), 300);
-        assertThat(context().awake().idleNanos(0)).isPositive().isEqualTo(asleepNanos);
-        assertThat(shard.idleNanos(0)).isLessThanOrEqualTo(ParkedReads.SWEEP_NANOS);
+        assertThat(context().scheduler().idleNanos(0)).isPositive().isEqualTo(asleepNanos);
+        assertThat(shard.idleNanos(0)).isLessThanOrEqualTo(ParkedReads.CHECK_EVERY_NANOS);
 
         shard.onTick(MILLISECONDS.toNanos(250));
         assertThat(answers()).isEmpty();
@@ -126,7 +126,7 @@ class ParkedReadsTest extends ServingFixture {
 
     @Test
     void aWaitEndsWithTheShard() {
-        StreamBounds open = partition().tableCatalog().orElseThrow().stream().orElseThrow();
+        StreamBounds open = partition().tableMetadata().orElseThrow().stream().orElseThrow();
         read(lastLsn(), 3_000);
 
         partition().metadata().endStreamShard(open, lastLsn() + 1, () -> {});

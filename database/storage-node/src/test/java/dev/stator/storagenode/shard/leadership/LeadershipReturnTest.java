@@ -13,14 +13,14 @@ class LeadershipReturnTest {
     private final LeadershipReturn leaderships = new LeadershipReturn();
 
     private record Led(GroupId id, boolean leadsForFirst, List<Long> handedOver)
-            implements LeadershipReturn.Led {
+            implements LeadershipReturn.LedGroup {
         @Override
-        public boolean leadsForFirst(long nowNanos) {
+        public boolean isPreferredLeaderReady(long nowNanos) {
             return leadsForFirst;
         }
 
         @Override
-        public void handOver(long nowNanos) {
+        public void transferLeadership(long nowNanos) {
             handedOver.add(id.value());
         }
     }
@@ -36,22 +36,22 @@ class LeadershipReturnTest {
         List<Led> all = new ArrayList<>(groups(1, 5, false));
         all.addAll(groups(6, 11, true));
 
-        leaderships.look(all, 0);
+        leaderships.check(all, 0);
         assertThat(handedOver).containsExactly(6L, 7L, 8L, 9L);
 
-        leaderships.look(all, 1);
+        leaderships.check(all, 1);
         assertThat(handedOver).containsExactly(6L, 7L, 8L, 9L, 10L, 11L);
     }
 
     @Test
     void aGroupThatComesBackIsLeftAloneForAWhile() {
         List<Led> one = groups(1, 1, true);
-        leaderships.look(one, 0);
+        leaderships.check(one, 0);
 
-        leaderships.look(one, LeadershipReturn.AGAIN_NANOS - 1);
+        leaderships.check(one, LeadershipReturn.RETRY_NANOS - 1);
         assertThat(handedOver).hasSize(1);
 
-        leaderships.look(one, LeadershipReturn.AGAIN_NANOS);
+        leaderships.check(one, LeadershipReturn.RETRY_NANOS);
         assertThat(handedOver).hasSize(2);
     }
 }

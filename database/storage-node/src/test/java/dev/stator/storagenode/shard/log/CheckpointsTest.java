@@ -13,7 +13,7 @@ class CheckpointsTest {
     private final Checkpoints checkpoints = new Checkpoints(6_400);
     private final List<Replica> written = new ArrayList<>();
 
-    private final class Replica implements Checkpoints.Subject {
+    private final class Replica implements Checkpoints.Checkpointable {
         private long logBytes;
         private boolean stopped;
         private boolean fits = true;
@@ -46,7 +46,7 @@ class CheckpointsTest {
     @Test
     void aShortLogIsWrittenInTheNextTickAndOnce() {
         replica.logBytes = 100;
-        checkpoints.want(replica, SINCE);
+        checkpoints.request(replica, SINCE);
         checkpoints.onTick(SINCE);
         checkpoints.onTick(SINCE);
         assertThat(written).containsExactly(replica);
@@ -54,7 +54,7 @@ class CheckpointsTest {
 
     @Test
     void aLongOneIsWrittenOnceItWasCut() {
-        checkpoints.want(replica, SINCE);
+        checkpoints.request(replica, SINCE);
         replica.logBytes = 4_000;
         checkpoints.onTick(SINCE);
         replica.logBytes = 2_001;
@@ -69,7 +69,7 @@ class CheckpointsTest {
     @Test
     void whatTwoFlushesHaveNotCutIsWrittenAllTheSame() {
         checkpoints.onFlushed();
-        checkpoints.want(replica, SINCE);
+        checkpoints.request(replica, SINCE);
         checkpoints.onFlushed();
         checkpoints.onTick(SINCE);
         assertThat(written).isEmpty();
@@ -81,9 +81,9 @@ class CheckpointsTest {
     /** Else a store that is never flushed would keep the WAL growing. */
     @Test
     void soIsWhatWaitsForTooLong() {
-        checkpoints.want(replica, SINCE);
+        checkpoints.request(replica, SINCE);
         long end = SINCE + Checkpoints.POSTPONED_NANOS_MAX;
-        checkpoints.want(replica, end - 1);
+        checkpoints.request(replica, end - 1);
         checkpoints.onTick(end - 1);
         assertThat(written).isEmpty();
         checkpoints.onTick(end);
@@ -93,7 +93,7 @@ class CheckpointsTest {
     @Test
     void aReplicaThatHasStoppedIsNotWaitedFor() {
         replica.stopped = true;
-        checkpoints.want(replica, SINCE);
+        checkpoints.request(replica, SINCE);
         checkpoints.onTick(SINCE);
         assertThat(written).containsExactly(replica);
     }
@@ -102,7 +102,7 @@ class CheckpointsTest {
     void aLogThatIsTooLongForACheckpointIsTriedAgain() {
         replica.fits = false;
         replica.stopped = true;
-        checkpoints.want(replica, SINCE);
+        checkpoints.request(replica, SINCE);
         checkpoints.onTick(SINCE);
         assertThat(written).isEmpty();
         replica.fits = true;
@@ -112,8 +112,8 @@ class CheckpointsTest {
 
     @Test
     void aReplicaThatIsGoneIsForgotten() {
-        checkpoints.want(replica, SINCE);
-        checkpoints.forget(replica);
+        checkpoints.request(replica, SINCE);
+        checkpoints.cancel(replica);
         replica.logBytes = 0;
         checkpoints.onTick(SINCE);
         assertThat(written).isEmpty();
@@ -123,7 +123,7 @@ class CheckpointsTest {
     @Test
     void longOnesAreWrittenOneAfterTheOther() {
         List<Replica> busy = List.of(new Replica(4 * MIB), new Replica(MIB), new Replica(MIB));
-        busy.forEach(each -> checkpoints.want(each, SINCE));
+        busy.forEach(each -> checkpoints.request(each, SINCE));
         for (int tick = 0; tick < 20; tick++) {
             checkpoints.onTick(SINCE); // Which saves nothing up.
         }
@@ -142,9 +142,9 @@ class CheckpointsTest {
     void aLogThatIsCutWhileOthersAreWrittenIsKnownToBeShort() {
         Replica first = new Replica(4 * MIB);
         first.stopped = true;
-        checkpoints.want(first, SINCE);
+        checkpoints.request(first, SINCE);
         checkpoints.onTick(SINCE);
-        checkpoints.want(replica, SINCE);
+        checkpoints.request(replica, SINCE);
         checkpoints.onTick(SINCE);
         replica.logBytes = 1_000;
         for (int tick = 0; tick < 8; tick++) {
@@ -156,7 +156,7 @@ class CheckpointsTest {
     @Test
     void emptyLogsAreWrittenAFewAtATime() {
         for (int i = 0; i <= Checkpoints.WRITTEN_MAX; i++) {
-            checkpoints.want(new Replica(0), SINCE);
+            checkpoints.request(new Replica(0), SINCE);
         }
         checkpoints.onTick(SINCE);
         assertThat(written).hasSize(Checkpoints.WRITTEN_MAX);

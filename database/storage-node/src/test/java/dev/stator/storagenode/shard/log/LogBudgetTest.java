@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class LogBudgetTest {
     /** A replica whose log is cut to what is still needed. */
-    private final class Replica implements LogBudget.Holder {
+    private final class Replica implements LogBudget.LogOwner {
         private final LogBudget.Share share = logs.new Share();
         private final boolean leads;
         private long neededBytes;
@@ -34,12 +34,12 @@ class LogBudgetTest {
         }
 
         @Override
-        public RetainedLog keptLog() {
+        public RetainedLog retainedLog() {
             return new RetainedLog(neededBytes, neededBytes);
         }
 
         @Override
-        public long leaveBehind(long nowNanos) {
+        public long forceTruncation(long nowNanos) {
             long cut = bytes - neededBytes;
             bytes = neededBytes;
             return cut;
@@ -61,28 +61,28 @@ class LogBudgetTest {
                 .containsExactly(300L, 10L, 400L);
 
         followed.bytes = 900;
-        tick(List.of(shorter, followed, longest), LogBudget.LOOK_EVERY_NANOS);
+        tick(List.of(shorter, followed, longest), LogBudget.CHECK_EVERY_NANOS);
         assertThat(shorter.bytes).isZero();
-        assertThat(logs.hasRoom()).isTrue();
+        assertThat(logs.hasCapacity()).isTrue();
     }
 
     /** Logs are long under load, whoever lags. */
     @Test
     void thereIsAlwaysRoomForTheFirstSnapshot() {
         tick(List.of(new Replica(false, 5_000, 0)), 0);
-        assertThat(logs.hasRoom()).isTrue();
+        assertThat(logs.hasCapacity()).isTrue();
     }
 
     @Test
     void whatIsNeededLeavesNoRoomForMoreSnapshots() {
         Replica catchingUp = new Replica(true, 1_000, 1_000);
         tick(List.of(catchingUp), 0);
-        assertThat(logs.hasRoom()).isFalse();
+        assertThat(logs.hasCapacity()).isFalse();
         catchingUp.neededBytes = 999;
-        tick(List.of(catchingUp), LogBudget.LOOK_EVERY_NANOS - 1);
-        assertThat(logs.hasRoom()).as("looked at now and then").isFalse();
-        tick(List.of(catchingUp), LogBudget.LOOK_EVERY_NANOS);
-        assertThat(logs.hasRoom()).isTrue();
+        tick(List.of(catchingUp), LogBudget.CHECK_EVERY_NANOS - 1);
+        assertThat(logs.hasCapacity()).as("looked at now and then").isFalse();
+        tick(List.of(catchingUp), LogBudget.CHECK_EVERY_NANOS);
+        assertThat(logs.hasCapacity()).isTrue();
     }
 
     /** Each log is short, and all together would fill the memory. */
@@ -96,11 +96,11 @@ class LogBudgetTest {
         replicas.add(cut);
 
         long afterAMinute = 0;
-        for (long now = 0; now < TimeUnit.MINUTES.toNanos(10); now += LogBudget.LOOK_EVERY_NANOS) {
+        for (long now = 0; now < TimeUnit.MINUTES.toNanos(10); now += LogBudget.CHECK_EVERY_NANOS) {
             tick(replicas, now);
 
             for (Replica replica : replicas) {
-                boolean taken = logs.takes(replica, 2);
+                boolean taken = logs.tryCharge(replica, 2);
                 assertThat(taken || replica != cut).as("a log that can be cut").isTrue();
                 if (taken && replica != cut) {
                     replica.neededBytes += 2;
@@ -114,7 +114,7 @@ class LogBudgetTest {
 
         replicas.forEach(replica -> replica.neededBytes = 0);
         tick(replicas, TimeUnit.MINUTES.toNanos(11));
-        assertThat(replicas).allMatch(replica -> logs.takes(replica, BYTES_MAX));
+        assertThat(replicas).allMatch(replica -> logs.tryCharge(replica, BYTES_MAX));
     }
 
     /** So that an idle node does nothing for its replicas, however many they are. */
@@ -123,12 +123,12 @@ class LogBudgetTest {
         Replica replica = new Replica(true, 500, 0);
         tick(List.of(replica), 0);
         replica.bytes = 600;
-        logs.onTick(List.of(replica), LogBudget.LOOK_EVERY_NANOS);
+        logs.onTick(List.of(replica), LogBudget.CHECK_EVERY_NANOS);
         assertThat(logs.bytes()).isEqualTo(500);
-        tick(List.of(replica), 2 * LogBudget.LOOK_EVERY_NANOS);
+        tick(List.of(replica), 2 * LogBudget.CHECK_EVERY_NANOS);
         assertThat(logs.bytes()).isEqualTo(600);
         replica.share.close();
-        tick(List.of(replica), 3 * LogBudget.LOOK_EVERY_NANOS);
+        tick(List.of(replica), 3 * LogBudget.CHECK_EVERY_NANOS);
         assertThat(logs.bytes()).as("it was dropped").isZero();
     }
 
@@ -137,7 +137,7 @@ class LogBudgetTest {
         Replica replica = new Replica(true, 1_500, 400);
         tick(List.of(new Replica(false, 1_500, 0)), 0);
 
-        logs.onTick(List.of(replica), LogBudget.LOOK_EVERY_NANOS);
+        logs.onTick(List.of(replica), LogBudget.CHECK_EVERY_NANOS);
 
         assertThat(replica.bytes).isEqualTo(400);
     }
@@ -149,8 +149,8 @@ class LogBudgetTest {
             tick(List.of(replica), TimeUnit.SECONDS.toNanos(second));
         }
 
-        assertThat(logs.takes(replica, 9)).isTrue();
-        assertThat(logs.takes(replica, 9)).isFalse();
+        assertThat(logs.tryCharge(replica, 9)).isTrue();
+        assertThat(logs.tryCharge(replica, 9)).isFalse();
     }
 
     private void tick(List<Replica> replicas, long nowNanos) {

@@ -91,7 +91,7 @@ class BacklogsTest extends FollowerFixture {
     @Test
     void soIsOneWhoseBeginningIsDeleted() {
         cut(PLAIN);
-        nowNanos += ShardPort.BACKLOG_KEPT.toNanos() - 1;
+        nowNanos += ShardPort.BACKLOG_RETENTION.toNanos() - 1;
         cut(PLAIN);
         nowNanos++;
         cut(PLAIN);
@@ -153,7 +153,7 @@ class BacklogsTest extends FollowerFixture {
     private void read(GroupId group, long afterLsn, List<List<LogEntry>> runs) {
         backlogs()
                 .read(
-                        new Backlogs.Reader(group, C, TableId.NONE),
+                        new Backlogs.ReaderId(group, C, TableId.NONE),
                         new BacklogRange(afterLsn, 3, 1 << 20),
                         runs::add);
     }

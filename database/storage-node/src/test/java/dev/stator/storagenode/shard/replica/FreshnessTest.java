@@ -29,7 +29,7 @@ class FreshnessTest {
     @Test
     void aReplicaThatCameBackIsNotFreshBeforeItHasCaughtUp() {
         holds(10, FIRST);
-        freshness.leaderSaid(FIRST, 50, true, 1_000);
+        freshness.onCommitNotice(FIRST, 50, true, 1_000);
         freshness.applied(49);
         assertThat(freshness.within(BOUND, 1_010)).isFalse();
         assertThat(freshness.hasAllOf(FIRST)).isFalse();
@@ -42,7 +42,7 @@ class FreshnessTest {
     @Test
     void aNewLeadersWordCountsOnceTheEntryThatItsBallotBeginsWithIsApplied() {
         holds(10, FIRST);
-        freshness.leaderSaid(SECOND, 10, true, 1_000);
+        freshness.onCommitNotice(SECOND, 10, true, 1_000);
         assertThat(freshness.within(BOUND, 1_000)).isFalse();
         assertThat(freshness.hasAllOf(SECOND)).isFalse();
         holds(50, FIRST);
@@ -56,7 +56,7 @@ class FreshnessTest {
     void thatEntryCountsWhenItIsAppliedAndNotWhenItIsKnown() {
         holds(10, FIRST);
         freshness.committed(11, SECOND);
-        freshness.leaderSaid(SECOND, 10, true, 1_000);
+        freshness.onCommitNotice(SECOND, 10, true, 1_000);
         assertThat(freshness.within(BOUND, 1_000)).isFalse();
         assertThat(freshness.hasAllOf(SECOND)).isFalse();
         freshness.applied(11);
@@ -66,7 +66,7 @@ class FreshnessTest {
     @Test
     void aWordCountsFromWhenItCame() {
         holds(10, FIRST);
-        freshness.leaderSaid(FIRST, 50, true, 1_000);
+        freshness.onCommitNotice(FIRST, 50, true, 1_000);
         freshness.applied(60);
         assertThat(freshness.within(BOUND, 1_099)).isTrue();
         assertThat(freshness.within(BOUND, 1_100)).isFalse();
@@ -75,11 +75,11 @@ class FreshnessTest {
     @Test
     void underLoadOneWordAfterTheOtherIsAwaited() {
         holds(49, FIRST);
-        freshness.leaderSaid(FIRST, 50, true, 1_000);
-        freshness.leaderSaid(FIRST, 80, true, 1_020);
+        freshness.onCommitNotice(FIRST, 50, true, 1_000);
+        freshness.onCommitNotice(FIRST, 80, true, 1_020);
         freshness.applied(50);
         assertThat(freshness.hasAllOf(FIRST)).as("the second word is not applied").isFalse();
-        freshness.leaderSaid(FIRST, 110, true, 1_040);
+        freshness.onCommitNotice(FIRST, 110, true, 1_040);
         assertThat(freshness.within(BOUND, 1_099)).isTrue();
         freshness.applied(110);
         assertThat(freshness.within(BOUND, 1_139)).isTrue();
@@ -89,11 +89,11 @@ class FreshnessTest {
     @Test
     void theWordOfAnEarlierLeaderSaysNothingOfThePresentOne() {
         holds(50, FIRST);
-        freshness.leaderSaid(FIRST, 50, true, 1_000);
+        freshness.onCommitNotice(FIRST, 50, true, 1_000);
         assertThat(freshness.hasAllOf(SECOND)).isFalse();
-        freshness.leaderSaid(SECOND, 50, true, 1_001);
+        freshness.onCommitNotice(SECOND, 50, true, 1_001);
         holds(51, SECOND);
-        freshness.leaderSaid(SECOND, 51, true, 1_002);
+        freshness.onCommitNotice(SECOND, 51, true, 1_002);
         assertThat(freshness.hasAllOf(SECOND)).isTrue();
     }
 
@@ -109,12 +109,12 @@ class FreshnessTest {
     void aWordOfALeaderThatIsNotHeardTellsOnlyWhatIsMissing() {
         freshness.committed(50, FIRST);
         freshness.applied(50);
-        freshness.leaderSaid(FIRST, 50, false, 1_000);
+        freshness.onCommitNotice(FIRST, 50, false, 1_000);
         assertThat(freshness.within(1_000, 1_000)).isFalse();
         assertThat(freshness.hasAllOf(FIRST)).isFalse();
-        freshness.leaderSaid(FIRST, 50, true, 1_000);
+        freshness.onCommitNotice(FIRST, 50, true, 1_000);
         assertThat(freshness.hasAllOf(FIRST)).isTrue();
-        freshness.leaderSaid(FIRST, 51, false, 1_000);
+        freshness.onCommitNotice(FIRST, 51, false, 1_000);
         assertThat(freshness.hasAllOf(FIRST)).isFalse();
     }
 }

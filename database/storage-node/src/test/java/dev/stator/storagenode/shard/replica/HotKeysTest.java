@@ -30,15 +30,16 @@ class HotKeysTest {
         return PlacementKey.of(new S(partition), new S(sort));
     }
 
-    private static ReplicaCaps.Examined call(PartitionRequest<?> request, PlacementKey key) {
-        return new ReplicaCaps.Examined(request, key, ConsumedUnits.FREE, Verdict.THROTTLE, true);
+    private static ReplicaCaps.ExaminedCall call(PartitionRequest<?> request, PlacementKey key) {
+        return new ReplicaCaps.ExaminedCall(
+                request, key, ConsumedUnits.FREE, Verdict.THROTTLE, true);
     }
 
-    private static ReplicaCaps.Examined get(PlacementKey key) {
+    private static ReplicaCaps.ExaminedCall get(PlacementKey key) {
         return call(new PartitionRequest.Get(key, true, Optional.empty()), key);
     }
 
-    private static ReplicaCaps.Examined read(KeyRange range) {
+    private static ReplicaCaps.ExaminedCall read(KeyRange range) {
         return call(
                 new PartitionRequest.Range(
                         range,
@@ -55,7 +56,7 @@ class HotKeysTest {
     /**
      * Offers a whole cap beside many small calls, and returns the part that the splits leave to it.
      */
-    private KeyRange isolate(IntFunction<ReplicaCaps.Examined> calls) {
+    private KeyRange isolate(IntFunction<ReplicaCaps.ExaminedCall> calls) {
         KeyRange range = KeyRange.ALL;
         PlacementKey first = calls.apply(0).key();
         for (int round = 0; round < 4; round++) {

@@ -15,27 +15,28 @@ class LoggedChangesTest {
 
     @BeforeEach
     void give() {
-        changes.given(5);
+        changes.appended(5);
     }
 
     @Test
     void theLogIsNotCutAboveTheRecord() {
-        assertThatThrownBy(() -> changes.keptUpTo(5, 6)).isInstanceOf(Invariants.Violation.class);
+        assertThatThrownBy(() -> changes.changeLogLsnAt(5, 6))
+                .isInstanceOf(Invariants.Violation.class);
     }
 
     @Test
     void aRecordThatTheLogStillHasIsNotExpected() {
-        assertThat(changes.keptUpTo(4, 6)).isZero();
+        assertThat(changes.changeLogLsnAt(4, 6)).isZero();
     }
 
     @Test
     void aLogReplicaBeginsAboveItAndStillExpectsIt() {
-        assertThat(changes.keptUpTo(20, 6)).isEqualTo(5);
+        assertThat(changes.changeLogLsnAt(20, 6)).isEqualTo(5);
     }
 
     @Test
     void aReplicaWithoutItemsCutsItOffAndStillExpectsIt() {
         changes.itemsLost();
-        assertThat(changes.keptUpTo(6, 6)).isEqualTo(5);
+        assertThat(changes.changeLogLsnAt(6, 6)).isEqualTo(5);
     }
 }

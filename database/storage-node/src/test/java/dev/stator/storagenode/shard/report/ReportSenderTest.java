@@ -49,9 +49,9 @@ class ReportSenderTest implements ReportSender.Source {
                         IntStream.range(0, nodes).mapToObj(ReportSenderTest::node).toList(),
                         (to, message) ->
                                 sent.add(new Envelope(Address.storage(node(10)), to, message)));
-        IntStream.range(0, groups).forEach(i -> sender.routes().leads(route(2L + i, 10, 11, 12)));
-        while (sender.hasNews()) {
-            sender.tellNews(this);
+        IntStream.range(0, groups).forEach(i -> sender.routes().addLed(route(2L + i, 10, 11, 12)));
+        while (sender.hasUpdates()) {
+            sender.sendUpdates(this);
         }
         sent.clear();
         return sender;
@@ -77,7 +77,7 @@ class ReportSenderTest implements ReportSender.Source {
 
     @Test
     void aSliceHasFewReceiversHoweverManyNodesThereAre() {
-        sender(300, 100).tellSlice(this);
+        sender(300, 100).sendPage(this);
 
         assertThat(toldOf(300, Address::admin)).containsExactly(0, 1, 2);
         assertThat(toldOf(300, Address::memDs)).hasSize(ReportSender.MEMDS_NODES_MAX);
@@ -87,7 +87,7 @@ class ReportSenderTest implements ReportSender.Source {
     @Test
     void inTimeEveryMemDsGetsEveryRouteAndEveryAutoAdminHearsTheNode() {
         ReportSender sender = sender(16, 100);
-        IntStream.range(0, 16).forEach(_ -> sender.tellSlice(this));
+        IntStream.range(0, 16).forEach(_ -> sender.sendPage(this));
 
         assertThat(IntStream.range(0, 16))
                 .allMatch(i -> routesTo(Address.memDs(node(i))).size() == 100);
@@ -102,8 +102,8 @@ class ReportSenderTest implements ReportSender.Source {
     @Test
     void aChangeReachesEveryMemDsAndTheMembers() {
         ReportSender sender = sender(30, 0);
-        sender.routes().leads(route(7, 10, 11, 12));
-        sender.tellNews(this);
+        sender.routes().addLed(route(7, 10, 11, 12));
+        sender.sendUpdates(this);
 
         assertThat(toldOf(30, Address::memDs)).hasSize(30);
         assertThat(toldOf(30, Address::admin)).containsExactly(0, 1, 2, 10, 11, 12);
@@ -112,8 +112,8 @@ class ReportSenderTest implements ReportSender.Source {
     @Test
     void theRouteOfTheSystemGroupIsRepeatedToAllNodes() {
         ReportSender sender = sender(30, 0);
-        sender.routes().leads(route(1, 10, 11, 12));
-        sender.tellSlice(this);
+        sender.routes().addLed(route(1, 10, 11, 12));
+        sender.sendPage(this);
 
         assertThat(toldOf(30, Address::admin)).hasSize(30);
     }
@@ -121,10 +121,10 @@ class ReportSenderTest implements ReportSender.Source {
     @Test
     void aNewMemberOfTheSystemGroupGetsAllWithinTenSecondsAndTheFormerOneNothing() {
         ReportSender sender = sender(30, 10_000);
-        sender.follow(route(1, 0, 1, 20));
-        sender.tellNews(this);
+        sender.setSystemRoute(route(1, 0, 1, 20));
+        sender.sendUpdates(this);
         assertThat(routesTo(Address.admin(node(20)))).hasSize(1_001);
-        IntStream.range(0, 9).forEach(_ -> sender.tellSlice(this));
+        IntStream.range(0, 9).forEach(_ -> sender.sendPage(this));
 
         assertThat(routesTo(Address.admin(node(20)))).hasSize(10_000);
         assertThat(
@@ -144,7 +144,7 @@ class ReportSenderTest implements ReportSender.Source {
         ReportSender sender = sender(30, 100);
         sender.catchUp(node(11));
         sender.catchUp(node(20));
-        sender.tellNews(this);
+        sender.sendUpdates(this);
 
         assertThat(toldOf(30, Address::memDs)).containsExactly(11, 20);
         assertThat(toldOf(30, Address::admin)).containsExactly(11);

@@ -17,38 +17,38 @@ class RouteReporterTest {
     private static final NodeId NODE_A = new NodeId(1, 1);
     private static final NodeId NODE_B = new NodeId(2, 2);
 
-    private static final int MANY = RouteReporter.SLICE_GROUPS + 10;
+    private static final int MANY = RouteReporter.PAGE_GROUPS + 10;
 
     private final RouteReporter reporter = new RouteReporter();
 
     @Test
     void newsIsToldOnceAndSlicesForEver() {
-        reporter.leads(route(5, NODE_A, 1));
-        assertThat(reporter.takeNews()).contains(new PushRoutes(List.of(route(5, NODE_A, 1))));
-        assertThat(reporter.takeNews()).isEmpty();
-        reporter.leads(route(5, NODE_A, 1));
-        assertThat(reporter.takeNews()).as("nothing changed").isEmpty();
+        reporter.addLed(route(5, NODE_A, 1));
+        assertThat(reporter.takeUpdates()).contains(new PushRoutes(List.of(route(5, NODE_A, 1))));
+        assertThat(reporter.takeUpdates()).isEmpty();
+        reporter.addLed(route(5, NODE_A, 1));
+        assertThat(reporter.takeUpdates()).as("nothing changed").isEmpty();
         assertThat(reporter.nextRoutes().routes()).containsExactly(route(5, NODE_A, 1));
         assertThat(reporter.nextRoutes().routes()).containsExactly(route(5, NODE_A, 1));
-        reporter.leads(route(5, NODE_A, 2));
-        assertThat(reporter.takeNews()).isPresent();
+        reporter.addLed(route(5, NODE_A, 2));
+        assertThat(reporter.takeUpdates()).isPresent();
     }
 
     @Test
     void whatIsNotLedAnyMoreIsNotTold() {
-        reporter.leads(route(5, NODE_A, 1));
-        reporter.leads(route(6, NODE_B, 1));
-        reporter.leadsNoMore(new GroupId(5));
-        reporter.holdsNoMore(new GroupId(6));
-        assertThat(reporter.takeNews()).isEmpty();
+        reporter.addLed(route(5, NODE_A, 1));
+        reporter.addLed(route(6, NODE_B, 1));
+        reporter.removeLed(new GroupId(5));
+        reporter.removeReplica(new GroupId(6));
+        assertThat(reporter.takeUpdates()).isEmpty();
         assertThat(reporter.nextRoutes().routes()).isEmpty();
     }
 
     @Test
     void slicesGoRoundAllThatIsLed() {
-        LongStream.rangeClosed(1, MANY).forEach(group -> reporter.leads(route(group, NODE_A, 1)));
+        LongStream.rangeClosed(1, MANY).forEach(group -> reporter.addLed(route(group, NODE_A, 1)));
         List<GroupRoute> told = new ArrayList<>(reporter.nextRoutes().routes());
-        assertThat(told).hasSize(RouteReporter.SLICE_GROUPS);
+        assertThat(told).hasSize(RouteReporter.PAGE_GROUPS);
         told.addAll(reporter.nextRoutes().routes());
         assertThat(told).hasSize(MANY).doesNotHaveDuplicates();
         assertThat(reporter.nextRoutes().routes().getFirst()).isEqualTo(told.getFirst());
@@ -56,11 +56,11 @@ class RouteReporterTest {
 
     @Test
     void slicesOfReplicasCoverAllGroupsThereCanBe() {
-        LongStream.rangeClosed(1, MANY).forEach(group -> reporter.holds(new GroupId(group)));
+        LongStream.rangeClosed(1, MANY).forEach(group -> reporter.addReplica(new GroupId(group)));
         ReplicasHeld first = reporter.nextReplicas();
         ReplicasHeld second = reporter.nextReplicas();
-        assertThat(first.groups()).hasSize(RouteReporter.SLICE_GROUPS);
-        assertThat(second.groups()).hasSize(MANY - RouteReporter.SLICE_GROUPS);
+        assertThat(first.groups()).hasSize(RouteReporter.PAGE_GROUPS);
+        assertThat(second.groups()).hasSize(MANY - RouteReporter.PAGE_GROUPS);
         assertThat(reporter.nextReplicas()).isEqualTo(first);
     }
 
@@ -68,7 +68,7 @@ class RouteReporterTest {
     @Test
     void aGreatManyGroupsAreToldInThreeMinutes() {
         int many = 100_000;
-        LongStream.rangeClosed(1, many).forEach(group -> reporter.leads(route(group, NODE_A, 1)));
+        LongStream.rangeClosed(1, many).forEach(group -> reporter.addLed(route(group, NODE_A, 1)));
         int told = 0;
         for (int i = 0; i < 180; i++) {
             told += reporter.nextRoutes().routes().size();

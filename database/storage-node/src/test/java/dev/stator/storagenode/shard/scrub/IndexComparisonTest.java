@@ -17,7 +17,8 @@ class IndexComparisonTest extends ServingFixture {
         var definition = TableDefinition.of(table.schema());
         deliver(B, new IndexMessage.DefineTable(1, GROUP, 1, definition));
         holdAll(B, C);
-        Progress progress = new Progress(context(), _ -> {}, ScrubState.NONE.begin(1, false));
+        PassProgress progress =
+                new PassProgress(context(), _ -> {}, ScrubState.NONE.begin(1, false));
         var indexes =
                 new IndexComparison(context(), replicas().member(GROUP).orElseThrow(), progress);
         assertThat(indexes.moveToNextIndex()).isTrue();

@@ -24,11 +24,11 @@ class ServingLeaderTest extends ServingFixture {
 
     @Test
     void itsWritesSetThePaceOfCopies() {
-        for (int i = 0; i < SnapshotPace.BUSY_EVENTS; i++) {
+        for (int i = 0; i < SnapshotPacer.BUSY_EVENTS; i++) {
             put();
             holdAll(B, C);
         }
-        SnapshotPace pace = snapshots().pace();
+        SnapshotPacer pace = snapshots().pacer();
         pace.spendOnSending(SendingRate.BYTES_PER_SECOND_MIN, 0);
         assertThat(pace.allows(SECOND_NANOS / 2)).isTrue();
         assertThat(pace.allowsSending(SECOND_NANOS / 2)).isFalse();

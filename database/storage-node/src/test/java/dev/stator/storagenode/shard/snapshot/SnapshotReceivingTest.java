@@ -238,12 +238,12 @@ class SnapshotReceivingTest extends ShardFixture {
     @Test
     void aBusyShardTakesRowsAtItsPace() {
         receive(0);
-        for (int i = 0; i < SnapshotPace.BUSY_EVENTS; i++) {
+        for (int i = 0; i < SnapshotPacer.BUSY_EVENTS; i++) {
             deliver(B, new Message.PartitionCall(i, GROUP, new PartitionRequest.FindKeptChanges()));
         }
         deliver(B, chunk(1, 0, 0));
         deliver(B, chunk(1, 1, 1));
-        long pauseNanos = VALUE.length * 1_000_000_000L / SnapshotPace.BYTES_PER_SECOND;
+        long pauseNanos = VALUE.length * 1_000_000_000L / SnapshotPacer.BYTES_PER_SECOND;
         shard.onTick(pauseNanos / 2);
         assertThat(taken()).containsExactly(0);
         shard.onTick(pauseNanos * 2);
@@ -454,7 +454,7 @@ class SnapshotReceivingTest extends ShardFixture {
 
         deliver(B, chunk(1, 0, 0));
 
-        assertThat(shard.status(0)).singleElement().matches(ReplicaStatus::whole);
+        assertThat(shard.status(0)).singleElement().matches(ReplicaStatus::hasItems);
         assertThat(offer(2)).isEmpty();
     }
 

@@ -38,7 +38,7 @@ class SnapshotSendingTest extends ShardFixture {
         shard.flush(0);
         assertThat(shard.status(0))
                 .singleElement()
-                .matches(status -> status.whole() && status.damaged());
+                .matches(status -> status.hasItems() && status.damaged());
     }
 
     @Test
@@ -106,7 +106,7 @@ class SnapshotSendingTest extends ShardFixture {
     void aBusySenderSaysSoWhereReceiversUnderstandIt(int level, boolean isBusy, boolean says) {
         ShardEffects.ScriptedView view = sendSnapshot();
         effects.featureLevel = level;
-        for (int i = 0; isBusy && i < SnapshotPace.BUSY_EVENTS; i++) {
+        for (int i = 0; isBusy && i < SnapshotPacer.BUSY_EVENTS; i++) {
             deliver(B, new Message.PartitionCall(i, GROUP, new PartitionRequest.FindKeptChanges()));
         }
         nextChunk(view);
@@ -132,7 +132,7 @@ class SnapshotSendingTest extends ShardFixture {
                         .map(SnapshotMessage.class::cast)
                         .findFirst()
                         .orElseThrow();
-        for (int i = 0; isBusy && i < SnapshotPace.BUSY_EVENTS; i++) {
+        for (int i = 0; isBusy && i < SnapshotPacer.BUSY_EVENTS; i++) {
             deliver(B, new Message.PartitionCall(i, GROUP, new PartitionRequest.FindKeptChanges()));
         }
         deliver(
@@ -293,14 +293,14 @@ class SnapshotSendingTest extends ShardFixture {
     void theLogIsKeptForASnapshotUntilItIsRefused() {
         long id = begin();
         HostedReplica leader = replicas().member(GROUP).orElseThrow();
-        leader.leaveBehind(0);
-        assertThat(leader.keptLog().forSnapshotBytes()).isPositive();
+        leader.forceTruncation(0);
+        assertThat(leader.retainedLog().forSnapshotBytes()).isPositive();
 
         deliver(C, new SnapshotMessage.SnapshotRefused(GROUP, id));
-        leader.leaveBehind(Timing.DEFAULT.stallNanos());
+        leader.forceTruncation(Timing.DEFAULT.stallNanos());
 
         assertThat(effects.views.getFirst().open).isFalse();
-        assertThat(leader.keptLog().forSnapshotBytes()).isZero();
+        assertThat(leader.retainedLog().forSnapshotBytes()).isZero();
     }
 
     @ParameterizedTest

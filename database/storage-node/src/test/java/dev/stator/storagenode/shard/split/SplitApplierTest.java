@@ -139,9 +139,9 @@ class SplitApplierTest extends ShardFixture {
         sync();
         assertThat(effects.batches).extracting(StoreBatch::appliedLsn).containsExactly(1L, 2L, 3L);
         assertThat(effects.batches.get(1).child().map(StoreBatch::groupId)).contains(CHILD.value());
-        assertThat(child().whole()).isFalse();
+        assertThat(child().hasItems()).isFalse();
         shard.onStoreApplied(CHILD, SPLIT_LSN, 0);
-        assertThat(child().whole()).isTrue();
+        assertThat(child().hasItems()).isTrue();
         assertThat(deleted(UPPER_KEY)).isFalse();
     }
 
@@ -266,10 +266,10 @@ class SplitApplierTest extends ShardFixture {
         sync();
 
         shard.onStoreApplied(CHILD, 0, 0);
-        assertThat(child().whole()).isFalse();
+        assertThat(child().hasItems()).isFalse();
 
         shard.onStoreApplied(CHILD, SPLIT_LSN, 0);
-        assertThat(child().whole()).isTrue();
+        assertThat(child().hasItems()).isTrue();
     }
 
     @Test
@@ -280,7 +280,7 @@ class SplitApplierTest extends ShardFixture {
         loseItems(CHILD);
         shard.onStoreApplied(CHILD, SPLIT_LSN, 0);
 
-        assertThat(child().whole()).isFalse();
+        assertThat(child().hasItems()).isFalse();
     }
 
     @Test

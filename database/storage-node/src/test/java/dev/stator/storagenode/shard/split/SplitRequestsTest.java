@@ -157,7 +157,7 @@ class SplitRequestsTest extends ServingFixture {
     void findingsAreToldFromTheLevelOfSplitsOn(int level) {
         effects.featureLevel = level;
         reports()
-                .found(
+                .onSplitFinding(
                         new SplitFinding(
                                 GROUP, 0, 0, SplitVerdict.SPLIT_FOR_SIZE, Optional.empty()));
 

@@ -1,0 +1,489 @@
+package dev.stator.router.routing;
+
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.messages.MetadataMessage;
+import dev.stator.protocol.messages.MetadataMessage.FindGroup;
+import dev.stator.protocol.messages.MetadataMessage.FindPartition;
+import dev.stator.protocol.messages.MetadataMessage.FindTable;
+import dev.stator.protocol.messages.MetadataMessage.GroupFound;
+import dev.stator.protocol.messages.MetadataMessage.PartitionFound;
+import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
+import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
+import dev.stator.protocol.messages.MetadataMessage.TableFound;
+import dev.stator.protocol.scheduling.TaskQueue;
+import dev.stator.protocol.tables.TableCaching;
+import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a router knows of tables and partitions, and how it comes to know it. Each use of the
+ * directory asks MemDS, whether the answer is cached or not: on a miss the use waits for it, on a
+ * hit it goes on at once, and the answer only renews the cache. So MemDS carries the same load with
+ * cold caches as with warm ones, and no loss of caches can overwhelm it (ATC'22, section 6.6).
+ *
+ * <p>What asks for a table before the question of another one has left shares it, hit or miss
+ * alike: the answer is of a later time than either use.
+ *
+ * <p>The nearest MemDS node is asked, and others in turn where it does not answer, or does not know
+ * because it was started lately or is cut off. The one that knew last is the second to be asked, so
+ * a use waits for one lost node at most, however many there are. Where none knows, what one was
+ * told last is used.
+ */
+final class MetadataCache {
+    /** Tells a use what came of it, in the turn in which it is known, or in that of the use. */
+    interface Callback<T> {
+        void found(Optional<T> known);
+
+        /** No MemDS node could answer. */
+        default void unavailable() {}
+    }
+
+    private record TableKey(String accountId, String tableName) {}
+
+    /** When MemDS was asked for something, and how many changes of tables were known by then. */
+    private record AsOf(long nanos, long changes) {}
+
+    /**
+     * @param isConfirmed whether a MemDS node told it that could say whether it holds
+     * @param confirmedNanos when one last did
+     */
+    private record CachedTable(
+            TableDescriptor table, AsOf asOf, boolean isConfirmed, long confirmedNanos) {}
+
+    private RouterEnvironment environment;
+    private List<NodeId> memDsNodes;
+
+    /** The MemDS node that gave the latest answer which it was sure of. */
+    private @Nullable NodeId lastReadyNode;
+
+    /** Whether a table was ever used that no MemDS node could vouch for. */
+    private boolean hasUnconfirmed;
+
+    /** How often the caches are emptied, and when they were last. */
+    private long flushEveryNanos = Long.MAX_VALUE;
+
+    private long flushedAtNanos;
+
+    private final TaskQueue taskQueue;
+    private final Consumer<Envelope> send;
+    private final CallAttempts attempts;
+    private final NodeHealth health;
+    private PartitionMap partitions = new PartitionMap(RouterLimits.MAX_CACHED_PARTITIONS);
+    private final LinkedHashMap<TableKey, CachedTable> tables =
+            new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Questions for tables that have not left yet. Never iterated. */
+    private final Map<TableKey, TableQuery> unsent = new HashMap<>();
+
+    MetadataCache(
+            RouterEnvironment environment,
+            TaskQueue taskQueue,
+            Consumer<Envelope> send,
+            CallAttempts attempts,
+            NodeHealth health) {
+        this.environment = environment;
+        this.memDsNodes = environment.memDsNodes();
+        this.taskQueue = taskQueue;
+        this.send = send;
+        this.attempts = attempts;
+        this.health = health;
+    }
+
+    /** The cluster has other nodes from now on. */
+    void setEnvironment(RouterEnvironment present) {
+        environment = present;
+        memDsNodes = present.memDsNodes();
+    }
+
+    void flushEvery(long nanos) {
+        flushEveryNanos = nanos;
+    }
+
+    private void flushIfDue() {
+        if (flushEveryNanos != Long.MAX_VALUE
+                && Math.abs(taskQueue.nowNanos() - flushedAtNanos) >= flushEveryNanos) {
+            flushedAtNanos = taskQueue.nowNanos();
+            tables.clear();
+            partitions = new PartitionMap(RouterLimits.MAX_CACHED_PARTITIONS);
+        }
+    }
+
+    void findTable(String accountId, String tableName, Callback<TableDescriptor> then) {
+        flushIfDue();
+        TableKey key = new TableKey(accountId, tableName);
+        CachedTable hit = hit(key);
+        TableQuery query = unsent.get(key);
+        boolean first = query == null;
+        if (query == null) {
+            query = new TableQuery(key);
+            unsent.put(key, query);
+        }
+        if (hit == null) {
+            query.callbacks.add(then);
+        }
+        if (first) {
+            query.start();
+        }
+        if (hit != null) {
+            then.found(Optional.of(hit.table));
+        }
+    }
+
+    private @Nullable CachedTable hit(TableKey key) {
+        CachedTable cached = tables.get(key);
+        return cached == null || isStale(cached.asOf) ? null : cached;
+    }
+
+    /**
+     * Whether a table that was found is certainly what has its name now; else nothing may be
+     * concluded from what it is like.
+     */
+    boolean isConfirmed(TableDescriptor table) {
+        if (!hasUnconfirmed) {
+            return true;
+        }
+        CachedTable cached = tables.get(new TableKey(table.accountId(), table.name()));
+        return cached == null
+                || cached.isConfirmed
+                || !cached.table.equals(table)
+                || isKnownCurrent(cached);
+    }
+
+    /** Returns for how long no MemDS node has vouched for a table that it is not sure of. */
+    long unconfirmedNanos(TableDescriptor table) {
+        CachedTable cached = tables.get(new TableKey(table.accountId(), table.name()));
+        return cached == null ? Long.MAX_VALUE : taskQueue.nowNanos() - cached.confirmedNanos;
+    }
+
+    /** In one process all hear of each change, also while nobody has time to answer. */
+    private boolean isKnownCurrent(CachedTable cached) {
+        return environment.inOneProcess()
+                && cached.asOf.changes == environment.tableChanges().getAsLong();
+    }
+
+    private boolean isStale(AsOf asOf) {
+        return taskQueue.nowNanos() - asOf.nanos >= TableCaching.MAX_TABLE_AGE_NANOS
+                || asOf.changes != environment.tableChanges().getAsLong();
+    }
+
+    /** What was asked so far is on its way. */
+    void onFlushed() {
+        unsent.clear();
+    }
+
+    void findPartition(TableId table, PartitionSelector selector, Callback<PartitionRoute> then) {
+        flushIfDue();
+        PartitionRoute cached = partitions.find(table, selector);
+        PartitionQuery query = new PartitionQuery(table, selector);
+        if (cached == null) {
+            query.callbacks.add(then);
+        }
+        query.start();
+        if (cached != null) {
+            then.found(Optional.of(cached));
+        }
+    }
+
+    /** The group that holds a key, if that is cached. Asks nothing. */
+    Optional<GroupId> cachedGroup(TableId table, PlacementKey key) {
+        return Optional.ofNullable(partitions.find(table, new PartitionSelector.At(key)))
+                .map(PartitionRoute::group);
+    }
+
+    /** Of a table that was told as an outline. Never cached. */
+    void findGroup(TableId table, GroupId group, Callback<PartitionDescriptor> then) {
+        GroupQuery query = new GroupQuery(table, group);
+        query.callbacks.add(then);
+        query.start();
+    }
+
+    void noteLeader(GroupId group, NodeId leader) {
+        partitions.noteLeader(group, leader);
+    }
+
+    /** A replica says so before MemDS knows. */
+    void noteSplit(TableId table, PartitionRoute parent, PartitionResponse.Moved moved) {
+        partitions.noteSplit(table, parent, moved);
+    }
+
+    /** The replicas say that this is not where the partition is. */
+    void invalidate(GroupId group) {
+        partitions.remove(group);
+    }
+
+    /** The table of this identity is no more. */
+    void invalidate(TableDescriptor table) {
+        TableKey key = new TableKey(table.accountId(), table.name());
+        CachedTable cached = tables.get(key);
+        if (cached != null && cached.table.id().equals(table.id())) {
+            remove(key);
+        }
+    }
+
+    private void remove(TableKey key) {
+        CachedTable cached = tables.remove(key);
+        if (cached != null) {
+            removePartitions(cached.table);
+        }
+    }
+
+    private void removePartitions(TableDescriptor table) {
+        table.partitionsByOwner().keySet().forEach(partitions::remove);
+    }
+
+    /** An answer of a MemDS node. One that nobody waits for any more is dropped. */
+    void receive(NodeId from, TableFound answer) {
+        if (attempts.end(answer.callId()) instanceof TableQuery query) {
+            health.answered(from);
+            lastReadyNode = answer.ready() ? from : lastReadyNode;
+            query.answered(answer);
+        }
+    }
+
+    /** An answer of a MemDS node. One that nobody waits for any more is dropped. */
+    void receive(NodeId from, PartitionFound answer) {
+        if (attempts.end(answer.callId()) instanceof PartitionQuery query) {
+            health.answered(from);
+            query.answered(answer);
+        }
+    }
+
+    /** An answer of a MemDS node. One that nobody waits for any more is dropped. */
+    void receive(NodeId from, GroupFound answer) {
+        if (attempts.end(answer.callId()) instanceof GroupQuery query) {
+            health.answered(from);
+            query.found(answer.partition());
+        }
+    }
+
+    private void cache(TableKey key, CachedTable found) {
+        CachedTable known = tables.get(key);
+        if (known != null
+                && (known.table.id().compareTo(found.table.id()) > 0
+                        || known.asOf.nanos - found.asOf.nanos > 0)) {
+            return;
+        }
+        if (known != null && !known.table.id().equals(found.table.id())) {
+            removePartitions(known.table);
+        }
+        tables.put(key, found);
+        // Only while MemDS answers: without it, what it told last is all there is.
+        while (tables.size() > RouterLimits.MAX_CACHED_TABLES
+                || (found.isConfirmed && isUnused(tables.firstEntry().getValue(), found.asOf))) {
+            remove(tables.firstEntry().getKey());
+        }
+    }
+
+    private static boolean isUnused(CachedTable cached, AsOf at) {
+        return at.nanos - cached.asOf.nanos >= RouterLimits.MAX_UNUSED_NANOS;
+    }
+
+    /** A question to one MemDS node after the other until one knows. */
+    private abstract class Query<T> implements CallAttempts.Owner {
+        /** Uses for which the cache did not have the answer. */
+        final List<Callback<T>> callbacks = new ArrayList<>(0);
+
+        AsOf askedAt = new AsOf(0, 0);
+        private int tried;
+        private int firstTried;
+
+        /** The node that was asked before its turn. */
+        private @Nullable NodeId preferred;
+
+        abstract MetadataMessage message(long callId);
+
+        void start() {
+            if (attempts.size() >= RouterLimits.MAX_MEMDS_QUERIES) {
+                giveUp();
+                return;
+            }
+            while (firstTried < memDsNodes.size() - 1
+                    && !health.mayTry(memDsNodes.get(firstTried), taskQueue.nowNanos())) {
+                firstTried++;
+            }
+            askNext();
+        }
+
+        void askNext() {
+            NodeId node = nextNode();
+            if (node == null) {
+                giveUp();
+                return;
+            }
+            askedAt = new AsOf(taskQueue.nowNanos(), environment.tableChanges().getAsLong());
+            long callId = attempts.begin(node, this, askedAt.nanos);
+            send.accept(new Envelope(environment.address(), Address.memDs(node), message(callId)));
+        }
+
+        private @Nullable NodeId nextNode() {
+            int count = memDsNodes.size();
+            NodeId known = lastReadyNode;
+            if (tried == 1
+                    && preferred == null
+                    && known != null
+                    && memDsNodes.contains(known)
+                    && !known.equals(memDsNodes.get(firstTried % count))) {
+                preferred = known;
+                return known;
+            }
+            while (tried < count) {
+                NodeId node = memDsNodes.get((firstTried + tried++) % count);
+                if (!node.equals(preferred)) {
+                    return node;
+                }
+            }
+            return null;
+        }
+
+        void giveUp() {
+            callbacks.forEach(Callback::unavailable);
+        }
+
+        void found(Optional<T> known) {
+            callbacks.forEach(callback -> callback.found(known));
+        }
+
+        @Override
+        public void unanswered(NodeId node, boolean certainlyLost) {
+            health.failed(node, taskQueue.nowNanos());
+            askNext();
+        }
+    }
+
+    private final class TableQuery extends Query<TableDescriptor> {
+        private final TableKey key;
+
+        /** What a MemDS node told that cannot say whether that still holds. */
+        private @Nullable TableDescriptor unconfirmed;
+
+        TableQuery(TableKey key) {
+            this.key = key;
+        }
+
+        @Override
+        void giveUp() {
+            unsent.remove(key, this); // A use that comes now would wait in vain.
+            hasUnconfirmed = true;
+            if (unconfirmed != null) {
+                CachedTable known = tables.get(key);
+                long confirmedNanos =
+                        known == null
+                                ? askedAt.nanos - RouterLimits.MAX_UNUSED_NANOS
+                                : known.confirmedNanos;
+                cache(
+                        key,
+                        new CachedTable(
+                                known != null && hasLaterPolicies(known.table, unconfirmed)
+                                        ? known.table
+                                        : unconfirmed,
+                                askedAt,
+                                false,
+                                confirmedNanos));
+            }
+            CachedTable cached = tables.get(key);
+            if (cached == null) {
+                super.giveUp();
+            } else { // Without MemDS, what it told last is better than nothing.
+                tables.put(
+                        key,
+                        new CachedTable(cached.table, cached.asOf, false, cached.confirmedNanos));
+                found(Optional.of(cached.table));
+            }
+        }
+
+        @Override
+        MetadataMessage message(long callId) {
+            return new FindTable(callId, key.accountId, key.tableName);
+        }
+
+        void answered(TableFound answer) {
+            if (!answer.ready()) {
+                answer.table().ifPresent(this::keepUnconfirmed);
+                askNext();
+                return;
+            }
+            answer.table()
+                    .ifPresentOrElse(
+                            table ->
+                                    cache(
+                                            key,
+                                            new CachedTable(table, askedAt, true, askedAt.nanos)),
+                            () -> remove(key));
+            found(answer.table());
+        }
+
+        private void keepUnconfirmed(TableDescriptor table) {
+            if (unconfirmed == null
+                    || unconfirmed.id().compareTo(table.id()) < 0
+                    || hasLaterPolicies(table, unconfirmed)) {
+                unconfirmed = table;
+            }
+        }
+
+        /** A MemDS node that has long been cut off must not take a Deny back. */
+        private static boolean hasLaterPolicies(TableDescriptor table, TableDescriptor other) {
+            return table.id().equals(other.id())
+                    && table.settings().policies().version()
+                            > other.settings().policies().version();
+        }
+    }
+
+    private final class GroupQuery extends Query<PartitionDescriptor> {
+        private final TableId table;
+        private final GroupId group;
+
+        GroupQuery(TableId table, GroupId group) {
+            this.table = table;
+            this.group = group;
+        }
+
+        @Override
+        MetadataMessage message(long callId) {
+            return new FindGroup(callId, table, group);
+        }
+    }
+
+    private final class PartitionQuery extends Query<PartitionRoute> {
+        private final TableId table;
+        private final PartitionSelector selector;
+
+        PartitionQuery(TableId table, PartitionSelector selector) {
+            this.table = table;
+            this.selector = selector;
+        }
+
+        @Override
+        MetadataMessage message(long callId) {
+            return new FindPartition(callId, table, selector);
+        }
+
+        void answered(PartitionFound answer) {
+            if (answer.route().isEmpty() && !answer.ready()) {
+                askNext();
+                return;
+            }
+            answer.route()
+                    .ifPresentOrElse(
+                            route -> partitions.put(table, route),
+                            () -> partitions.remove(table, selector));
+            if (!callbacks.isEmpty()) {
+                PartitionRoute known = partitions.find(table, selector);
+                found(known == null ? answer.route() : Optional.of(known));
+            }
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package dev.stator.router.transactions;
+
+import dev.stator.protocol.items.PartitionRequest;
+import dev.stator.protocol.items.PartitionResponse;
+import dev.stator.protocol.items.TransactionId;
+import dev.stator.router.transactions.LedgerRecord.Participant;
+import dev.stator.router.transactions.TransactionPort.Reply;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Tells every item of a transaction how it ends, until each has heard it. May be done twice, and by
+ * several at once.
+ */
+final class FinishPhase {
+    /** How often an item is told; after that it is left to recovery. */
+    private static final int ROUNDS_MAX = 10;
+
+    private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final TransactionPort port;
+    private final TransactionId attempt;
+    private final boolean commit;
+    private final Consumer<Boolean> then;
+    private final Map<Integer, Participant> unacknowledged = new LinkedHashMap<>();
+    private int pending;
+    private int rounds;
+
+    /**
+     * @param then is told whether all have heard it
+     */
+    FinishPhase(
+            TransactionPort port, TransactionId attempt, boolean commit, Consumer<Boolean> then) {
+        this.port = port;
+        this.attempt = attempt;
+        this.commit = commit;
+        this.then = then;
+    }
+
+    void start(List<Participant> items) {
+        for (int i = 0; i < items.size(); i++) {
+            unacknowledged.put(i, items.get(i));
+        }
+        sendRound();
+    }
+
+    private void sendRound() {
+        if (unacknowledged.isEmpty() || rounds++ >= ROUNDS_MAX) {
+            then.accept(unacknowledged.isEmpty());
+            return;
+        }
+        List<Integer> recipients = new ArrayList<>(unacknowledged.keySet());
+        pending = recipients.size();
+        for (Integer item : recipients) {
+            Participant participant = Objects.requireNonNull(unacknowledged.get(item), "an item");
+            port.call(
+                    participant.table(),
+                    participant.key(),
+                    new PartitionRequest.Finish(participant.key(), attempt, commit),
+                    reply -> onReply(item, reply));
+        }
+    }
+
+    private void onReply(Integer item, Reply reply) {
+        switch (reply) {
+            // Its table may be deleted.
+            case Reply.Served(PartitionResponse.Finished _), Reply.Gone() ->
+                    unacknowledged.remove(item);
+            // Whatever else it says, the item has not ended what is prepared.
+            case Reply.Served _, Reply.Failed _ -> {}
+        }
+        if (--pending == 0) {
+            if (unacknowledged.isEmpty()) {
+                sendRound();
+            } else {
+                port.after(WAIT_NANOS, this::sendRound);
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.stator.server.config;
+
+/**
+ * The variables of the environment. Most are read by the launchers, before the JVM starts; a test
+ * compares those scripts with this list.
+ */
+public enum EnvironmentVariable {
+    STATOR_MEMORY(
+            "half of the machine; for 'stator start', 2 GiB at most",
+            "The memory budget of a server: a size such as 4g (384m at least), or a share of the machine or container such as 75%. 'container' means 75% of the container's limit, if it has one. The heap gets 40% of it, up to 30 GiB. With --in-memory, the heap gets 60% of it, or a quarter of the machine if it is not set, and nothing limits the data. On Windows it does not size the heap: also give -Xmx in STATOR_JAVA_OPTS."),
+    STATOR_JAVA_OPTS(
+            "the tuning flags",
+            "Replaces the tuning flags of the JVM. An -Xmx in it sets the heap; without STATOR_MEMORY, the budget is then 2.5 times the heap, and 75% of the machine at most. -Xmx256m is the smallest heap that is tested under overload. To add flags instead, use JDK_JAVA_OPTIONS."),
+    STATOR_JAVA_HOME(
+            "an installed Java 25",
+            "The directory of Java 25 or later. The package for linux-x64 uses its own Java instead."),
+    STATOR_AOT(
+            "on",
+            "With off, the JVM starts more slowly, without its cache of classes and profiles. The portable package has no such cache. Any value but on and off gets a warning, and counts as on."),
+    TRAINING_REQUESTS(
+            "none",
+            "With 0, 'stator node' in a source checkout skips the warm-up before its first start. The warm-up takes a minute or two, and lets a node reach its full speed sooner. It runs only with 3 GiB free, outside a container, and without STATOR_JAVA_OPTS. Packages ignore this variable."),
+    STATOR_DYNAMODB_LOCAL_HOST(
+            "none; 0.0.0.0 in the container image",
+            "The value of --host when Stator is started with the command line of DynamoDB Local.");
+
+    private final String defaultText;
+    private final String help;
+
+    EnvironmentVariable(String defaultText, String help) {
+        this.defaultText = defaultText;
+        this.help = help;
+    }
+
+    public String defaultText() {
+        return defaultText;
+    }
+
+    public String help() {
+        return help;
+    }
+}

@@ -1,0 +1,43 @@
+package dev.stator.server.roles.globaltables;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.stator.server.config.NodeEntry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Tells a cluster from a copy of it, while the other region cannot call it back. A restart keeps
+ * the digest. If it changes, the writes only wait until the link works both ways.
+ */
+public record SiteFingerprint(String digest) {
+    private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+
+    public static SiteFingerprint ofNodes(List<NodeEntry> nodes) {
+        return of(nodes.stream().map(node -> node.rpc().toString()).sorted().toList());
+    }
+
+    /** A copy of the files has another file key, and a copy of the disk another host. */
+    public static SiteFingerprint ofDirectory(Path directory) {
+        try {
+            Object key = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
+            String host = Files.isReadable(HOST_NAME) ? Files.readString(HOST_NAME) : "";
+            return of(List.of(host, directory.toAbsolutePath().toString(), String.valueOf(key)));
+        } catch (IOException e) {
+            return unique();
+        }
+    }
+
+    public static SiteFingerprint unique() {
+        return new SiteFingerprint(UUID.randomUUID().toString());
+    }
+
+    private static SiteFingerprint of(List<String> facts) {
+        return new SiteFingerprint(
+                UUID.nameUUIDFromBytes(facts.toString().getBytes(UTF_8)).toString());
+    }
+}

@@ -1,8 +1,0 @@
-package dev.stator.server.roles.runtime;
-
-import java.io.IOException;
-
-/** A read of a node's files, which may fail. */
-interface Read {
-    void run() throws IOException;
-}

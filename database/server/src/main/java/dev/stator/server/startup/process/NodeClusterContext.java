@@ -1,0 +1,60 @@
+package dev.stator.server.startup.process;
+
+import dev.stator.bootstrap.join.KnownNodes;
+import dev.stator.protocol.nodes.NodeList;
+import dev.stator.server.network.rpc.AnnouncedLevels;
+import dev.stator.server.network.rpc.RpcTransport;
+import dev.stator.server.network.rpc.WallClocks;
+import dev.stator.server.roles.runtime.ClusterContext;
+import dev.stator.server.roles.runtime.KnownThrottling;
+import java.util.function.BooleanSupplier;
+
+/** What the node of {@code stator node} learns of its cluster, and tells its process. */
+record NodeClusterContext(
+        AnnouncedLevels levels,
+        RpcTransport transport,
+        KnownNodes nodes,
+        WallClocks clocks,
+        KnownThrottling throttling,
+        BooleanSupplier withdrawn)
+        implements ClusterContext {
+    @Override
+    public boolean isWithdrawn() {
+        return withdrawn.getAsBoolean();
+    }
+
+    @Override
+    public boolean mayLead() {
+        return clocks.isRight();
+    }
+
+    @Override
+    public long agreedMillis() {
+        return clocks.agreedMillis();
+    }
+
+    @Override
+    public long leaderMillis() {
+        return clocks.leaderMillis(levels.inForce());
+    }
+
+    @Override
+    public long disputedMillis() {
+        return clocks.disputedMillis(levels.inForce());
+    }
+
+    @Override
+    public int offeredLevel() {
+        return transport.offeredLevel();
+    }
+
+    @Override
+    public void levelInForce(int level) {
+        levels.raise(level);
+    }
+
+    @Override
+    public void nodesKnown(NodeList present) {
+        nodes.update(present);
+    }
+}

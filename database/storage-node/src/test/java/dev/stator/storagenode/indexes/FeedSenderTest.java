@@ -1,0 +1,629 @@
+package dev.stator.storagenode.indexes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.IndexStatus;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
+import dev.stator.protocol.messages.IndexMessage.ChangesApplied;
+import dev.stator.protocol.partitions.FeedPosition;
+import dev.stator.protocol.partitions.Members;
+import dev.stator.protocol.tables.SampleTables;
+import dev.stator.replication.Member;
+import dev.stator.replication.NodeId;
+import dev.stator.storagenode.indexes.IndexedTable.Envelope;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How a propagator feeds an index, step by step; see {@link IndexedTable}. */
+class FeedSenderTest extends PropagatorFixture {
+    @Test
+    void theTwoColorsAreInDifferentPartitions() {
+        defineActive();
+        table.put("k", LOW);
+        commitAndRead();
+        ApplyChanges low = (ApplyChanges) onlyPiece().message();
+        table.settle();
+        table.put("l", HIGH);
+        commitAndRead();
+        assertThat(((ApplyChanges) onlyPiece().message()).group()).isNotEqualTo(low.group());
+    }
+
+    @Test
+    void nothingIsSentBeforeTheIndexHasSaidWhereItIs() {
+        table.define(IndexStatus.ACTIVE);
+        table.put("k", LOW);
+        commitAndRead();
+        assertThat(table.wire).hasSize(2);
+        assertThat(table.pieces()).isEmpty();
+        table.settle();
+        checkSame();
+    }
+
+    @Test
+    void whoLeadsAgainGoesOnWithTheIndex() {
+        defineActive();
+        table.put("k", LOW);
+        table.settle();
+        table.table.electAgain();
+        table.put("l", HIGH);
+        table.settle();
+        assertThat(table.indexed()).hasSize(2);
+        checkSame();
+    }
+
+    @Test
+    void anEntryMovesFromOnePartitionToAnother() {
+        defineActive();
+        table.put("k", LOW);
+        table.settle();
+        table.put("k", HIGH);
+        table.settle();
+        assertThat(table.indexed()).hasSize(1);
+        checkSame();
+    }
+
+    @Test
+    void whatDoesNotConcernTheIndexIsNotRecorded() {
+        defineActive();
+        table.put("k", LOW);
+        table.settle();
+        long before = table.table.leader().records().recordedBytes();
+        table.put("k", LOW);
+        table.settle();
+        assertThat(table.table.leader().records().recordedBytes()).isEqualTo(before);
+    }
+
+    @Test
+    void onePageIsUnderWayAtATime() {
+        defineActive();
+        table.put("k", LOW);
+        commitAndRead();
+        table.put("l", HIGH);
+        commitAndRead();
+        onlyPiece();
+        table.settle();
+        checkSame();
+    }
+
+    @Test
+    void aPieceThatIsRepeatedIsTakenOnce() {
+        defineActive();
+        table.put("k", LOW);
+        commitAndRead();
+        Envelope piece = onlyPiece();
+        table.settle();
+        table.delete("k");
+        table.settle();
+        table.repeat(piece);
+        table.settle();
+        assertThat(table.indexed()).isEmpty();
+    }
+
+    @Test
+    void aLostPieceIsSentAgain() {
+        defineActive();
+        table.put("k", LOW);
+        commitAndRead();
+        Envelope piece = onlyPiece();
+        table.wire.clear();
+        table.pass(FeedTarget.RESEND_NANOS - 1);
+        assertThat(table.wire).isEmpty();
+        table.pass(1);
+        assertThat(onlyPiece().message()).isEqualTo(piece.message());
+        table.settle();
+        checkSame();
+    }
+
+    @Test
+    void aMemberThatDoesNotAnswerIsFollowedByTheOthers() {
+        defineActive();
+        table.put("k", LOW);
+        commitAndRead();
+        table.asked.clear();
+        for (int i = 0; i < 3; i++) {
+            table.pass(FeedTarget.RESEND_NANOS);
+        }
+        assertThat(table.asked).hasSize(3).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void whatIsKnownOfAnIndexIsNotWrittenAgain() {
+        defineActive();
+        long lastLsn = table.table.lastLsn();
+        assertThat(table.ask()).isTrue();
+        assertThat(table.table.lastLsn()).isEqualTo(lastLsn);
+    }
+
+    @Test
+    void anAnswerToAnEarlierPieceChangesNothing() {
+        defineActive();
+        table.put("k", LOW);
+        commitAndRead();
+        table.deliver(onlyPiece());
+        table.groups.values().forEach(IndexedTable.Group::commitAll);
+        Envelope answer = table.wire.getFirst();
+        assertThat(answer.message()).isInstanceOf(ChangesApplied.class);
+        table.settle();
+        table.delete("k");
+        commitAndRead();
+        table.repeat(answer);
+        onlyPiece();
+        table.settle();
+        assertThat(table.indexed()).isEmpty();
+    }
+
+    /** It took a piece of a leader that was deposed, which ends before the one under way. */
+    @Test
+    void whereTheIndexIsElsewhereWhatFollowsFromThereIsSent() {
+        defineActive();
+        table.put("k", LOW);
+        commitAndRead();
+        Envelope early = onlyPiece();
+        table.wire.clear();
+        table.put("l", LOW);
+        electSource();
+        askOnly();
+        Envelope late = onlyPiece();
+        assertThat(late.message()).isNotEqualTo(early.message());
+        table.deliver(late);
+        Envelope answer = lastWins(early);
+        table.deliver(answer);
+        table.settle();
+        checkSame();
+        assertThat(table.indexed()).hasSize(2);
+    }
+
+    /** In place of a piece that was just proposed, an earlier one is taken: that one is lost. */
+    private Envelope lastWins(Envelope early) {
+        IndexedTable.Group target = table.groupOf(early);
+        target.loseTail();
+        target.elect();
+        table.repeat(early);
+        target.commitAll();
+        table.wire.clear();
+        table.pass(FeedTarget.RESEND_NANOS);
+        table.deliver(onlyPiece());
+        return table.wire.getFirst();
+    }
+
+    @Test
+    void aNewLeaderSendsNothingThatTheIndexHas() {
+        defineActive();
+        table.put("k", LOW);
+        table.commit();
+        table.deliver(onlyPiece());
+        table.commit();
+        table.wire.clear();
+        electSource();
+        long entries = table.target(0).lastLsn();
+        table.settle();
+        assertThat(table.target(0).lastLsn()).isEqualTo(entries);
+        checkSame();
+        assertThat(table.recordsLeft()).isZero();
+    }
+
+    @Test
+    void aLeaderOfTheIndexThatLostAPieceIsSentItAgain() {
+        defineActive();
+        table.put("k", LOW);
+        commitAndRead();
+        Envelope piece = onlyPiece();
+        table.deliver(piece);
+        IndexedTable.Group target = table.groupOf(piece);
+        target.loseTail();
+        target.elect();
+        table.settle();
+        checkSame();
+    }
+
+    @Test
+    void recordsStayUntilTheIndexHasThem() {
+        defineActive();
+        table.put("k", LOW);
+        table.settle();
+        table.put("k", HIGH);
+        for (int i = 0; i < 100; i++) {
+            table.commit();
+            table.wire.removeIf(envelope -> isFor(envelope, table.target(1)));
+            List.copyOf(table.wire).forEach(table::deliver);
+            table.pass(FeedSender.TRUNCATE_NANOS);
+        }
+        assertThat(table.indexed()).as("one partition has taken it").isEmpty();
+        assertThat(table.recordsLeft()).isEqualTo(1);
+        table.settle();
+        table.pass(FeedSender.TRUNCATE_NANOS);
+        table.settle();
+        assertThat(table.recordsLeft()).isZero();
+        checkSame();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recordsStayUntilEachIndexHasThem(boolean isFirstSilent) {
+        var second = table.defineWithSecond(IndexedTable.NOTE);
+        List<Long> silent =
+                (isFirstSilent ? table.index() : second)
+                        .placement().partitions().stream()
+                                .map(PartitionDescriptor::groupId)
+                                .toList();
+        table.put(IndexedTable.item("k", LOW, "n"));
+        for (int i = 0; i < 100; i++) {
+            table.commit();
+            table.wire.removeIf(envelope ->
+                    envelope.message() instanceof ApplyChanges piece
+                            && silent.contains(piece.group().value()));
+            List.copyOf(table.wire).forEach(table::deliver);
+            table.pass(FeedSender.TRUNCATE_NANOS);
+        }
+        assertThat(table.indexed()).as("the first index").hasSize(isFirstSilent ? 0 : 1);
+        assertThat(table.recordsLeft()).isEqualTo(1);
+        table.settle();
+        table.pass(FeedSender.TRUNCATE_NANOS);
+        table.settle();
+        assertThat(table.recordsLeft()).isZero();
+    }
+
+    @Test
+    void recordsOfAnIndexThatIsDroppedAreRemoved() {
+        table.define(IndexStatus.ACTIVE);
+        table.put("k", LOW);
+        table.table.commitAll();
+        assertThat(table.recordsLeft()).isEqualTo(1);
+        table.drop();
+        table.wire.clear();
+        table.pass(FeedSender.TRUNCATE_NANOS);
+        table.settle();
+        assertThat(table.recordsLeft()).isZero();
+        assertThat(table.indexed()).isEmpty();
+    }
+
+    /** Its partitions are others, so what was under way to the old ones cannot reach them. */
+    @Test
+    void anIndexOfTheSameNameIsToldNothingOfTheOldOne() {
+        defineActive();
+        table.put("k", LOW);
+        commitAndRead();
+        Envelope old = onlyPiece();
+        table.wire.clear();
+        table.drop();
+        table.delete("k");
+        table.commit();
+        table.anotherIndex(IndexedTable.COLOR);
+        table.define(IndexStatus.CREATING);
+        table.settle();
+        table.repeat(old);
+        table.settle();
+        assertThat(table.indexed()).isEmpty();
+    }
+
+    /** They do not say what the items were in its attributes. */
+    @Test
+    void recordsFromBeforeAnIndexAreNotForIt() {
+        table.define(IndexStatus.ACTIVE);
+        table.put(IndexedTable.item("k", "c0", "n1"));
+        table.put(IndexedTable.item("k", "c4", "n2"));
+        table.table.commitAll();
+        table.wire.clear();
+        table.drop();
+        assertThat(table.recordsLeft()).isEqualTo(2);
+        table.anotherIndex(IndexedTable.NOTE);
+        table.define(IndexStatus.CREATING);
+        table.settle();
+        assertThat(table.indexed()).hasSize(1);
+        checkSame();
+    }
+
+    // ---- The log and the store
+
+    @Test
+    void aChangeIsSentWhenItIsCommittedWhateverTheStoreHas() {
+        defineActive();
+        table.storesLag = true;
+        table.put("k", LOW);
+        table.table.commitNext();
+        assertThat(table.table.leader().appliedLsn()).isLessThan(table.table.lastLsn());
+        onlyPiece();
+        table.settle();
+        checkSame();
+    }
+
+    @Test
+    void whatTheLogHasCutIsReadFromTheStore() {
+        table.define(IndexStatus.ACTIVE);
+        table.put("k", LOW);
+        table.put("l", HIGH);
+        table.table.commitAll();
+        table.table.leader().cutLog();
+        table.put("k", HIGH);
+        table.settle();
+        checkSame();
+    }
+
+    @Test
+    void theHostIsToldHowFarTheIndexIs() {
+        defineActive();
+        table.put("k", LOW);
+        table.table.commitNext();
+        Replica leader = table.table.leader();
+        assertThat(leader.lacksBytes).isEqualTo(leader.records().recordedBytes()).isPositive();
+        table.settle();
+        assertThat(leader.lacksBytes).isZero();
+        table.put("k", HIGH);
+        table.table.commitNext();
+        assertThat(leader.lacksBytes).isPositive();
+        leader.stopLeading();
+        assertThat(leader.lacksBytes).as("it does not know any more").isZero();
+    }
+
+    enum Source {
+        MEMORY,
+        ROWS,
+        FILES,
+        ITEMS
+    }
+
+    /** No log takes an entry of any size. */
+    @ParameterizedTest
+    @EnumSource
+    void aPieceEndsWithTheChangeThatFillsItsPage(Source source) {
+        String note = "x".repeat(FeedHost.PAGE_BYTES / 2);
+        table.recordsInLog = source == Source.FILES;
+        if (source != Source.ITEMS) {
+            table.define(IndexStatus.ACTIVE);
+        }
+        for (int i = 0; i < 9; i++) {
+            table.put(IndexedTable.item("k" + i, LOW, note));
+        }
+        table.commit();
+        if (source == Source.ITEMS) {
+            table.define(IndexStatus.CREATING);
+        } else if (source != Source.MEMORY) {
+            table.table.leader().cutLog();
+        }
+
+        while (!table.wire.isEmpty()) {
+            assertThat(table.pieces())
+                    .map(piece -> ((ApplyChanges) piece.message()).command().size())
+                    .allMatch(bytes -> bytes < 3 * note.length());
+            table.deliver(table.wire.getFirst());
+            table.commit();
+        }
+
+        assertThat(table.indexed()).hasSize(9);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ROWS", "ITEMS"})
+    void nothingIsLeftOutBehindAPageThatIsFullOfSmallOnes(Source source) {
+        if (source == Source.ROWS) {
+            table.define(IndexStatus.ACTIVE);
+        }
+        for (int i = 0; i < 1_100; i++) {
+            table.put("k" + i, LOW);
+        }
+        table.commit();
+        table.table.leader().cutLog();
+        table.define(source == Source.ROWS ? IndexStatus.ACTIVE : IndexStatus.CREATING);
+
+        table.settle();
+
+        assertThat(table.indexed()).hasSize(1_100);
+    }
+
+    /** Else a second's worth of records could throttle the table. */
+    @Test
+    void manyRecordsAreTrimmedWithoutWaiting() {
+        defineActive();
+        table.put("first", LOW);
+        table.step();
+        table.commit();
+        for (int i = 0; i <= 2 * FeedSender.TRUNCATE_BYTES / BIG_CHARS; i++) {
+            table.put(IndexedTable.item("k" + i, LOW, "x".repeat(BIG_CHARS)));
+        }
+
+        table.step();
+
+        assertThat(table.table.leader().records().bytes()).isLessThan(FeedSender.TRUNCATE_BYTES);
+    }
+
+    @Test
+    void aReplicaAsksForTicksUntilItsRecordsAreTrimmed() {
+        defineActive();
+        Replica leader = table.table.leader();
+        for (String color : List.of(LOW, HIGH)) {
+            table.put("k", color);
+            table.step();
+        }
+        assertThat(leader.records().bytes()).isPositive();
+        assertThat(leader.propagator.advance()).isTrue();
+
+        table.settle();
+        assertThat(leader.propagator.advance()).isFalse();
+    }
+
+    @Test
+    void aFeedFollowsItsIndexToOtherNodes() {
+        defineActive();
+        NodeId successor = new NodeId(0xD, 4);
+        var members = List.of(Members.describe(new Member(successor, Member.Role.STORAGE)));
+        table.placeIndex(
+                table.index().placement().partitions().stream()
+                        .map(each ->
+                                new PartitionDescriptor(
+                                        each.partitionId(), each.range(), each.groupId(), members))
+                        .toList());
+        table.define(IndexStatus.ACTIVE);
+        table.asked.clear();
+
+        table.put("k", LOW);
+        table.settle();
+
+        assertThat(table.asked).containsOnly(successor);
+    }
+
+    @Test
+    void everyPartitionOfAnIndexThatWasSplitIsAskedWhereItIs() {
+        defineActive();
+        table.placeIndex(SampleTables.active("index", 7, 3).partitions());
+
+        table.define(IndexStatus.ACTIVE);
+
+        assertThat(table.wire)
+                .map(sent -> ((ApplyChanges) sent.message()).group().value())
+                .containsExactly(700L, 701L, 702L);
+    }
+
+    /** A replica without records is not given ticks, and its log is cut meanwhile. */
+    @Test
+    void entriesFromBeforeTheOnlyRecordAreNotLookedFor() {
+        table.recordsInLog = true;
+        defineActive();
+        table.put("k", LOW);
+        table.settle();
+        Replica leader = table.table.leader();
+        table.put("k", LOW);
+        leader.takeNext();
+        leader.store();
+        table.loseRecords();
+
+        table.put("k", HIGH);
+        table.settle();
+
+        assertThat(table.repairsBegun).isZero();
+        checkSame();
+    }
+
+    @Test
+    void anIndexIsToldOfAChangeThatConcernsNoOtherOne() {
+        table.defineWithSecond(IndexedTable.NOTE);
+        table.put(IndexedTable.item("k", "", "n"));
+        table.commit();
+
+        assertThat(table.table.leader().records().bytes()).isPositive();
+    }
+
+    /** Its partitions are dropped, and records for them would throttle the table. */
+    @Test
+    void anIndexThatIsBeingDeletedIsFedNoMore() {
+        defineActive();
+        table.define(IndexStatus.DELETING);
+
+        table.put("k", LOW);
+        table.commit();
+
+        assertThat(table.table.leader().records().bytes()).isZero();
+    }
+
+    /** As where the index was split, and the other part has all that is left to be swept. */
+    @Test
+    void aRepairEndsAtAPartitionThatHasNoneOfTheUnsweptKeys() {
+        table.define(IndexStatus.ACTIVE);
+        Optional<KeyRange> upper = Optional.of(table.target(1).descriptor.range());
+        FeedPosition left = new FeedPosition(0, PlacementKey.FIRST, true, upper);
+        ApplyChanges asked = (ApplyChanges) table.wire.removeFirst().message();
+        table.table
+                .leader()
+                .propagator
+                .onAnswer(
+                        IndexedTable.OTHER_MEMBER,
+                        new ChangesApplied(asked.callId(), asked.group(), asked.source(), left));
+
+        table.deliver(table.wire.getFirst());
+        table.deliver(table.wire.getFirst());
+
+        assertThat(((ApplyChanges) onlyPiece().message()).from()).isEqualTo(left);
+    }
+
+    /** A split waits for that. */
+    @Test
+    void whatIsUntakenIsWhatTheSlowestIndexLacks() {
+        long second =
+                table.defineWithSecond(IndexedTable.NOTE)
+                        .placement()
+                        .partitions()
+                        .getFirst()
+                        .groupId();
+        FeedSender propagator = table.table.leader().propagator;
+        table.put(IndexedTable.item("k", LOW, "n"));
+        for (int i = 0; i < 10; i++) {
+            table.commit();
+            table.wire.removeIf(envelope ->
+                    envelope.message() instanceof ApplyChanges piece
+                            && piece.group().value() == second);
+            List.copyOf(table.wire).forEach(table::deliver);
+        }
+
+        assertThat(table.indexed()).hasSize(1);
+        assertThat(propagator.unappliedBytes()).isPositive();
+        assertThat(propagator.knowsPositions()).isFalse();
+    }
+
+    // ---- Lag
+
+    /** Of the one index there is. */
+    private FeedSender.Lag lag() {
+        return table.table.leader().propagator.lags().firstEntry().getValue();
+    }
+
+    @Test
+    void anIndexThatIsUpToDateHasNoLag() {
+        defineActive();
+        assertThat(lag()).isEqualTo(FeedSender.Lag.NONE);
+        table.put("k", LOW);
+        table.settle();
+        assertThat(lag()).isEqualTo(FeedSender.Lag.NONE);
+    }
+
+    @Test
+    void theLagIsTheTimeForWhichAnIndexHasLackedSomething() {
+        defineActive();
+        table.put("k", LOW);
+        table.table.commitAll();
+        table.pass(TimeUnit.SECONDS.toNanos(7));
+        FeedSender.Lag lag = lag();
+        assertThat(lag.nanos()).isEqualTo(TimeUnit.SECONDS.toNanos(7));
+        assertThat(lag.bytes()).isPositive();
+    }
+
+    /** There is always something under way, and never anything old. */
+    @Test
+    void theLagOfATableInUseDoesNotGrow() {
+        defineActive();
+        long step = TimeUnit.MILLISECONDS.toNanos(10);
+        for (int i = 0; i < 1_000; i++) {
+            table.put("k", "c" + i);
+            commitAndRead();
+            List<Envelope> sent = List.copyOf(table.wire);
+            table.put("l", "c" + i);
+            table.table.commitAll();
+            sent.forEach(table::deliver);
+            table.groups.values().forEach(IndexedTable.Group::commitAll);
+            List.copyOf(table.wire).stream()
+                    .filter(envelope -> envelope.message() instanceof ChangesApplied)
+                    .forEach(table::deliver);
+            table.pass(step);
+            assertThat(lag().nanos()).isLessThanOrEqualTo(5 * step);
+        }
+    }
+
+    @Test
+    void aNewLeaderBeginsWithTheOldestRecordThereIs() {
+        defineActive();
+        table.put("k", LOW);
+        table.table.commitAll();
+        table.wire.clear();
+        electSource();
+        assertThat(table.table.leader().records().bytes()).isPositive();
+        assertThat(table.position(0)).isEqualTo(FeedPosition.START);
+        table.settle();
+        checkSame();
+    }
+}

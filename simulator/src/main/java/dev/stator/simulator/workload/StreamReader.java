@@ -1,0 +1,336 @@
+package dev.stator.simulator.workload;
+
+import dev.stator.api.shapes.ApiResponse;
+import dev.stator.api.shapes.DescribeStreamResponse;
+import dev.stator.api.shapes.GetRecordsResponse;
+import dev.stator.api.shapes.GetShardIteratorResponse;
+import dev.stator.api.shapes.ShardIteratorType;
+import dev.stator.api.shapes.StreamDescription;
+import dev.stator.api.shapes.StreamRecord;
+import dev.stator.api.shapes.UpdateTableResponse;
+import dev.stator.model.Item;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.history.ItemKey;
+import dev.stator.model.history.WorkloadItems;
+import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.streams.DescribeStreamRequest;
+import dev.stator.router.operations.streams.GetRecordsRequest;
+import dev.stator.router.operations.streams.GetShardIteratorRequest;
+import dev.stator.router.operations.tables.DescribeTableRequest;
+import dev.stator.simulator.engine.RareEvent;
+import dev.stator.simulator.engine.Simulation;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Reads the streams of all tables from their beginnings, each shard after the one that it goes on
+ * from: while clients write, or when all is quiet. A page of each shard is read in turn.
+ */
+public final class StreamReader {
+    private static final int PAGE_RECORDS = 90;
+
+    /**
+     * The last page before the end of an open shard is empty. So is one where a member lags, or
+     * where the changes of a former member end before anything was written.
+     */
+    private static final int EMPTY_PAGES = 10;
+
+    /** Until a shard is read again that had nothing new. */
+    private static final long PAUSE_NANOS = 20_000_000;
+
+    private final Workload workload;
+    private final Connection connection;
+    private final Deque<SimulatedTable> tables = new ArrayDeque<>();
+    private final Deque<ShardCursor> shards = new ArrayDeque<>();
+    private final Set<String> streamed = new HashSet<>();
+
+    /** Whether clients write no more. */
+    private boolean finishing;
+
+    /** No shard rolls over, so none has empty pages until auto-admin has noted its end. */
+    private boolean skipsPauses;
+
+    private boolean done;
+
+    /** A shard that is read. */
+    private static final class ShardCursor {
+        private final SimulatedTable table;
+        private final String arn;
+        private final String id;
+
+        /** Where to begin, and later behind which record to go on. */
+        private ShardIteratorType iteratorType;
+
+        private Optional<String> sequenceNumber;
+        private String iterator = "";
+        private int emptyPages;
+
+        ShardCursor(
+                SimulatedTable table,
+                String arn,
+                String id,
+                ShardIteratorType iteratorType,
+                Optional<String> sequenceNumber) {
+            this.table = table;
+            this.arn = arn;
+            this.id = id;
+            this.iteratorType = iteratorType;
+            this.sequenceNumber = sequenceNumber;
+        }
+    }
+
+    StreamReader(Workload workload) {
+        this.workload = workload;
+        this.connection =
+                new Connection(workload, workload.cluster().simulation().split(), 0, true);
+        tables.addAll(workload.allTables());
+    }
+
+    /** Whether all streams were read to their ends. */
+    public boolean done() {
+        return done;
+    }
+
+    /** Clients write no more: what is there now is all that there will be. */
+    void skipPauses() {
+        skipsPauses = true;
+        finishing = true;
+    }
+
+    /** The same; all streams are disabled, so that each of their shards comes to its end. */
+    public void finish() {
+        finishing = true;
+        disable(TableClient.TABLE);
+        workload.allTables().forEach(table -> disable(table.name()));
+    }
+
+    /** Any other refusal says that there is nothing to do. */
+    private void disable(String table) {
+        ask(
+                TableCreation.withoutStream(table),
+                UpdateTableResponse.class,
+                _ -> {},
+                error -> {
+                    if (error instanceof ApiError.ResourceInUse) {
+                        disable(table);
+                    }
+                });
+    }
+
+    void start() {
+        SimulatedTable table = tables.poll();
+        if (table == null) {
+            readNext();
+            return;
+        }
+        ask(
+                new DescribeTableRequest(table.name()),
+                DescribeTableRequest.Response.class,
+                found ->
+                        found.table()
+                                .latestStreamArn()
+                                .ifPresentOrElse(arn -> begin(table, arn), this::start));
+    }
+
+    /** Asks until it is answered. */
+    private <R extends ApiResponse> void ask(ApiRequest request, Class<R> type, Consumer<R> then) {
+        ask(
+                request,
+                type,
+                then,
+                error -> {
+                    workload.checkers().unexpectedAnswer("read stream", error);
+                    ask(request, type, then);
+                });
+    }
+
+    private <R extends ApiResponse> void ask(
+            ApiRequest request, Class<R> type, Consumer<R> then, Consumer<ApiError> refused) {
+        connection.send(
+                "read stream",
+                request,
+                result -> {
+                    if (result instanceof Connection.Result.Served(ApiResponse response)
+                            && type.isInstance(response)) {
+                        then.accept(type.cast(response));
+                    } else if (result instanceof Connection.Result.Refused(ApiError error)) {
+                        refused.accept(error);
+                    } else {
+                        ask(request, type, then, refused);
+                    }
+                });
+    }
+
+    /** Begins with the shards that go on from no other. */
+    private void begin(SimulatedTable table, String arn) {
+        streamed.add(table.name());
+        ask(
+                new DescribeStreamRequest(
+                        arn, DescribeStreamRequest.MAX_LIMIT, Optional.empty(), Optional.empty()),
+                DescribeStreamResponse.class,
+                found -> {
+                    for (StreamDescription.Shard shard : found.streamDescription().shards()) {
+                        if (shard.parentShardId().isEmpty()) {
+                            shards.add(first(table, arn, shard));
+                        }
+                    }
+                    start();
+                });
+    }
+
+    /** While nodes come and go, only an exact reader is told of everything. */
+    private ShardCursor first(SimulatedTable table, String arn, StreamDescription.Shard shard) {
+        return finishing
+                ? new ShardCursor(
+                        table,
+                        arn,
+                        shard.shardId(),
+                        ShardIteratorType.TRIM_HORIZON,
+                        Optional.empty())
+                : new ShardCursor(
+                        table,
+                        arn,
+                        shard.shardId(),
+                        ShardIteratorType.AT_SEQUENCE_NUMBER,
+                        Optional.of(shard.startingSequenceNumber()));
+    }
+
+    private void readNext() {
+        ShardCursor shard = shards.poll();
+        if (shard != null) {
+            if (shard.iterator.isEmpty()) {
+                getIterator(shard);
+            } else {
+                readPage(shard);
+            }
+        } else if (!done) {
+            done = true;
+            checkEnds();
+        }
+    }
+
+    private void checkEnds() {
+        SequencedSet<ItemKey> items = new TreeSet<>(workload.keys().allUsed());
+        items.addAll(workload.flooded());
+        items.addAll(workload.transacted());
+        workload.expiring().ifPresent(table -> items.addAll(table.used()));
+        for (ItemKey key : items) {
+            if (streamed.contains(key.table())) {
+                workload.checkers().streams().atEnd(workload.tableOf(key).storeKey(key));
+            }
+        }
+    }
+
+    private void getIterator(ShardCursor shard) {
+        ask(
+                new GetShardIteratorRequest(
+                        shard.arn,
+                        shard.id,
+                        shard.iteratorType,
+                        shard.sequenceNumber,
+                        OptionalLong.empty()),
+                GetShardIteratorResponse.class,
+                found -> {
+                    shard.iterator = found.shardIterator();
+                    readPage(shard);
+                });
+    }
+
+    private void readPage(ShardCursor shard) {
+        ask(
+                new GetRecordsRequest(shard.iterator, PAGE_RECORDS),
+                GetRecordsResponse.class,
+                page -> {
+                    take(shard, page.records());
+                    if (page.nextShardIterator().isEmpty()) {
+                        followChildren(shard);
+                    } else {
+                        shard.iterator = page.nextShardIterator().get();
+                        continueAfter(shard, !page.records().isEmpty());
+                    }
+                },
+                error -> {
+                    if (!(error instanceof ApiError.ExpiredIterator)) { // Clocks jump.
+                        workload.checkers().unexpectedAnswer("read stream", error);
+                    }
+                    shard.iterator = "";
+                    continueAfter(shard, false);
+                });
+    }
+
+    private void continueAfter(ShardCursor shard, boolean hasFound) {
+        if (shard.emptyPages < EMPTY_PAGES) {
+            shards.add(shard);
+        }
+        if (skipsPauses || hasFound) {
+            readNext();
+        } else {
+            workload.cluster().simulation().after(PAUSE_NANOS, this::readNext);
+        }
+    }
+
+    private void followChildren(ShardCursor parent) {
+        Simulation simulation = workload.cluster().simulation();
+        boolean isCurrent = workload.checkers().guarantees().readsAreCurrent(simulation.nowNanos());
+        ask(
+                new DescribeStreamRequest(
+                        parent.arn,
+                        DescribeStreamRequest.MAX_LIMIT,
+                        Optional.empty(),
+                        Optional.of(parent.id)),
+                DescribeStreamResponse.class,
+                found -> {
+                    List<StreamDescription.Shard> children = found.streamDescription().shards();
+                    if (children.isEmpty() && !finishing) {
+                        if (!isCurrent) { // A former leader of the control plane may have answered.
+                            simulation.after(PAUSE_NANOS, () -> followChildren(parent));
+                            return;
+                        }
+                        workload.checkers().streams().childless(parent.id);
+                    }
+                    for (StreamDescription.Shard child : children) {
+                        simulation.happened(RareEvent.SHARD_FOLLOWED);
+                        shards.add(
+                                new ShardCursor(
+                                        parent.table,
+                                        parent.arn,
+                                        child.shardId(),
+                                        ShardIteratorType.TRIM_HORIZON,
+                                        Optional.empty()));
+                    }
+                    readNext();
+                });
+    }
+
+    private void take(ShardCursor shard, List<StreamRecord> records) {
+        for (StreamRecord record : records) {
+            StreamRecord.Images images = record.change().images();
+            Item keys = images.keys();
+            workload.checkers()
+                    .streams()
+                    .checkRecord(
+                            shard.table.storeKey(WorkloadItems.key(shard.table.name(), keys)),
+                            images.oldImage(),
+                            images.newImage());
+            Optional<Item> removed = images.oldImage().filter(_ -> images.newImage().isEmpty());
+            workload.checkers()
+                    .expiries()
+                    .checkRecord(shard.table.name(), removed, record.byService());
+        }
+        if (records.isEmpty()) {
+            shard.emptyPages += finishing ? 1 : 0;
+        } else {
+            shard.emptyPages = 0;
+            shard.iteratorType = ShardIteratorType.AFTER_SEQUENCE_NUMBER;
+            shard.sequenceNumber = Optional.of(records.getLast().change().sequenceNumber());
+        }
+    }
+}
