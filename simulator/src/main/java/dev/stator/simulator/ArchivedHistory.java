@@ -39,8 +39,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The archive of one history. Its object store fails beside the other faults, a client restores
- * tables, and moments of the windows are read as they are published. A finding or a new epoch is a
+ * Runs and checks the archive of one history.
+ *
+ * <p>The object store fails beside the other faults, and a client restores tables. Points in time
+ * of the recovery windows are read as soon as they are published. A finding or a new epoch is a
  * false alarm unless data was destroyed. At the end every archived partition must be rebuilt from
  * the archive, and the latest restorable time must pass the last write.
  */
@@ -50,7 +52,10 @@ final class ArchivedHistory {
     private static final long FIRST_RESTORE_NANOS_MAX = 20 * SECOND;
     private static final long CATCHING_UP_NANOS_MAX = 150 * SECOND;
 
-    /** In log objects. A bulk load can leave tens of thousands. */
+    /**
+     * The number of compacted log objects that extends a deadline. A bulk load can leave tens of
+     * thousands.
+     */
     private static final long BACKLOG_PROGRESS_MIN = 1_000;
 
     private static final long CONFIRM_NANOS = 5 * SECOND;
@@ -141,7 +146,10 @@ final class ArchivedHistory {
         simulation.after(CONFIRM_NANOS, this::confirmClock);
     }
 
-    /** The operator's step after all clocks were ahead. It must do no harm after other faults. */
+    /**
+     * Confirms the clock, as an operator does after all clocks were ahead. This must do no harm
+     * after other faults.
+     */
     private void confirmClock() {
         if (!isOver && hasAClockJumped()) {
             var request = new OperatorRequest(Operation.ACCEPT_LOSS, ControlCall.AcceptLoss.FUTURE);
@@ -223,7 +231,10 @@ final class ArchivedHistory {
         };
     }
 
-    /** The default archive leaves a table after its backup, and a crash may hide that. */
+    /**
+     * The default archive stops archiving a table after its backup, and a crash may hide that
+     * pause.
+     */
     private boolean mayHavePaused(GroupId group) {
         return !archive.archivesAll()
                 && cluster.nodes().stream()
@@ -254,7 +265,7 @@ final class ArchivedHistory {
         }
     }
 
-    /** Restores the tables as the clients have left them, and lets the client rest. */
+    /** Restores the final state of the tables, and stops the restore client. */
     void restoreLast() {
         client.finish(areRestorePointsGuaranteed());
         if (!hasArchive()) {
@@ -273,11 +284,13 @@ final class ArchivedHistory {
                                             + "; "
                                             + checker.status()
                                                     .map(Descriptions::of)
-                                                    .orElse("no archivist has its epoch open")));
+                                                    .orElse("no archiver has its epoch open")));
         }
     }
 
-    /** The time to catch up. It begins anew if the archivist has worked off part of a backlog. */
+    /**
+     * The archive's deadline to catch up. It is extended while the archiver reduces its backlog.
+     */
     private final class Deadline {
         private long endNanos = simulation.nowNanos() + CATCHING_UP_NANOS_MAX;
         private long backlog = logObjects();
@@ -310,7 +323,7 @@ final class ArchivedHistory {
                 || cluster.versions().members().stream().noneMatch(SimulatedNode::lost);
     }
 
-    /** Rebuilds the archived partitions among these, and judges all that was read and restored. */
+    /** Rebuilds the archived partitions among these, and checks all that was read and restored. */
     void check(List<ReplicaDescriptor> partitions) {
         if (!hasArchive()) {
             isOver = true;
@@ -350,7 +363,7 @@ final class ArchivedHistory {
     }
 
     String summary() {
-        return "archive    %d partitions rebuilt, %d moments read, %d tables restored, %d calls to the store"
+        return "archive    %d partitions rebuilt, %d points in time read, %d tables restored, %d calls to the store"
                 .formatted(
                         rebuilt,
                         checkers.restores().reads(),

@@ -32,16 +32,16 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** The end of a history, once its clients have stopped. */
+/** Runs the final checks of a history, once its clients have stopped. */
 final class ChecksAtRest {
     private static final long SECOND = 1_000_000_000L;
     private static final long QUIET_NANOS_MAX = 20 * SECOND;
     private static final long READING_NANOS_MAX = 120 * SECOND;
 
-    /** Until the last transaction of somebody who is gone is found and ended. */
+    /** The time to find and end the last transaction whose coordinator has crashed. */
     private static final long ENDING_NANOS_MAX = 180 * SECOND;
 
-    /** Until nothing moves any more, and what is left of faults and dropped tables is gone. */
+    /** The time for replica moves to end, and for the cleanup after faults and dropped tables. */
     private static final long SETTLING_NANOS_MAX = 90 * SECOND;
 
     private static final int WAITS_MAX = 10;
@@ -195,7 +195,7 @@ final class ChecksAtRest {
         }
     }
 
-    /** Also those of the cluster's own tables, such as that of the triggers. */
+    /** Includes the replicas of internal tables, such as that of the triggers. */
     private boolean hasAllItsReplicas(SimulatedNode node) {
         Member member = new Member(node.id(), Member.Role.STORAGE);
         return cluster.nodes().stream()
@@ -212,7 +212,7 @@ final class ChecksAtRest {
     }
 
     /**
-     * Replicas move, catch up and fetch records at a bounded rate, so the time begins anew while
+     * Replicas move, catch up and fetch records at a bounded rate, so the timeout restarts while
      * they do.
      */
     private void awaitWhileProgressing(BooleanSupplier condition, long nanosMax) {
@@ -236,7 +236,7 @@ final class ChecksAtRest {
         }
     }
 
-    /** Returns the sum of the groups' distances between their first and their last replica. */
+    /** Returns the sum, over all groups, of the entries by which the slowest replica lags. */
     private long entriesBehind() {
         return cluster.nodes().stream()
                 .flatMap(node -> node.replicas().stream())

@@ -4,10 +4,10 @@ package dev.stator.simulator;
  * The size of a cluster that is larger than those which seeds draw.
  *
  * @param nodes in three zones; all store and route, and six are MemDS nodes
- * @param partitions of tables that are made for the purpose, besides those of the usual workload
+ * @param partitions of additional tables, besides those of the usual workload
  */
 public record ClusterSize(int nodes, int partitions) {
-    /** Two in each zone: the other takes the replicas of the one that is lost. */
+    /** Each zone needs two nodes, so that one can take the replicas of a lost one. */
     public static final int NODES_MIN = 6;
 
     public static final int NODES_MAX = 100;
@@ -17,7 +17,7 @@ public record ClusterSize(int nodes, int partitions) {
     private static final long HEAP_BYTES_MIN = 256L << 20;
     private static final long HEAP_BYTES_PER_PARTITION = 80_000;
 
-    /** What the MemDS and the auto-admin of each node know of it. */
+    /** The metadata of one partition in one node's MemDS and auto-admin. */
     private static final long HEAP_BYTES_PER_PARTITION_AND_NODE = 1_000;
 
     public ClusterSize {
@@ -33,7 +33,7 @@ public record ClusterSize(int nodes, int partitions) {
         }
     }
 
-    /** About as much as one history needs. */
+    /** Returns an estimate of the heap that one history needs. */
     long heapBytes() {
         return HEAP_BYTES_MIN
                 + partitions

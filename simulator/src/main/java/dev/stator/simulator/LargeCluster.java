@@ -15,18 +15,18 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a history of a given {@link ClusterSize} has that others do not: many partitions, a node
- * that is lost and made up for, and figures of what that takes.
+ * The additional steps of a history with a given {@link ClusterSize}. They create many partitions,
+ * destroy a node, wait until its replicas are rebuilt, and measure all this.
  */
 final class LargeCluster {
     private static final long SECOND = 1_000_000_000L;
 
-    /** For each partition, to make it and to fill it; and to heal each replica that was lost. */
+    /** The time to create and fill one partition. The next constant is for one lost replica. */
     private static final long CREATION_NANOS_MAX = SECOND / 20;
 
     private static final long REBUILD_NANOS_MAX = SECOND;
 
-    /** Besides, for all of them. */
+    /** This is added once to each of the timeouts above. */
     private static final long BASE_TIMEOUT_NANOS = 60 * SECOND;
 
     private final ClusterSize size;
@@ -44,14 +44,14 @@ final class LargeCluster {
         this.violations = violations;
     }
 
-    /** Makes the partitions, and writes an item to each. */
+    /** Creates the partitions, and writes an item to each. */
     void build(Workload workload) {
         long begunNanos = simulation.nowNanos();
         long nanosMax = BASE_TIMEOUT_NANOS + size.partitions() * CREATION_NANOS_MAX;
         ManyPartitions partitions = new ManyPartitions(workload, size.partitions());
         simulation.runUntil(workload::tablesReady, nanosMax);
         if (!workload.tablesReady()) {
-            violations.add(Property.PROGRESS, "the many tables do not come into being");
+            violations.add(Property.PROGRESS, "the many tables are not created");
             return;
         }
         simulation.note("%d partitions are there".formatted(size.partitions()));
@@ -75,13 +75,13 @@ final class LargeCluster {
         }
     }
 
-    /** Takes a node for good. */
+    /** Destroys a node permanently. */
     void loseNode() {
         lost = new LostNode(cluster);
         lostAtNanos = simulation.nowNanos();
     }
 
-    /** Waits until the node that was lost is made up for. */
+    /** Waits until the lost node's replicas are rebuilt on other nodes. */
     void awaitRebuild() {
         LostNode node = lost;
         if (node == null) {
@@ -99,7 +99,7 @@ final class LargeCluster {
                                 violations.add(
                                         Property.HEALING, "group " + group + " lacks a replica"),
                         () -> {
-                            simulation.note("the node that was lost is made up for");
+                            simulation.note("the lost node's replicas are rebuilt");
                             figures.add(
                                     String.format(
                                             Locale.ROOT,
@@ -123,7 +123,7 @@ final class LargeCluster {
         }
     }
 
-    /** Lines for the summary. */
+    /** Returns the lines for the summary. */
     List<String> figures() {
         return figures;
     }

@@ -231,7 +231,7 @@ public final class Main implements Callable<Integer> {
         });
     }
 
-    /** A range of seeds; without an end where time is what ends the run. */
+    /** A range of seeds. It is unbounded if the run has a time limit. */
     private record SeedRange(long first, long last) {}
 
     @Override
@@ -411,7 +411,7 @@ public final class Main implements Callable<Integer> {
         return verdict.passed();
     }
 
-    /** Ends at the first violation, but for a run over a time. */
+    /** Stops at the first violation, unless the run has a time limit. */
     private boolean runMany(SeedRange range, RunOptions options, PrintWriter out) {
         long begunNanos = System.nanoTime();
         Integer limit = minutes;

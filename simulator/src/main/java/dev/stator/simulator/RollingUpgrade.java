@@ -17,7 +17,7 @@ import java.util.SplittableRandom;
  * An operator who restarts one node after the other with the newest version. The operator waits
  * until a node runs again, but not for a healthy cluster, so restarts and faults overlap. For a
  * rollback, the operator stops before the last node, gives some nodes the released version again,
- * and then begins anew.
+ * and then begins again.
  */
 final class RollingUpgrade {
     private static final long SECOND = 1_000_000_000L;
@@ -45,7 +45,7 @@ final class RollingUpgrade {
     private long dueNanos;
     private boolean skipsPauses;
 
-    /** The number of the start of the first waiting node that was asked to stop; zero before. */
+    /** The start count at which the first waiting node was asked to stop; zero until it is. */
     private long stoppedStart;
 
     private record Restart(SimulatedNode node, int level) {}
@@ -124,7 +124,7 @@ final class RollingUpgrade {
         pause();
     }
 
-    /** There is a way back only while a node that stays has the released version. */
+    /** A rollback is possible only while a node that is not draining has the released version. */
     private boolean isLevelHeld() {
         return versions.members().stream()
                 .anyMatch(node ->

@@ -16,16 +16,16 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * What a history is made of, besides its seed.
+ * The parameters of a history, besides its seed.
  *
- * @param faultSeconds of simulated time in which faults come
- * @param clients at a time
- * @param faults the kinds that may come
- * @param faultsMax faults at most, to make a history shorter that fails
- * @param size empty where the seed draws a small cluster
- * @param upgradeFrom the released level that the cluster begins at; empty where the seed decides
+ * @param faultSeconds the simulated time during which faults are injected
+ * @param clients the number of concurrent clients
+ * @param faults the kinds that may be injected
+ * @param faultsMax limits the faults, to shorten a failing history
+ * @param size empty if the seed draws a small cluster
+ * @param upgradeFrom the released level that the cluster begins at; empty if the seed decides
  * @param incident the name of the first incident, of a recovery history or of several regions;
- *     empty where the seed decides
+ *     empty if the seed decides
  */
 @Withers
 public record RunOptions(
@@ -53,7 +53,6 @@ public record RunOptions(
                     FeatureFlags.NONE,
                     Optional.empty());
 
-    /** What a large cluster may have. */
     private static final Set<Feature> LARGE_CLUSTER_FEATURES =
             Set.of(Feature.INDEXES, Feature.TRANSACTIONS, Feature.STREAMS, Feature.SPLITS);
 

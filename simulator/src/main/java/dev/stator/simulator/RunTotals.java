@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What many histories came to together. */
+/** Sums up the verdicts of many histories. */
 final class RunTotals {
     private static final double NANOS_PER_HOUR = 3.6e12;
 
@@ -39,7 +39,10 @@ final class RunTotals {
         return events.missing().isEmpty() && pairs.missing().isEmpty();
     }
 
-    /** Tables of the faults, rare events and pairs, how often and in how many histories. */
+    /**
+     * Returns tables of how often, and in how many histories, faults, rare events and pairs of
+     * features occurred.
+     */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add(

@@ -42,13 +42,13 @@ final class Scenario {
     private static final long SECOND = 1_000_000_000L;
     private static final int CHANGE_LOGS_EXEMPT_ONE_IN = 3;
 
-    /** Of a table that is split; one with indexes begins with more. */
+    /** A table splits up to this many partitions. One with indexes begins with more. */
     private static final int PARTITIONS_MAX = 10;
 
     private static final int INDEXED_PARTITIONS_MAX = 20;
     private static final int EXPIRING_PARTITIONS_MAX = 14;
 
-    /** Where shards of streams must end. */
+    /** The lifetime of a stream shard if a planted bug needs shards to end. */
     private static final long SHARD_MILLIS = 3_000;
 
     final RunOptions options;
@@ -71,13 +71,13 @@ final class Scenario {
     /** The feature level that the cluster begins at. */
     private final int firstLevel;
 
-    /** For the choices of the history's own steps. */
+    /** Draws the choices of the history's own steps. */
     final SplittableRandom random;
 
-    /** Is there once the tables are added. */
+    /** Present once the tables are added. */
     Optional<VectorClient> vectors = Optional.empty();
 
-    /** Is there once the clients have started, if they read streams while they write. */
+    /** Present once the clients have started, if they read streams while they write. */
     Optional<StreamReader> reader = Optional.empty();
 
     Scenario(
@@ -154,7 +154,7 @@ final class Scenario {
         if (!has(Feature.UPGRADE)) {
             return FeatureLevel.HIGHEST;
         }
-        // The planted mistakes concern what the first two releases lack.
+        // The planted bugs concern what the first two releases lack.
         int drawn =
                 NodeVersions.RELEASED.get(
                         random.nextInt(hasPlantedBug() ? 2 : NodeVersions.RELEASED.size()));
@@ -317,7 +317,7 @@ final class Scenario {
         return tables;
     }
 
-    /** Returns the same without the groups of global indexes. */
+    /** Returns {@link #groups} without the groups of global indexes. */
     List<ReplicaDescriptor> groupsOfItems() {
         List<Long> ids = tables().stream().map(table -> table.id().value()).toList();
         return groups().stream()

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * The scrub of one history. It runs beside the clients and the faults, and must find nothing but
  * the damage that stores were given. Once the clients have stopped, one replica gets a row that is
  * missing, stale or extra behind a valid checksum. The scrub must find it, keep it as evidence and
- * heal it.
+ * repair it.
  */
 final class ScrubbedHistory {
     private static final long REPAIR_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
@@ -82,7 +82,7 @@ final class ScrubbedHistory {
         }
     }
 
-    /** Makes one row wrong, waits until it is healed, and then lets the scrub rest. */
+    /** Corrupts one row, waits until it is repaired, and then pauses the scrub. */
     void checkWrongRowIsRepaired(List<ReplicaDescriptor> groups) {
         SplittableRandom random = simulation.split();
         List<ReplicaDescriptor> intact = groups.stream().filter(this::hasThreeCopies).toList();
@@ -106,7 +106,7 @@ final class ScrubbedHistory {
             } else if (!simulation.stopped() && !hasLeft(row)) {
                 violations.add(
                         Property.SCRUB,
-                        "the wrong row of group %s on %s is not healed"
+                        "the wrong row of group %s on %s is not repaired"
                                 .formatted(row.group(), row.node().name()));
             }
         }
@@ -138,7 +138,7 @@ final class ScrubbedHistory {
                 node.store().scan(range, (key, value) -> rows.add(new StoreWrite.Put(key, value)));
             }
         } catch (IOException damage) {
-            return; // The scrub has yet to meet it.
+            return; // The store has damage that the scrub has not found yet.
         }
         if (rows.size() < 2) {
             return;

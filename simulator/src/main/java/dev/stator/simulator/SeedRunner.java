@@ -18,7 +18,7 @@ import java.util.function.LongFunction;
  * in the order of the seeds.
  */
 final class SeedRunner {
-    /** While a long history runs, each other thread goes on with so many later seeds at most. */
+    /** While a long history runs, each other thread runs at most this many later seeds. */
     private static final int SEEDS_AHEAD_MAX = 16;
 
     private final LongFunction<Verdict> history;
@@ -30,9 +30,9 @@ final class SeedRunner {
     private record RunningSeed(long seed, Future<Verdict> history) {}
 
     /**
-     * @param jobs histories at a time
+     * @param jobs the number of concurrent histories
      * @param endsAtFailure whether the first history that fails is the last
-     * @param onVerdict is told every verdict
+     * @param onVerdict receives every verdict
      */
     SeedRunner(RunOptions options, int jobs, boolean endsAtFailure, Consumer<Verdict> onVerdict) {
         this(

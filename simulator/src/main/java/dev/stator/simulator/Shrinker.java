@@ -3,12 +3,12 @@ package dev.stator.simulator;
 import dev.stator.simulator.engine.Trace;
 
 /**
- * Makes a history shorter that fails: the shortest prefix of its faults, and of the time in which
- * they come, with which it still does. Faults are drawn from a stream of their own, so that the
- * first ones stay the same when later ones are left out.
+ * Shrinks a failing history to the shortest prefix of its faults, and of their time, that still
+ * fails. Faults have their own random stream, so the first ones stay the same when later ones are
+ * left out.
  */
 final class Shrinker {
-    /** Histories that are run for it at most. */
+    /** Shrinking runs at most this many histories. */
     private static final int RUNS_MAX = 120;
 
     private final long seed;
@@ -21,9 +21,9 @@ final class Shrinker {
     }
 
     /**
-     * The options of the shortest history that was found to fail.
+     * Returns the options of the shortest failing history that was found.
      *
-     * @param faultCount that the history had
+     * @param faultCount the number of faults in the original history
      */
     RunOptions run(long faultCount) {
         shrinkFaults(faultCount);
@@ -31,7 +31,10 @@ final class Shrinker {
         return shortest;
     }
 
-    /** From none on: what fails with few faults may pass with some more, and fail again. */
+    /**
+     * Counts up from zero, since a history that fails with few faults may pass with more, and then
+     * fail again.
+     */
     private void shrinkFaults(long faultCount) {
         for (long most = 0; most < faultCount && runsLeft > 0; most++) {
             if (fails(shortest.withFaultsMax(most))) {

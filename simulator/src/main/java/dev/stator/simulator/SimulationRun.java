@@ -26,15 +26,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One history.
+ * Runs one history through these phases. The first violation ends it.
  *
  * <pre>
- * START   machines are started, and tables come into being
+ * START   machines are started, and tables are created
  * GRAY    in some histories, the links of one zone fail for long, and the other zones must serve
- * FAULTS  clients use the tables while the nemesis strikes; some clusters are upgraded meanwhile
- * CALM    no more faults; clients go on; after a while nothing may fail any more
+ * FAULTS  clients use the tables while the nemesis runs; some clusters are upgraded meanwhile
+ * RECOVER no more faults; clients go on; after a while nothing may fail any more
  * QUIET   clients stop; other regions end their steps; every replica catches up
- * CHECK   everything is read once more, and all checkers have their say
+ * CHECK   everything is read once more, and all checkers run
  * DISKS   in some histories with streams, all disks are replaced in turn, and a reader comes late
  * LOSSES  in histories with triggers, records are lost on purpose, and must be counted
  * </pre>
@@ -55,14 +55,17 @@ public final class SimulationRun {
     private final SimulatedCluster cluster;
     private final Workload workload;
 
-    /** The features that were at work while faults struck. */
+    /** The features that were active while faults were injected. */
     private Set<Feature> activeFeatures = Set.of();
 
     public SimulationRun(long seed, RunOptions options, Trace trace) {
         this(seed, options, trace, (checkers, _) -> checkers);
     }
 
-    /** What stands between the cluster and those who check it, and passes on what it is told. */
+    /**
+     * Inserts an observer between the cluster and its checkers. The observer must forward all
+     * calls.
+     */
     public interface ObserverWrapper {
         /**
          * @param stop ends the history after the present event
@@ -115,7 +118,7 @@ public final class SimulationRun {
                         Set.of()));
     }
 
-    /** Runs it from its start to its verdict. */
+    /** Runs the history, and returns its verdict. */
     public Verdict run() {
         try {
             if (start()) {
@@ -152,7 +155,7 @@ public final class SimulationRun {
         scenario.addTables();
         simulation.runUntil(workload::tablesReady, CREATION_NANOS_MAX);
         if (!workload.tablesReady()) {
-            checkers.violations().add(Property.PROGRESS, "the tables do not come into being");
+            checkers.violations().add(Property.PROGRESS, "the tables are not created");
             return false;
         }
         scenario.large.ifPresent(all -> all.build(workload));
@@ -181,7 +184,7 @@ public final class SimulationRun {
         simulation.runFor(ProgressChecker.RECOVERY_NANOS);
         checkers.guarantees().clocksRight();
         simulation.runFor(SERVING_NANOS);
-        // A leader that is exchanged hands over.
+        // A leader that is being replaced transfers its leadership.
         simulation.runUntil(
                 () -> ProgressChecker.unserved(cluster, scenario.groups()).isEmpty(),
                 TRANSFER_NANOS_MAX);
@@ -193,7 +196,7 @@ public final class SimulationRun {
 
     private void stopClients() {
         workload.stop();
-        cluster.splitUpTo(0); // Those that are under way go on.
+        cluster.splitUpTo(0); // Splits in flight continue.
         if (scenario.regions.isPresent()) {
             scenario.throttling.ifPresent(ThrottledHistory::relax);
             scenario.regions.get().runToItsEnd();

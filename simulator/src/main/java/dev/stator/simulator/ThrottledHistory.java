@@ -24,7 +24,7 @@ import java.util.SplittableRandom;
  *
  * <pre>
  * FAULTS  the mode, the caps of partitions and the quota of tables change every few seconds
- * CALM    the last setting stays; in half of the histories throttling is turned off
+ * RECOVER the last setting stays; in half of the histories throttling is turned off
  * QUIET   tables and partitions get one write unit a second
  * </pre>
  *
@@ -59,7 +59,7 @@ final class ThrottledHistory {
         boolean fitsQuota =
                 (long) widePartitions * InitialPartitions.READ_UNITS_EACH
                         <= ThrottlingSetting.DEFAULT.quotas().table().readUnits();
-        // A node uses this after each start, until auto-admin has told it the stored setting.
+        // A node uses this after each start, until auto-admin has sent it the stored setting.
         cluster.throttle(
                 Throttling.of(
                         random.nextBoolean() && fitsQuota
@@ -110,12 +110,15 @@ final class ThrottledHistory {
         keepSetting(phase, ThrottlingMode.PROVISIONED, limits(AMPLE_UNITS, 1, AMPLE_UNITS, 1));
     }
 
-    /** Lets the routers come to rest. */
+    /** Stops sending settings, so that the routers become idle. */
     void end() {
         phase++;
     }
 
-    /** A request may be lost, and an earlier one may come late. */
+    /**
+     * Sends the setting every second of a phase, since a request may be lost or overtaken by an
+     * earlier one.
+     */
     private void keepSetting(int ofPhase, ThrottlingMode mode, List<Value> values) {
         if (ofPhase == phase) {
             set(mode, values);

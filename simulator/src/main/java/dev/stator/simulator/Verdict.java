@@ -11,10 +11,9 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 
 /**
- * What came of a history.
+ * The result of a history.
  *
- * @param digest of everything that happened: equal where two histories are the same
- * @param summary in a few lines
+ * @param digest covers everything that happened, so equal histories have equal digests
  */
 public record Verdict(
         long seed,
@@ -24,11 +23,9 @@ public record Verdict(
         Statistics statistics) {
 
     /**
-     * How much there was of it.
+     * The size and coverage of a history.
      *
-     * @param faultCount faults that were made
-     * @param simulatedNanos from its start to its end
-     * @param activeFeatures the features that were at work while faults struck
+     * @param activeFeatures the features that were active while faults were injected
      */
     public record Statistics(
             long faultCount,
@@ -42,7 +39,7 @@ public record Verdict(
         summary = List.copyOf(summary);
     }
 
-    /** The simulator itself has failed, in the midst of a history. */
+    /** Returns the verdict of a history in which the simulator itself has thrown. */
     static Verdict ofSimulatorFailure(long seed, ExecutionException failure) {
         return new Verdict(
                 seed,

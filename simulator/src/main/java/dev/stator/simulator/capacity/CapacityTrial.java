@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Holds a table of 1,000 write units to the bounds of docs/adr/throttling.md, with a given number
- * of routers. The seed draws the skews, and how far the load exceeds the provision. Each step goes
- * on in the same cluster, and adds its figures.
+ * Checks a table of 1,000 write units against the bounds of docs/adr/throttling.md, with a given
+ * number of routers. The seed draws the skews, and how far the load exceeds the provision. Each
+ * step goes on in the same cluster, and adds its measurements.
  */
 final class CapacityTrial {
     private static final int PROVISION = 1_000;

@@ -55,7 +55,7 @@ import java.util.stream.IntStream;
 
 /**
  * One table in a simulated cluster that throttles, and clients that write to it. Writes arrive at
- * random moments and at a given rate, whatever becomes of them. They are not retried.
+ * random times and at a given rate, regardless of their outcomes. They are not retried.
  */
 final class LoadedTable {
     private static final long SECOND = 1_000_000_000L;
@@ -64,7 +64,7 @@ final class LoadedTable {
     private static final int NODES_MIN = 3;
     private static final int KEYS = 2_000;
 
-    /** Leaves room for the key and the names in the last unit of an item. */
+    /** Leaves space for the key and the names in the last unit of an item. */
     private static final int SPARE_BYTES = 100;
 
     private final Simulation simulation;
@@ -164,7 +164,7 @@ final class LoadedTable {
         return (int) ((simulation.nowNanos() - beganAtNanos) / SECOND);
     }
 
-    /** Each write costs so many units from now on. */
+    /** Sets the cost of each write from now on. */
     void writeItemsOf(int units) {
         unitsEach = units;
         padding = new AttributeValue.S("x".repeat(units * 1_024 - SPARE_BYTES));
@@ -198,7 +198,7 @@ final class LoadedTable {
                 .nodesFor(table().id()).stream().map(cluster::node).toList();
     }
 
-    /** The claims of these routers do not reach these GAC nodes, and nobody says so. */
+    /** Silently drops the token claims from these routers to these GAC nodes. */
     SimulatedNetwork.MessageFilter loseClaims(List<SimulatedNode> from, List<SimulatedNode> to) {
         SimulatedNetwork.MessageFilter filter =
                 cluster.network().filter(new MessageKind(TokenMessage.AskTokens.class), 0);
@@ -206,7 +206,7 @@ final class LoadedTable {
         return filter;
     }
 
-    /** Offers so many write units a second, for so long. */
+    /** Offers this rate of write units for the given time. */
     void offer(double unitsPerSecond, int seconds) {
         long endNanos = simulation.nowNanos() + seconds * SECOND;
         while (unitsPerSecond > 0) {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** What became of the offered write units, second by second. */
+/** The outcomes of the offered write units, for each second. */
 final class WriteOutcomes {
     /** The units of one second, and the latency of its slowest write that was served. */
     static final class Second {

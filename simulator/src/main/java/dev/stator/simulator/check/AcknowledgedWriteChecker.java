@@ -9,11 +9,11 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * Checks that no acknowledged write is lost, on items of which each is written once and never
- * touched again, and on counters that only rise: what a client was told, or was once shown by a
- * consistent read, is there for ever; and what nobody wrote is not.
+ * Checks that no acknowledged write is lost. It uses items that are written only once, and counters
+ * that only rise. A write that was acknowledged, or seen by a consistent read, must stay forever.
+ * Nothing may appear that no client wrote.
  *
- * <p>Simpler than linearizability and independent of it.
+ * <p>This check is simpler than linearizability, and independent of it.
  */
 public final class AcknowledgedWriteChecker {
 
@@ -46,7 +46,7 @@ public final class AcknowledgedWriteChecker {
 
     // ---- Items that are written once
 
-    /** A client is about to write the item, which nobody has written before. */
+    /** Records that a client is about to write the item for the first time. */
     public void inserting(ItemKey key, ItemImage image, long nowNanos) {
         inserts.put(key, new Insert(image, nowNanos));
     }
@@ -64,7 +64,7 @@ public final class AcknowledgedWriteChecker {
         return inserts.containsKey(key);
     }
 
-    /** A consistent read that was made at some time between these two saw the item so. */
+    /** Checks an image that a consistent read returned between these two times. */
     public void seen(ItemKey key, ItemImage image, long calledNanos, long endedNanos) {
         Insert insert = inserts.get(key);
         if (insert == null) {
@@ -94,8 +94,8 @@ public final class AcknowledgedWriteChecker {
     }
 
     /**
-     * A consistent read of all items with a partition key, or of a whole table, that was made after
-     * this time has not seen any but these.
+     * Checks that a consistent read of an item collection or a table has missed no item that was
+     * acknowledged before its call.
      */
     public void seenOnly(SeenItems seen, long calledNanos) {
         ItemKey first = new ItemKey(seen.table(), seen.partition().orElse(""), "");
@@ -131,12 +131,12 @@ public final class AcknowledgedWriteChecker {
         counters.computeIfAbsent(key, _ -> new Counter()).acknowledged += delta;
     }
 
-    /** What was asked was certainly not done. */
+    /** Records that an addition has certainly not taken effect. */
     public void notAdded(ItemKey key, long delta) {
         counters.computeIfAbsent(key, _ -> new Counter()).attempted -= delta;
     }
 
-    /** What the counter is, once nobody adds to it any more. */
+    /** Checks a counter's value after all additions have ended. */
     public void finalCount(ItemKey key, long count) {
         Counter counter = counters.get(key);
         if (counter == null) {

@@ -30,10 +30,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Reads the archive past the faults of its object store, and compares it with the cluster. */
+/** Compares the archive with the cluster. Its reads bypass the object store's faults. */
 public final class ArchiveChecker {
 
-    /** So little that a read takes several requests for each layer. */
+    /** This is so small that a read takes several requests for each sorted run. */
     private static final long READER_BYTES = 64 << 10;
 
     private final SimulatedCluster cluster;
@@ -47,7 +47,7 @@ public final class ArchiveChecker {
         this.violations = violations;
     }
 
-    /** Returns the status of the archivist that has published last. */
+    /** Returns the status of the archiver that has published last. */
     public Optional<ArchiveStatus> status() {
         return cluster.nodes().stream()
                 .flatMap(node -> node.archiveStatus().stream())
@@ -55,7 +55,7 @@ public final class ArchiveChecker {
                 .max(Comparator.comparingLong(status -> status.manifest().publishedMillis()));
     }
 
-    /** Returns whether no later manifest has replaced the one that a status tells of. */
+    /** Returns whether no later manifest has replaced the one that a status describes. */
     public boolean isLatest(ArchiveStatus status) {
         try {
             return new Manifests(epochOf(status))
@@ -78,7 +78,7 @@ public final class ArchiveChecker {
         return new ArchiveReader(epochOf(status), READER_BYTES);
     }
 
-    /** Reads a table at a moment, for the checker of restores to judge. */
+    /** Reads a table at a point in time, and gives it to the checker of restores. */
     public void read(ArchiveStatus status, TableId table, long micros, RestoreChecker checker)
             throws IOException {
         Map<PlacementKey, Integer> hashes = new HashMap<>();
@@ -103,14 +103,14 @@ public final class ArchiveChecker {
      * Rebuilds each group from the archive, at the LSN that its leader's store has, and compares
      * the two byte for byte. A difference is a violation.
      *
-     * @param groups loses those that were compared. Partitions of global tables never rest, so the
-     *     archive may not have all of them at one moment
+     * @param groups the compared groups are removed from this list. Partitions of global tables
+     *     never rest, so the archive may not have all of them at one time
      * @return why some group cannot be rebuilt yet; empty once all were
      */
     public Optional<String> rebuild(List<GroupId> groups) {
         Optional<ArchiveStatus> status = status();
         if (status.isEmpty()) {
-            return Optional.of("no archivist has its epoch open");
+            return Optional.of("no archiver has its epoch open");
         }
         try {
             ArchiveReader reader = reader(status.get());

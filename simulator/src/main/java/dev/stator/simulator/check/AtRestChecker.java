@@ -30,9 +30,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks that the cluster comes to rest once nobody asks for anything any more: what it knows of
- * itself is so, and nothing is left of what was. What is wrong here makes no answer wrong; it makes
- * a cluster that runs for long slower, until there is no room left.
+ * Checks that a cluster without requests becomes idle, has correct metadata, and keeps no
+ * leftovers. A violation here causes no wrong answer. It would slow a long-running cluster down,
+ * and finally fill its disks.
  */
 public final class AtRestChecker {
     private final SimulatedCluster cluster;
@@ -50,7 +50,7 @@ public final class AtRestChecker {
         groups.put(system.group(), system);
     }
 
-    /** What is not yet as it is to stay; empty where all is. */
+    /** Describes the first thing that is not yet in its final state; empty if there is none. */
     public static Optional<String> firstProblem(SimulatedCluster cluster) {
         return new AtRestChecker(cluster).firstProblem();
     }
@@ -60,8 +60,8 @@ public final class AtRestChecker {
     }
 
     /**
-     * No router has anything under way, and each has looked after the ledger since the last fault:
-     * where one does not, the others do its work, and nobody notices.
+     * Checks that no router has work in flight, and that each has scanned the ledger since the last
+     * fault. Otherwise the other routers would hide one that has stopped scanning.
      */
     private Optional<String> routers() {
         for (SimulatedNode node : nodes) {
@@ -74,8 +74,8 @@ public final class AtRestChecker {
     }
 
     /**
-     * Every MemDS node knows the same, and of each group the leader that it has; other nodes know
-     * no table.
+     * Checks that all MemDS nodes agree and know each group's leader, and that other nodes know no
+     * table.
      */
     private Optional<String> metadata() {
         Optional<MemDs> first = Optional.empty();
@@ -133,7 +133,7 @@ public final class AtRestChecker {
         return node.replica(group).filter(ReplicaStatus::leads).isPresent();
     }
 
-    /** Each node has the replicas that it is to have, and no others. */
+    /** Checks that each node has its assigned replicas, and no others. */
     private Optional<String> hosted() {
         for (SimulatedNode node : nodes) {
             Set<GroupId> missing = new TreeSet<>();
@@ -168,8 +168,8 @@ public final class AtRestChecker {
     }
 
     /**
-     * A store holds nothing of groups that it does not host, nor change records that all indexes
-     * have taken; and nobody keeps old files of it.
+     * Checks that no store has rows of groups that it does not host, change records that all
+     * indexes have applied, or open views.
      */
     private Optional<String> leftovers() {
         for (SimulatedNode node : nodes) {
@@ -222,7 +222,10 @@ public final class AtRestChecker {
         return Optional.empty();
     }
 
-    /** The upgrade guide allows this to a new disk that was filled before the upgrade's end. */
+    /**
+     * The upgrade guide allows a leftover copy on a new disk that was rebuilt before the upgrade's
+     * end.
+     */
     private boolean mayKeepCopy(SimulatedNode node, GroupId group) {
         ReplicaDescriptor present = groups.get(group);
         return cluster.versions().gotNewDiskBelow(FeatureLevel.REJOINING_MEMBERS, node)
@@ -254,11 +257,13 @@ public final class AtRestChecker {
         }
         return stray.stream()
                 .findFirst()
-                .map(key -> "the store of %s has a row of nobody, %s".formatted(node.name(), key));
+                .map(key ->
+                        "the store of %s has a row of no group, %s".formatted(node.name(), key));
     }
 
     /**
-     * Where all members are well, a leader keeps nothing of the log that all have in their stores.
+     * Checks that leaders have truncated all entries that every member has stored, unless a node is
+     * lost or damaged.
      */
     private Optional<String> logs() {
         for (SimulatedNode node : cluster.nodes()) {

@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** All checkers of one history, and what the cluster tells them. */
+/** Holds all checkers of one history, and passes them the cluster's events. */
 public final class Checkers implements ClusterObserver {
     private final Violations violations;
     private final History history = new History();
@@ -161,7 +161,7 @@ public final class Checkers implements ClusterObserver {
         grayFailure = Optional.empty();
     }
 
-    /** A request that a router got at this time has failed for want of service. */
+    /** Records that a request has failed because the service was unavailable. */
     public void requestFailed(
             SimulatedNode router, Operation operation, long calledNanos, ApiError error) {
         progress.requestFailed(operation.wireName(), calledNanos, error.message());
@@ -208,17 +208,17 @@ public final class Checkers implements ClusterObserver {
         return policies;
     }
 
-    /** Tells the checker of transactions which versions of an item were made. */
+    /** Gives an item's committed versions to the checker of transactions. */
     public void versionsOf(ItemKey key, byte[] storeKey) {
         serializability.versions(key, versions.writeIdsOf(storeKey));
     }
 
-    /** Gives each batch that a replica applies to a checker from outside, too. */
+    /** Registers an additional listener for each batch that a replica applies. */
     public void addBatchListener(Consumer<StoreBatch> applied) {
         batchListener = batchListener.andThen(applied);
     }
 
-    /** Something that clients must never be told. */
+    /** Reports an answer that clients must never get. */
     public void unexpectedAnswer(String request, String answer) {
         violations.add(Property.ANSWERS, request + " was answered with " + answer);
     }
@@ -251,7 +251,7 @@ public final class Checkers implements ClusterObserver {
         }
     }
 
-    /** The model's explanation quotes calls as records. */
+    /** Replaces the raw records in the model's explanation by their descriptions. */
     static String readable(String explanation, List<ItemOperation> operations) {
         String text = explanation;
         for (ItemOperation operation : operations) {
@@ -261,8 +261,9 @@ public final class Checkers implements ClusterObserver {
     }
 
     /**
-     * Looks for an order without looking at the log; where there are too many, the calls of unknown
-     * outcome are left out that never came into the log. By now it is whole.
+     * Searches for a linearization without using the log. If there are too many candidates, it
+     * searches again without the calls of unknown outcome that are in no log entry. The log is
+     * complete by now.
      */
     private LinearizabilityChecker.Result linearizability(List<ItemOperation> operations) {
         LinearizabilityChecker.Result result = LinearizabilityChecker.check(operations);
@@ -279,7 +280,7 @@ public final class Checkers implements ClusterObserver {
                         .toList());
     }
 
-    /** Items whose history the checker has given up on. */
+    /** Returns the number of items whose histories had too many possible orders to check. */
     public long undecidedItems() {
         return undecidedItems;
     }

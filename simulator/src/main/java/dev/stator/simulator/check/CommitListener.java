@@ -2,10 +2,7 @@ package dev.stator.simulator.check;
 
 import dev.stator.protocol.store.StoreWrite;
 
-/**
- * Is told what was committed: every change of an item, each once, those of one item in the order of
- * the log.
- */
+/** Receives every committed change of an item exactly once, in log order for each item. */
 interface CommitListener {
     void committed(StoreWrite write);
 }

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What every item was, one committed write after the other. The maps are never iterated. */
+/** The committed versions of every item, in log order. The maps are never iterated. */
 final class CommittedVersions implements CommitListener {
 
     /**
@@ -42,14 +42,14 @@ final class CommittedVersions implements CommitListener {
                 .add(new Version(writeId, simulation.nowNanos()));
     }
 
-    /** All versions of an item, the first of which is that it is not there. */
+    /** Returns all versions of an item. The first stands for the absent item. */
     List<Version> of(byte[] storeKey) {
         return versions.getOrDefault(ByteBuffer.wrap(storeKey), List.of(NEVER_WRITTEN));
     }
 
     /**
-     * The writes that made an item what it was, in their order; deletes are left out, and where an
-     * item was written again as it was, which a transaction does that checks it.
+     * Returns the ids of an item's writes, in order. It omits deletes, and the unchanged rewrites
+     * by transactions that only check the item.
      */
     List<Long> writeIdsOf(byte[] storeKey) {
         List<Long> writeIds = new ArrayList<>();
@@ -62,7 +62,7 @@ final class CommittedVersions implements CommitListener {
         return writeIds;
     }
 
-    /** The place of the last version with this identifier, or -1. */
+    /** Returns the index of the last version with this write id, or -1. */
     static int lastIndexOf(List<Version> versions, long writeId) {
         for (int i = versions.size() - 1; i >= 0; i--) {
             if (versions.get(i).writeId() == writeId) {

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Tells the facts of the product's records that matter in a violation, in plain words. */
+/** Describes the product's records as plain text, with the facts that matter in a violation. */
 public final class Descriptions {
     private static final int LISTED_MAX = 12;
     private static final int VALUE_LENGTH_MAX = 40;
@@ -69,7 +69,7 @@ public final class Descriptions {
                 + "}";
     }
 
-    /** Long values are cut. */
+    /** Long values are truncated. */
     public static String of(AttributeValue value) {
         String text =
                 switch (value) {
@@ -148,7 +148,7 @@ public final class Descriptions {
 
     // ---- Replicas and messages
 
-    /** Returns a predicate, to follow the name of the replica or its node. */
+    /** Returns a phrase to follow the name of the replica or its node. */
     static String of(ReplicaStatus replica) {
         List<String> facts = new ArrayList<>();
         if (replica.leads()) {
@@ -175,7 +175,7 @@ public final class Descriptions {
         return switch (message) {
             case Message.Replication(var group, var inner) -> of(inner) + " in group " + group;
             case Message.MessageBatch(var messages) ->
-                    "a bundle of " + list(messages, Descriptions::of);
+                    "a batch of " + list(messages, Descriptions::of);
             case Message.BetweenNodes(var inner) -> "the message " + kindOf(inner);
             case Message.Scrub(var inner) -> "the scrub's message " + kindOf(inner);
             case Message.PartitionCall call ->

@@ -9,16 +9,16 @@ import dev.stator.simulator.engine.Simulation;
 import java.util.List;
 
 /**
- * Checks that an eventually consistent read sees what a committed write has made of the item, or no
- * item, and that it is not too old: what it sees was still so at most {@link #STALENESS_NANOS_MAX}
- * before the read was called.
+ * Checks that an eventually consistent read returns a committed version of the item, or no item.
+ * That version must have been current at most {@link #STALENESS_NANOS_MAX} before the read was
+ * called.
  */
 public final class EventualReadChecker {
     private static final double NANOS_PER_SECOND = 1e9;
 
     /**
-     * A replica answers for so long after the last word of its leader ({@link Timing}); that word
-     * was on its way for a while, and applying what it said takes its time on a slow machine.
+     * A replica answers for a bounded time after its leader's last message ({@link Timing}). The
+     * margin covers that message's delay, and the time to apply it on a slow machine.
      */
     public static final long STALENESS_NANOS_MAX =
             Timing.DEFAULT.eventualReadNanos() + 5_000_000_000L;
@@ -41,7 +41,7 @@ public final class EventualReadChecker {
         this.versions = versions;
     }
 
-    /** A read that was called at this time has ended just now. */
+    /** Checks a read that has just ended. */
     public void read(ItemKey key, byte[] storeKey, ObservedItem seen, long calledNanos) {
         reads++;
         List<Version> all = versions.of(storeKey);
@@ -80,7 +80,7 @@ public final class EventualReadChecker {
         return reads;
     }
 
-    /** How long ago at most what a read saw had ceased to be. */
+    /** Returns the greatest staleness of any read. */
     public long stalestNanos() {
         return stalestNanos;
     }

@@ -22,10 +22,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks the table whose items expire at the time in their count. An item is deleted only where a
- * client has asked for it, or where time to live is enabled and some clock of the cluster, wall or
- * monotonic, has been past its time; so no renewal is lost. Once faults have ended, what has
- * expired goes within a bound. The stream says of each delete who made it.
+ * Checks time to live, on a table whose count attribute is the expiry time.
+ *
+ * <ul>
+ *   <li>An item is deleted only at a client's request, or if time to live is enabled and some wall
+ *       or monotonic clock of the cluster has passed its time. So no renewal is lost.
+ *   <li>After the faults, an expired item is deleted within a bound.
+ *   <li>The stream attributes each delete correctly to a client or to the service.
+ * </ul>
  *
  * <p>Each write gives its item a new token, and a client's delete names the token that it removes.
  * The sets are never iterated.
@@ -37,23 +41,26 @@ public final class ExpiryChecker implements CommitListener {
 
     private static final long AGE_SECONDS_MAX = TimeUnit.DAYS.toSeconds(5 * 365);
 
-    /** A node forgets the time of another that it has not heard for so long. */
+    /** A node forgets a peer's time after this long without contact. */
     private static final long GAINED_MILLIS_MAX = 15_000;
 
-    /** For a few rounds of deletes, each with its pause of three seconds at most. */
+    /** Allows for a few rounds of deletes, each with a pause of at most three seconds. */
     private static final long LATE_MILLIS_MAX = 15_000;
 
-    /** Where a clock went back and forth, an item may wait for the look of each minute. */
+    /**
+     * After a clock has jumped back and forth, an item may wait for the check that runs each
+     * minute.
+     */
     private static final long LATE_AFTER_JUMP_MILLIS_MAX = 80_000;
 
     private final Simulation simulation;
     private final Violations violations;
     private final SequencedMap<ByteBuffer, ExpiringItem> present = new LinkedHashMap<>();
 
-    /** Transactions hold these for as long as it takes to find that their coordinator is gone. */
+    /** Transactions may hold these items until their coordinator's crash is detected. */
     private final Set<ItemKey> transacted = new HashSet<>();
 
-    // By the token of what is deleted:
+    // These sets hold the tokens of deleted items.
     private final Set<Long> deleteRequested = new HashSet<>();
     private final Set<Long> acknowledged = new HashSet<>();
     private final Set<Long> expired = new HashSet<>();
@@ -69,7 +76,7 @@ public final class ExpiryChecker implements CommitListener {
     private long releasedMillis = Long.MAX_VALUE;
 
     /**
-     * @param seconds when it expires; zero where it does not say
+     * @param seconds when it expires; zero if it has no expiry time
      * @param sinceMillis when a replica first applied it
      */
     private record ExpiringItem(
@@ -81,10 +88,10 @@ public final class ExpiryChecker implements CommitListener {
     }
 
     /**
-     * Before the first write to the table.
+     * Must be called before the first write to the table.
      *
      * @param all the wall clocks of all machines
-     * @param monotonic their other clocks, by which they carry each other's time forward
+     * @param monotonic their other clocks, by which they extrapolate each other's time
      */
     public void monitor(String name, long id, List<WallClock> all, List<NodeClock> monotonic) {
         tableName = name;
@@ -99,22 +106,25 @@ public final class ExpiryChecker implements CommitListener {
 
     // ---- What clients do
 
-    /** A client is about to ask that items expire. */
+    /** Records that a client is about to enable time to live. */
     public void enabling() {
         mayBeEnabled = true;
     }
 
-    /** The table says that its items expire. */
+    /** Records that the table reports time to live as enabled. */
     public void enabled() {
         enabledMillis = Math.min(enabledMillis, nowMillis());
     }
 
-    /** A client is about to ask that items expire no more. */
+    /** Records that a client is about to disable time to live. */
     public void disabling() {
         enabledMillis = Long.MAX_VALUE;
     }
 
-    /** All partitions know that items expire no more, and no request for it is under way. */
+    /**
+     * Records that all partitions have disabled time to live, and no change of the setting is in
+     * flight.
+     */
     public void disabled() {
         mayBeEnabled = false;
     }
@@ -129,7 +139,7 @@ public final class ExpiryChecker implements CommitListener {
         deleteRequested.add(token);
     }
 
-    /** It was told that its delete was done. */
+    /** Records that a client's delete was acknowledged. */
     public void deleted(long token) {
         acknowledged.add(token);
         checkOneAuthor(token);
@@ -207,7 +217,6 @@ public final class ExpiryChecker implements CommitListener {
 
     // ---- Progress
 
-    /** Faults have stopped. */
     public void faultsStopped() {
         recoveredMillis =
                 nowMillis() + TimeUnit.NANOSECONDS.toMillis(ProgressChecker.RECOVERY_NANOS);
@@ -228,7 +237,7 @@ public final class ExpiryChecker implements CommitListener {
         return left.isEmpty();
     }
 
-    /** How long it may take until what is due is done. */
+    /** Returns how long an expired item may wait for its deletion. */
     public long lateMillisMax() {
         return clocks.stream().anyMatch(WallClock::hasJumped)
                 ? LATE_AFTER_JUMP_MILLIS_MAX
@@ -253,16 +262,16 @@ public final class ExpiryChecker implements CommitListener {
     // ---- The stream, and what is read at rest
 
     /**
-     * A record of the stream of any table.
+     * Checks a stream record of any table.
      *
-     * @param removed the item, where the record tells of its delete
+     * @param removed the old item, if the record is of a delete
      */
     public void checkRecord(String table, Optional<Item> removed, boolean byService) {
         if (!table.equals(tableName) || removed.isEmpty()) {
             if (byService) {
                 violations.add(
                         Property.TIME_TO_LIVE,
-                        "a record of " + table + " that is no expiry is told as one");
+                        "a record of " + table + " that is no expiry is reported as one");
             }
             return;
         }
@@ -270,7 +279,7 @@ public final class ExpiryChecker implements CommitListener {
         if (!(byService ? expired : deleteRequested).contains(token)) {
             violations.add(
                     Property.TIME_TO_LIVE,
-                    "the delete of %s is told as that of %s"
+                    "the delete of %s is reported as that of %s"
                             .formatted(
                                     Descriptions.of(removed.get()),
                                     byService ? "the service" : "a client"));
@@ -285,7 +294,7 @@ public final class ExpiryChecker implements CommitListener {
         if (acknowledged.contains(token) && streamedAsExpired.contains(token)) {
             violations.add(
                     Property.TIME_TO_LIVE,
-                    "a client's delete of v" + token + " is told as an expiry");
+                    "a client's delete of v" + token + " is reported as an expiry");
         }
     }
 
@@ -300,7 +309,6 @@ public final class ExpiryChecker implements CommitListener {
         return expired.size();
     }
 
-    /** All is quiet, and something does not come to be as it must. */
     public void violated(String what) {
         violations.add(Property.TIME_TO_LIVE, what);
     }

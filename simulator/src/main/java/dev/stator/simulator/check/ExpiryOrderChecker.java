@@ -22,9 +22,9 @@ import java.util.SequencedSet;
 import java.util.Set;
 
 /**
- * Checks the order of expiry in every store once all is quiet: each item that has a time has its
- * row, and there is no other. Rows that are out of date stay until their time comes where a search
- * has found them, or their item was split off.
+ * Checks the rows that order items by expiry time, in every store of an idle cluster. Each item
+ * with an expiry time must have exactly one row. An outdated row may stay until its time if the
+ * search through older items wrote it, or if its item was split off.
  */
 public final class ExpiryOrderChecker {
     private final ExpiryChecker expiries;
@@ -48,7 +48,7 @@ public final class ExpiryOrderChecker {
         }
     }
 
-    /** The first difference in the groups of the table; damaged stores are passed over. */
+    /** Returns the first difference in the table's groups. Damaged stores are skipped. */
     public Optional<String> difference(SimulatedCluster cluster, List<ReplicaDescriptor> groups) {
         for (ReplicaDescriptor group : groups) {
             for (SimulatedNode node : ReplicasEqualChecker.holders(cluster, group)) {

@@ -33,8 +33,9 @@ import java.util.function.Predicate;
  *
  * <ul>
  *   <li>The position of an index never falls, and never passes what its table has committed.
- *   <li>An index passes a change record only with what follows from it, or to begin a repair.
- *   <li>Change records are trimmed only once all indexes have passed them.
+ *   <li>An index passes a change record only with the changes that the record requires, or to begin
+ *       a repair.
+ *   <li>Change records are truncated only once all indexes have passed them.
  * </ul>
  */
 final class FeedChecker {
@@ -42,7 +43,7 @@ final class FeedChecker {
     private final Violations violations;
     private final Map<GroupId, Partition> partitions = new HashMap<>();
 
-    /** The entry under a key of an index is to be put or deleted, by a record of the table. */
+    /** A put or delete of an index entry, which a change record of the table requires. */
     private record PendingChange(long lsn, TableId index, PlacementKey key, boolean isPut) {
         @Override
         public String toString() {
@@ -56,11 +57,11 @@ final class FeedChecker {
         private final List<KeyRange> splitOff = new ArrayList<>();
         private long committedLsn;
 
-        // Of a table:
+        // Only a table's partition uses these two fields.
         private Optional<TableMetadata> metadata = Optional.empty();
         private final List<PendingChange> pending = new ArrayList<>();
 
-        /** Of an index, by the partition of its table. */
+        /** An index partition's position in each partition of its table. */
         private final Map<GroupId, Long> positions = new HashMap<>();
 
         Partition(ReplicaDescriptor origin) {
@@ -86,7 +87,7 @@ final class FeedChecker {
         return new Monitor();
     }
 
-    /** Finds the entry of each batch that is the first of its LSN. */
+    /** Finds the log entry of each batch that is the first to apply its LSN. */
     private final class Monitor implements ShardMonitor {
         private final Map<GroupId, NavigableMap<Long, LogEntry>> logs = new HashMap<>();
 
@@ -140,7 +141,7 @@ final class FeedChecker {
                     partition.pending.stream()
                             .filter(change -> change.lsn() <= upToLsn)
                             .findFirst()
-                            .ifPresent(change -> violated(partition, "trims " + change));
+                            .ifPresent(change -> violated(partition, "truncates " + change));
             default -> {
                 if (!partition.indexes().isEmpty()) {
                     ChangeRecord.in(entry, 0).ifPresent(record -> addPending(partition, record));

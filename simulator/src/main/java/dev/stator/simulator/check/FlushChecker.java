@@ -21,13 +21,14 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Checks that nobody relies on a store or a change log for more than it has flushed.
+ * Checks that no replica relies on a store or a change log for more than it has flushed.
  *
  * <ul>
- *   <li>What a replica reports as flushed, takes as a whole snapshot, or cuts off its log is on the
- *       disk in its store, and in its change log as far as a stream tells of it.
- *   <li>A leader lets members cut only what two stores have flushed.
- *   <li>A change log skips no entry that a stream tells of, unless it is told that it lacks it.
+ *   <li>Entries that a replica reports as flushed, acknowledges as a complete snapshot, or
+ *       truncates are durable in its store. If they have stream records, they are durable in its
+ *       change log too.
+ *   <li>A leader lets members truncate only what two stores have flushed.
+ *   <li>A change log skips no entry with stream records, unless it gets a gap marker.
  * </ul>
  */
 final class FlushChecker {
@@ -37,10 +38,12 @@ final class FlushChecker {
     /** The last LSN that each store has ever flushed, by group. */
     private final Map<GroupId, Map<NodeId, Long>> everFlushed = new HashMap<>();
 
-    /** Where groups were split off: up to there the log of the parent stands in for a flush. */
+    /**
+     * The LSN at which each group was split off. Up to there, the parent's log counts as a flush.
+     */
     private final Map<GroupId, Long> splitLsns = new HashMap<>();
 
-    /** The entries that streams tell of. */
+    /** The entries that have stream records. */
     private final Map<GroupId, NavigableSet<Long>> streamedLsns = new HashMap<>();
 
     FlushChecker(Violations violations) {
@@ -57,16 +60,19 @@ final class FlushChecker {
         return last == null ? 0 : last;
     }
 
-    /** What a leader has let members cut. */
+    /** The LSN up to which a leader has let members truncate. */
     private record Truncation(Ballot ballot, long lsn) {}
 
-    /** The last chunk of a snapshot, by the answer that takes it. */
+    /** Identifies the last chunk of a snapshot by its acknowledgement. */
     private record LastChunk(NodeId sender, SnapshotMessage.ChunkAcknowledged answer) {}
 
     private final class Monitor implements ShardMonitor {
         private final SimulatedNode node;
 
-        /** The highest of this run: a message may leave after the items were given up. */
+        /**
+         * The highest flushed LSNs of this incarnation. A message may leave after the replica's
+         * items were dropped.
+         */
         private final Map<Long, Long> flushedLsns = new HashMap<>();
 
         private final Map<Long, Long> keptLsns = new HashMap<>();
@@ -81,7 +87,8 @@ final class FlushChecker {
         @Override
         public void starting(Map<Long, Long> found) {
             keptLsns.putAll(found);
-            unflushedKeptLsns.clear(); // What a damaged change log was told is among them.
+            // The LSNs that were found include the gap markers of a damaged change log.
+            unflushedKeptLsns.clear();
         }
 
         @Override
@@ -168,7 +175,7 @@ final class FlushChecker {
         @Override
         public void observed(ReplicaStatus replica) {
             if (replica.hasItems()) {
-                checkFlushed(replica.group(), replica.baseLsn(), "has cut its log");
+                checkFlushed(replica.group(), replica.baseLsn(), "has truncated its log");
             }
         }
 
@@ -188,7 +195,10 @@ final class FlushChecker {
             }
         }
 
-        /** A leader begins with its own base, which a snapshot may have put anywhere. */
+        /**
+         * Skips a ballot's first Accept. It has the leader's own base LSN, which a snapshot may
+         * have put anywhere.
+         */
         private void checkTruncation(GroupId group, GroupMessage.Accept accept) {
             long lsn = accept.truncateLsn();
             Truncation before = truncations.put(group, new Truncation(accept.ballot(), lsn));
@@ -201,7 +211,7 @@ final class FlushChecker {
             if (stores.stream().filter(flushed -> flushed >= lsn).count() < 2) {
                 violated(
                         group,
-                        "has logs cut up to LSN %d, which no two stores have flushed"
+                        "has logs truncated up to LSN %d, which no two stores have flushed"
                                 .formatted(lsn));
             }
         }

@@ -31,22 +31,22 @@ import org.jspecify.annotations.Nullable;
  *   <li>No group is without a serving leader for longer than {@link #FAILOVER_NANOS}.
  *   <li>From then on, no request fails at a router of a healthy zone. An earlier write may still
  *       end with an unknown outcome, and one of the first second may fail.
- *   <li>A leader that keeps its quorum loses its leadership only by handing it over, and does not
- *       hand it to a zone that has no quorum.
- *   <li>A zone whose links all flicker gives up its leaderships.
+ *   <li>A leader that keeps its quorum loses its leadership only by a transfer, and does not
+ *       transfer it to a zone that has no quorum.
+ *   <li>A zone whose links all flap gives up its leaderships.
  *   <li>No group changes its leader again and again.
  * </ul>
  *
- * <p>The manual allows four exceptions. A write that is sent over a flickering link, or through a
+ * <p>The manual allows four exceptions. A write that is sent over a flapping link, or through a
  * relay that is being removed, may have an unknown outcome. A request may time out while it needs a
- * leader whose links all flicker. A leader outbids a rival of its own election, and the outcome of
- * its pending writes is then unknown. Below the feature level of relays, a write over any broken
- * link may be lost, and a single broken link may fail any request. Each write with an unknown
- * outcome excuses one request that was pending at its router.
+ * leader whose links all flap. A leader outbids a rival of its own election, and the outcome of its
+ * pending writes is then unknown. Below the feature level of relays, a write over any broken link
+ * may be lost, and a single broken link may fail any request. Each write with an unknown outcome
+ * excuses one request that was pending at its router.
  */
 public final class GrayFailureChecker {
 
-    /** As the guarantees state it. */
+    /** The failover time that the manual guarantees. */
     public static final long FAILOVER_NANOS = 4_000_000_000L;
 
     /** A write that is sent so soon after the failure's beginning may fail. */
@@ -61,7 +61,10 @@ public final class GrayFailureChecker {
     private static final long POLL_NANOS = 100_000_000;
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** A rival's inquiry was answered before the election ended, and its next step follows. */
+    /**
+     * A rival whose pre-vote was answered before the election ended sends its Prepare within this
+     * time.
+     */
     private static final long RIVAL_NANOS = 500_000_000;
 
     /** Enough for a failover, a return to the preferred leader, and two drains. */
@@ -70,7 +73,7 @@ public final class GrayFailureChecker {
     /** A cut or a pause between cuts of this length holds a heartbeat and its answer. */
     private static final long NOTICED_PHASE_MILLIS_MIN = 300;
 
-    /** Two cuts with their pauses fit into the 10 s in which a link counts as flickering. */
+    /** Two cuts with their pauses fit into the 10 s in which a link counts as flapping. */
     private static final long NOTICED_PERIOD_MILLIS_MAX = 4_000;
 
     /** Fewer members in the healthy zones belong to a group that is being created or dropped. */
@@ -89,7 +92,9 @@ public final class GrayFailureChecker {
 
     private final List<FlappingCall> flappingCalls = new ArrayList<>();
 
-    /** A call for a client to a leader whose links all flicker. Its deadline tells the request. */
+    /**
+     * A call for a client to a leader whose links all flap. Its deadline identifies the request.
+     */
     private record FlappingCall(NodeId router, long deadlineNanos) {}
 
     /** What is known of the leaders of one group. */
@@ -106,10 +111,10 @@ public final class GrayFailureChecker {
 
         private Ballot transferred = Ballot.NONE;
 
-        /** The leadership that was handed to the sick zone since the last look. */
+        /** The leadership that was transferred to the faulty zone since the last poll. */
         private Ballot transferredToFaulty = Ballot.NONE;
 
-        /** The nodes that have handed it over. */
+        /** The nodes that have transferred the group's leadership. */
         private final Set<NodeId> formerLeaders = new TreeSet<>();
 
         private int changes;
@@ -119,7 +124,7 @@ public final class GrayFailureChecker {
         }
     }
 
-    /** The failure begins now. */
+    /** Must be created when the failure begins. */
     GrayFailureChecker(SimulatedCluster cluster, GrayFailure failure, Violations violations) {
         this.cluster = cluster;
         this.failure = failure;
@@ -167,7 +172,7 @@ public final class GrayFailureChecker {
                                 .formatted(id));
             } else if (staysInFlappingZone(group)) {
                 violated(
-                        "a zone whose links flicker is to give up its leaderships, but %s still leads group %s"
+                        "a zone whose links flap is to give up its leaderships, but %s still leads group %s"
                                 .formatted(cluster.node(group.served.owner()).name(), id));
             }
         });
@@ -196,12 +201,12 @@ public final class GrayFailureChecker {
                         .anyMatch(it -> it.node().equals(node.id()));
     }
 
-    /** A leader that has left its group must go, whoever is there to follow it. */
+    /** Checks only members. A leader that has left its group must step down for any successor. */
     private void checkSuccessor(SimulatedNode member, GroupId id) {
         Ballot transfer = group(id).transferredToFaulty;
         if (!transfer.equals(Ballot.NONE) && transfer.owner().equals(member.id())) {
             violated(
-                    "leaderships are to stay in the healthy zones, but %s hands group %s to the sick zone"
+                    "leaderships are to stay in the healthy zones, but %s transfers group %s to the faulty zone"
                             .formatted(member.name(), id));
         }
     }
@@ -333,7 +338,7 @@ public final class GrayFailureChecker {
                         .orElse(true);
     }
 
-    /** A request that a router got at this time has failed for want of service. */
+    /** Checks a request that has failed because the service was unavailable. */
     void requestFailed(
             SimulatedNode router, Operation operation, long calledNanos, ApiError error) {
         boolean mayEndLate =
@@ -377,7 +382,7 @@ public final class GrayFailureChecker {
                                         && excuses(write, calledNanos));
     }
 
-    /** Judges the router's request whose deadline is now. */
+    /** Counts the calls of the router's request whose deadline is now. */
     private boolean hasMetRepeatedFlaps(SimulatedNode router) {
         return flappingCalls.stream()
                         .filter(call -> call.router().equals(router.id()))

@@ -8,11 +8,14 @@ import dev.stator.simulator.engine.Simulation;
 import java.util.List;
 
 /**
- * What a history may rely on. Where clocks run wrong beyond the bound, nothing that rests on a
- * lease holds: two leaders may serve, and a read, or a condition that fails, may be of the past;
- * and so may a delete be that finds nothing to delete, and therefore writes nothing. All else holds
- * whatever the clocks do: agreement, no acknowledged write lost, every entry evaluated on exactly
- * its prefix, and so the order of the writes among themselves.
+ * Decides which guarantees the checkers may require at a given time.
+ *
+ * <p>While clocks drift beyond their bound, nothing that depends on a lease holds. Two leaders may
+ * serve. A read or a failed condition may be stale. So may a delete that finds no item, and
+ * therefore writes nothing.
+ *
+ * <p>The rest holds with any clocks: replicas agree, no acknowledged write is lost, and every entry
+ * is evaluated on exactly its log prefix, so writes keep their order.
  */
 public final class Guarantees {
     private final Simulation simulation;
@@ -38,9 +41,10 @@ public final class Guarantees {
         return leasesHold(calledNanos);
     }
 
-    /** Whether a table or an index that was said to be ACTIVE must be known everywhere. */
+    /** Whether a table or an index that was reported as ACTIVE must be known everywhere. */
     public boolean tablesAreKnown(long atNanos) {
-        return leasesHold(atNanos); // MemDS denies a table only by news that are young enough.
+        // MemDS reports a table as missing only if its last update is recent enough.
+        return leasesHold(atNanos);
     }
 
     /** The operations of an item that must be linearizable. */
@@ -50,7 +54,10 @@ public final class Guarantees {
                 : operations.stream().filter(this::needsNoLease).map(this::weakened).toList();
     }
 
-    /** A delete may have found nothing where that rested on a lease; then nothing was done. */
+    /**
+     * Gives a delete an unknown outcome if it may have found no item under an invalid lease, and so
+     * done nothing.
+     */
     private ItemOperation weakened(ItemOperation operation) {
         boolean mayHaveFoundNothing =
                 operation.call() instanceof ItemCall.Delete

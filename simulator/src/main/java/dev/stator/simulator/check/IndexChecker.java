@@ -17,9 +17,8 @@ import java.util.SequencedMap;
 import java.util.Set;
 
 /**
- * Checks secondary indexes: at any time a read of one returns only entries of images that items
- * once had; and when nothing is written any more, an index comes to hold exactly the entries of the
- * table's items.
+ * Checks secondary indexes. A read of an index may return only entries of images that items once
+ * had. After the last write, an index must converge to exactly the entries of the table's items.
  */
 public final class IndexChecker implements CommitListener {
     private static final int LONG_TEXT_CHARS = 1_000;
@@ -30,7 +29,7 @@ public final class IndexChecker implements CommitListener {
     /** Large items repeat one padding, which all their images share. */
     private final Map<AttributeValue, AttributeValue> longTexts = new HashMap<>();
 
-    /** By name; an index that is made anew under its name is the same to this checker. */
+    /** The indexes by name. One that is created again under its name counts as the same. */
     private final Map<String, PossibleEntries> indexes = new HashMap<>();
 
     private long entriesSeen;
@@ -81,7 +80,7 @@ public final class IndexChecker implements CommitListener {
         return value instanceof AttributeValue.S(String text) && text.length() >= LONG_TEXT_CHARS;
     }
 
-    /** What clients read of an index. */
+    /** Checks the entries that a client has read from an index. */
     public void seen(String index, IndexEntries entries, List<Item> read) {
         PossibleEntries known = indexes.computeIfAbsent(index, _ -> new PossibleEntries(entries));
         known.take(images);
@@ -90,12 +89,12 @@ public final class IndexChecker implements CommitListener {
             if (!known.ever.contains(entry)) {
                 violations.add(
                         Property.INDEXES,
-                        index + " returns what never was: " + Descriptions.of(entry));
+                        index + " returns an entry that never existed: " + Descriptions.of(entry));
             }
         }
     }
 
-    /** Whether the index holds what follows from the table. */
+    /** Returns whether the index holds exactly the entries of the table's items. */
     public static boolean agree(IndexEntries entries, List<Item> table, List<Item> index) {
         Map<Item, Integer> counts = new HashMap<>();
         for (Item item : table) {
@@ -107,7 +106,7 @@ public final class IndexChecker implements CommitListener {
         return counts.values().stream().allMatch(count -> count == 0);
     }
 
-    /** All is quiet, and the index was walked. */
+    /** Records the result of comparing an index with its table in the idle cluster. */
     public void atRest(String index, boolean agrees) {
         walksCompared++;
         if (!agrees) {

@@ -31,15 +31,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Every committed version of every item, taken from what replicas give their stores. It shares no
- * code with the spool, and tells what a table held at a timestamp.
+ * code with the spool, and computes what a table held at a timestamp.
  */
 final class ItemVersions implements ShardMonitor {
     /**
-     * A store is not told the timestamp of a delete. It is the partition's highest one where the
-     * delete alone has raised that, and otherwise at most that.
+     * One version of an item. A store's batch lacks the timestamp of a delete. That timestamp
+     * equals the partition's highest delete timestamp if this delete alone has raised it, and is
+     * otherwise no greater.
      *
      * @param value null for a delete
-     * @param timeRecord the time from which it counts, if that is not its timestamp
+     * @param timeRecord the time from which the version counts, if that is not its timestamp
      */
     private record TimedVersion(
             @Nullable StoreValue value,

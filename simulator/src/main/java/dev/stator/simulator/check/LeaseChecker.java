@@ -20,20 +20,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks both sides of every lease in one run of a shard, from its messages and its own clock. So
- * it holds however clocks drift, and needs no second leader to show a mistake.
+ * Checks both sides of every lease in one incarnation of a shard. It uses only the shard's messages
+ * and clock. So the check holds however clocks drift, and needs no second leader to reveal a bug.
  *
  * <ul>
- *   <li>A leader serves only while a quorum has counted its ballot in, has not withdrawn it, and
- *       has answered a heartbeat that left less than a lease ago, with room for drift.
- *   <li>A member promises nobody else while its grant runs, nor for a lease after a restart.
+ *   <li>A leader serves only while a quorum has included its ballot in a lease, has not withdrawn
+ *       it, and has answered a heartbeat that left less than a lease ago, with a margin for drift.
+ *   <li>A member promises no other candidate while its lease runs, nor for one lease after a
+ *       restart.
  * </ul>
  */
 final class LeaseChecker implements ShardMonitor {
 
     private static final double PPM = 1e6;
 
-    /** An answer to an older one comes far too late to renew anything. */
+    /** An answer to an older heartbeat comes far too late to renew anything. */
     private static final int HEARTBEATS_KEPT = 128;
 
     private final SimulatedNode node;
@@ -43,21 +44,24 @@ final class LeaseChecker implements ShardMonitor {
     private final long startedNanos;
     private final Map<NodeId, Peer> peers = new HashMap<>();
 
-    /** Groups that an earlier run may have counted in. */
+    /** The groups for which an earlier incarnation may have granted a lease. */
     private final Set<GroupId> recovered = new HashSet<>();
 
     private final Map<GroupId, FollowerState> followed = new HashMap<>();
 
-    /** Of this run, as its heartbeats tell it. */
+    /** This node's incarnation, as read from its heartbeats. */
     private long incarnation;
 
-    /** A run of another node, and a time of this one's clock. */
+    /** A lease with an incarnation of a peer, and its start by this node's clock. */
     private record Lease(long incarnation, long sinceNanos) {}
 
     private static final class Peer {
         private final Map<Long, Long> heartbeatNanos = new HashMap<>();
 
-        /** The run of the peer that has counted in a ballot of this node, or has withdrawn it. */
+        /**
+         * For each ballot of this node, the peer's incarnation that has included it in a lease, or
+         * has withdrawn it.
+         */
         private final Map<NodeMessage.GroupBallot, Long> countedIn = new HashMap<>();
 
         private final Map<NodeMessage.GroupBallot, Long> withdrawn = new HashMap<>();
@@ -203,7 +207,7 @@ final class LeaseChecker implements ShardMonitor {
             if (!isElected && (hasJustRestarted || isBound(known, ballot.owner()))) {
                 violations.add(
                         Property.GRANTS,
-                        "%s promises ballot %s of group %s while a grant may run"
+                        "%s promises ballot %s of group %s while a lease may run"
                                 .formatted(node.name(), ballot, group));
             }
             known.countedIn = Ballot.NONE;
@@ -234,7 +238,7 @@ final class LeaseChecker implements ShardMonitor {
                 member -> member.equals(node.id()) || grants(peer(member), ballot))) {
             violations.add(
                     Property.GRANTS,
-                    "%s serves group %s in ballot %s without the grants of a quorum"
+                    "%s serves group %s in ballot %s without the leases of a quorum"
                             .formatted(node.name(), ballot.group(), ballot.ballot()));
         }
     }

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks that a consistent read, which a leader serves from its own store because it holds a lease,
- * is never stale: it sees the newest version of the item that any client knew of when the read was
- * called, or a later one. Looks at the versions in the log, not at what they could have been, and
- * so is independent of the check for linearizability.
+ * Checks that a consistent read, which a leader serves from its own store under a lease, is never
+ * stale. The read must return the newest version that any client knew when it was called, or a
+ * later one. This check uses the versions in the log, so it is independent of the check of
+ * linearizability.
  */
 public final class LeaseReadChecker {
 
@@ -20,12 +20,15 @@ public final class LeaseReadChecker {
     private final Violations violations;
     private final CommittedVersions versions;
 
-    /** By item: the newest version that a client knows of, each time a newer one became known. */
+    /** For each item, the newest version that any client knows. */
     private final Map<ByteBuffer, KnownVersion> known = new HashMap<>();
 
     private long reads;
 
-    /** What was known before and since when something newer is; the chain ends in null. */
+    /**
+     * A version, and the time since which clients know it. It links to the previously known
+     * version, or to null.
+     */
     private record KnownVersion(
             int index, long sinceNanos, @org.jspecify.annotations.Nullable KnownVersion before) {}
 
@@ -56,7 +59,7 @@ public final class LeaseReadChecker {
         }
     }
 
-    /** A consistent read that was called at this time has ended now. */
+    /** Checks a consistent read that has just ended. */
     public void read(ItemKey key, byte[] storeKey, ObservedItem seen, CallTimes times) {
         if (!guarantees.readsAreCurrent(times.calledNanos())) {
             return;

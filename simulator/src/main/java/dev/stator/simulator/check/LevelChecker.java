@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * sent above the level in force, which the checker reads from the system group. The level rises
  * only when every node runs a version that knows it.
  *
- * <p>In every history it also checks that no message claims an earlier release than reads it.
+ * <p>In every history it also checks that no message declares the level of a release that cannot
+ * read it.
  */
 public final class LevelChecker implements ShardMonitor {
 

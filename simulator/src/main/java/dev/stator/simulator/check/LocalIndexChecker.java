@@ -24,8 +24,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Checks what stores hold of local secondary indexes once all is quiet: in every replica the
- * entries are those of its items, and the size of each item collection is the sum of both.
+ * Checks the local secondary indexes in the stores of an idle cluster. Each replica's entries must
+ * match its items. The size of each item collection must be the sum of its items and entries.
  */
 public final class LocalIndexChecker {
 
@@ -35,7 +35,7 @@ public final class LocalIndexChecker {
         this.violations = violations;
     }
 
-    /** Checks the groups of all tables; damaged stores, which nobody can read, are passed over. */
+    /** Checks the groups of all tables. Damaged stores that cannot be read are skipped. */
     public void check(SimulatedCluster cluster, List<ReplicaDescriptor> groups) {
         for (ReplicaDescriptor group : groups) {
             if (group.localSchema().isPresent()) {

@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Checks that the replicas of a group apply the same changes at each LSN, one after the other: the
- * log is one, whoever holds it. What is applied is also the truth about what was committed.
+ * Checks that the replicas of a group apply the same changes at each LSN, in order and without
+ * gaps. The first application of an entry also defines, for the other checkers, what was committed.
  */
 public final class LogAgreementChecker {
 
@@ -35,10 +35,10 @@ public final class LogAgreementChecker {
     private final Map<Long, Map<Long, Long>> digests = new HashMap<>();
     private final Map<ReplicaKey, Long> lastLsn = new HashMap<>();
 
-    /** Tables that are no clients'. */
+    /** The tables that the workload's clients do not write. */
     private final Set<Long> ignored = new HashSet<>();
 
-    /** Replicas whose store is void until a snapshot is whole. */
+    /** The replicas that have no items until their snapshot is complete. */
     private final Map<ReplicaKey, Boolean> rebuilding = new HashMap<>();
 
     LogAgreementChecker(
@@ -53,7 +53,7 @@ public final class LogAgreementChecker {
         return snapshots;
     }
 
-    /** Keeps a table's items from the listeners, since no client has called for them. */
+    /** Keeps a table's items from the listeners, since no client has written them. */
     void ignoreItemsOf(TableId table) {
         ignored.add(table.value());
     }
@@ -113,8 +113,8 @@ public final class LogAgreementChecker {
     }
 
     /**
-     * Without the rows of the group, without what follows from items, and without entries of global
-     * indexes and records of the ledger of transactions, which nobody has called for.
+     * Returns the writes of clients' items. It omits the group's own rows, rows derived from items,
+     * entries of global indexes, and the ledger's records.
      */
     private List<StoreWrite> itemsOfTables(StoreBatch batch) {
         List<StoreWrite> items = new ArrayList<>();
@@ -124,7 +124,7 @@ public final class LogAgreementChecker {
                     items.add(write);
                 }
             } else if (StoreKey.isRow(write.key()) && StoreKey.sourceOf(write.key()).isPresent()) {
-                return List.of(); // It moves the position of an index.
+                return List.of(); // The batch moves the position of an index.
             }
         }
         return items;

@@ -3,7 +3,7 @@ package dev.stator.simulator.check;
 import java.util.List;
 
 /**
- * One right that a request needs.
+ * One permission that a request needs.
  *
  * @param action without the prefix {@code dynamodb:}
  * @param resource the ARN of a table, an index or a stream

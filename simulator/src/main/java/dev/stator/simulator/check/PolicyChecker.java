@@ -16,7 +16,7 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
- * Checks the promises of docs/operate/policies.md, "Resource policies".
+ * Checks the guarantees of docs/operate/policies.md, "Resource policies".
  *
  * <ul>
  *   <li>A request is decided by its user's policy, and by the resource's policy that was confirmed
@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  *   <li>A router that was cut off from the control plane in these five seconds may use an older
  *       policy, but none older than one that it must have used before.
  *   <li>A write that is denied, or is a dry run, gets into no log. The audit log gets each denial.
- *   <li>GetResourcePolicy gives the last policy that was confirmed, or the one in doubt.
+ *   <li>GetResourcePolicy gives the last policy that was confirmed, or the unconfirmed one.
  * </ul>
  *
  * The five seconds rest on the clocks' rates, as leases do. While those are wrong, a request may be
@@ -36,7 +36,7 @@ public final class PolicyChecker {
     /** A forbidden write is looked for after this time, and again at the end. */
     private static final long COMMIT_NANOS = 1_000_000_000L;
 
-    /** A request, or a part of one that is denied alone. It needs all these rights. */
+    /** A request, or a part of one that is denied alone. It needs all these permissions. */
     public record UserCall(
             ReferencePolicy.User user,
             List<Permission> needs,
@@ -74,7 +74,7 @@ public final class PolicyChecker {
         this.fetches = new PolicyFetches(simulation);
     }
 
-    /** Returns whether any table is watched. */
+    /** Returns whether any table is monitored. */
     public boolean isOn() {
         return !histories.isEmpty();
     }

@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tells from a router's messages whether it was cut off from the control plane: it has asked for a
+ * Infers from a router's messages whether it was cut off from the control plane: it has asked for a
  * policy, and has not got it within a second. A router that does not ask is not cut off. The maps
  * are never iterated.
  */
@@ -80,8 +80,8 @@ final class PolicyFetches {
     }
 
     /**
-     * Returns whether the router has asked in vain at any time from the first given one until now,
-     * and has not got the policy between the two.
+     * Returns whether one of the router's fetches has failed since the first time, and none has
+     * succeeded between the two times.
      */
     boolean wasCutOff(NodeId router, DescribeAccess resource, long sinceNanos, long untilNanos) {
         FetchKey key = new FetchKey(router, resource);

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /**
  * The versions of one table's or stream's policy, numbered from 0 for none. Each is sent after the
- * one before it was confirmed, so only the last can be in doubt.
+ * one before it was confirmed, so only the last can be unconfirmed.
  */
 final class PolicyHistory {
     private final DescribeAccess resource;

@@ -20,11 +20,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that every entry was evaluated on exactly its prefix of the log. The log carries results,
- * not requests; each result names the call that asked for it. So the call is evaluated once more,
- * by the checker's own small model, on what the entries below made of the item: its condition must
- * hold, its result must be the entry's. No call may have two entries, and timestamps of an item
- * never go back. An item that a transaction checked has an entry that changes its timestamp alone.
+ * Checks that every entry was evaluated on exactly its prefix of the log.
+ *
+ * <p>The log carries results, not requests, but each result names its call. The checker evaluates
+ * that call again, with its own small model, on the item that the earlier entries produce. The
+ * condition must hold, and the result must equal the entry's.
+ *
+ * <p>No call may have two entries, and an item's timestamps must rise. An item that a transaction
+ * only checks gets an entry that changes just its timestamp.
  */
 public final class PrefixEvaluationChecker implements CommitListener {
 
@@ -35,7 +38,7 @@ public final class PrefixEvaluationChecker implements CommitListener {
     private final Map<ItemKey, List<Guard>> checks = new HashMap<>();
     private final Map<ByteBuffer, ItemState> items = new HashMap<>();
 
-    /** The items that an unconditional delete was asked for, which need not be there. */
+    /** The items for which a client has sent an unconditional delete. They need not exist. */
     private final Set<ByteBuffer> deletedUnconditionally = new HashSet<>();
 
     private long entries;
@@ -51,7 +54,7 @@ public final class PrefixEvaluationChecker implements CommitListener {
         }
     }
 
-    /** An item as the log up to now makes it. */
+    /** An item's state after the entries so far. */
     private record ItemState(
             @Nullable ItemKey key, ItemImage image, long writeId, long timestampMicros) {
         static final ItemState NOTHING = new ItemState(null, ItemImage.ABSENT, 0, Long.MIN_VALUE);
@@ -71,12 +74,15 @@ public final class PrefixEvaluationChecker implements CommitListener {
         }
     }
 
-    /** A client is about to send a delete without a condition, which a leader may log unread. */
+    /**
+     * A client is about to send a delete without a condition, which a leader may log without
+     * reading the item.
+     */
     public void deletingUnconditionally(byte[] storeKey) {
         deletedUnconditionally.add(ByteBuffer.wrap(storeKey));
     }
 
-    /** A client is about to send a transaction that leaves the item as it is, if it is such. */
+    /** Records that a client is about to send a transaction with a condition check of the item. */
     public void checking(ItemKey key, Guard guard) {
         checks.computeIfAbsent(key, _ -> new ArrayList<>()).add(guard);
     }
@@ -118,7 +124,10 @@ public final class PrefixEvaluationChecker implements CommitListener {
                 called == null ? null : called.key, image, writeId, stored.timestampMicros());
     }
 
-    /** What a transaction only checks gets its timestamp, and stays as it is otherwise. */
+    /**
+     * Returns whether a transaction's condition check explains the entry. Such an entry changes
+     * only the timestamp.
+     */
     private boolean isChecked(ItemState before, ItemImage image, long writeId) {
         return before.key() != null
                 && before.writeId() == writeId
@@ -149,7 +158,9 @@ public final class PrefixEvaluationChecker implements CommitListener {
         }
     }
 
-    /** Nothing is left of a delete but that some call must have asked for it. */
+    /**
+     * A delete's entry names no call, so any requested delete whose condition holds explains it.
+     */
     private ItemState deleted(ItemState before, StoreWrite.Delete delete) {
         ItemKey key = before.key();
         if (!before.image().present() || key == null) {

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks that no transaction holds an item any more once all is quiet: whoever began it, whatever
- * became of them, it was ended.
+ * Checks that no transaction holds an item in the idle cluster. Every transaction must have ended,
+ * even if its coordinator has crashed.
  */
 public final class PreparedItemsChecker {
     private PreparedItemsChecker() {}
 
-    /** What is still held; empty where nothing is. */
+    /** Describes a replica that still holds a prepared item; empty if none does. */
     public static Optional<String> held(SimulatedCluster cluster, List<ReplicaDescriptor> groups) {
         for (ReplicaDescriptor group : groups) {
             for (Member member : group.members()) {

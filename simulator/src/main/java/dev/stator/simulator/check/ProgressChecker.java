@@ -30,7 +30,7 @@ public final class ProgressChecker {
         this.violations = violations;
     }
 
-    /** Faults have stopped, and everything runs. */
+    /** Starts the time for recovery. All nodes must have been started. */
     public void faultsStopped() {
         faultsStoppedNanos = simulation.nowNanos();
     }
@@ -49,7 +49,9 @@ public final class ProgressChecker {
         }
     }
 
-    /** The time for recovery is over. */
+    /**
+     * Checks that all nodes have started and all groups are served, after the time for recovery.
+     */
     public void checkServed(SimulatedCluster cluster, List<ReplicaDescriptor> groups) {
         for (SimulatedNode node : cluster.nodes()) {
             if (node.isEntering() && node.upNanos() >= RECOVERY_NANOS) {
@@ -63,11 +65,11 @@ public final class ProgressChecker {
         for (ReplicaDescriptor group : unserved(cluster, groups)) {
             violations.add(
                     Property.PROGRESS,
-                    "nobody serves group " + group.group() + members(cluster, group));
+                    "no leader serves group " + group.group() + members(cluster, group));
         }
     }
 
-    /** Groups that nobody serves at this moment. */
+    /** Returns the groups that have no serving leader now. */
     public static List<ReplicaDescriptor> unserved(
             SimulatedCluster cluster, List<ReplicaDescriptor> groups) {
         Set<GroupId> served = new HashSet<>();
@@ -93,7 +95,7 @@ public final class ProgressChecker {
         return text.toString();
     }
 
-    /** The time for catching up is over. */
+    /** Checks that no replica lags, after the time for catching up. */
     public void checkCaughtUp(SimulatedCluster cluster, List<ReplicaDescriptor> groups) {
         Optional<String> lagging = ReplicasEqualChecker.lagging(cluster, groups);
         lagging.ifPresent(who -> violations.add(Property.PROGRESS, who));

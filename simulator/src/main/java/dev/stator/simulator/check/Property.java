@@ -2,7 +2,7 @@ package dev.stator.simulator.check;
 
 import java.util.Locale;
 
-/** What the checkers demand. */
+/** The properties that the checkers verify. */
 public enum Property {
     ACKNOWLEDGED_WRITES(
             "An acknowledged write is never lost, and a read shows only what was written."),
@@ -34,7 +34,7 @@ public enum Property {
     DURABILITY("What was restorable stays so while its objects are there."),
     VERSIONS("All regions come to hold the last write of each item."),
     ARRIVALS("A write that is said to have reached a region is there."),
-    FINDINGS("A verification heals the differences between regions, and reports no others."),
+    FINDINGS("A verification repairs the differences between regions, and reports no others."),
     REPLICAS_OF_REGIONS(
             "A table keeps the regions that its callers have asked for, each as one cluster."),
     MEMBERSHIP(
@@ -43,7 +43,7 @@ public enum Property {
     FEATURE_LEVEL("Nothing is stored or sent that a node's version cannot read."),
     PROGRESS("The cluster serves and ends its work soon after the last fault."),
     GRAY_FAILURE(
-            "While two zones hear each other, every partition serves within seconds, and their leaders stay."),
+            "While two zones reach each other, every partition serves within seconds, and their leaders stay."),
     HEALING("The replicas of a lost node are rebuilt on others."),
     AT_REST("An idle cluster knows its own state, and keeps nothing that it no longer needs."),
     ONE_SERVING_LEADER("A partition is served by one leader at a time."),
@@ -55,7 +55,7 @@ public enum Property {
     REPLICAS_EQUAL("Replicas that have caught up hold the same rows."),
     SNAPSHOTS("A copied or repaired replica holds what the log has made."),
     SYNCED_LOGS("A replica promises and accepts only what its disk holds."),
-    FLUSHES("A log is cut only below what stores have flushed."),
+    FLUSHES("A log is truncated only below what stores have flushed."),
     ROLES("A node holds only replicas that its roles allow."),
     INVARIANTS("No simulated fault makes the code fail an assertion, throw, or refuse to start."),
     SIMULATOR("The simulator brings each history to its end.");

@@ -6,11 +6,14 @@ import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Who makes up a quorum, counted apart from the code that is checked. */
+/** Counts quorums independently of the code under test. */
 final class Quorums {
     private Quorums() {}
 
-    /** Whether it holds of a majority of the voters, and of one of their successors. */
+    /**
+     * Returns whether the predicate holds for a majority of the voters, and in a joint
+     * configuration also for a majority of their successors.
+     */
     static boolean agree(Configuration configuration, Predicate<NodeId> holds) {
         return isMajority(configuration.members(), holds)
                 && (configuration.successors().isEmpty()

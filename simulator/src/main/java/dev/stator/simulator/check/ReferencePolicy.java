@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * A policy as the checker evaluates it. It shares no code with the router's evaluation.
  *
- * @param id tells the document from all others
+ * @param id distinguishes the document from all others
  */
 public record ReferencePolicy(String id, List<Rule> rules) {
     /** Stands for a missing policy, which neither allows nor denies. */

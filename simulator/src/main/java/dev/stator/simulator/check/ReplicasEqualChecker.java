@@ -19,9 +19,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that all replicas of a group hold the same once nothing is written any more and every one
- * of them has caught up: the same position of the log, and the same items to the byte. No timestamp
- * is above the bound in the partition's state.
+ * Checks that all replicas of a group are equal once writes have stopped and they have caught up.
+ * They must have the same position, and the same items byte for byte. No timestamp may exceed the
+ * bound in the partition's state.
  */
 public final class ReplicasEqualChecker {
 
@@ -40,11 +40,7 @@ public final class ReplicasEqualChecker {
         }
     }
 
-    /**
-     * The first replica that has not caught up yet.
-     *
-     * @return empty where all have
-     */
+    /** Describes the first replica that has not caught up; empty if all have. */
     public static Optional<String> lagging(
             SimulatedCluster cluster, List<ReplicaDescriptor> groups) {
         for (ReplicaDescriptor group : groups) {
@@ -70,8 +66,8 @@ public final class ReplicasEqualChecker {
     }
 
     /**
-     * The members' nodes, without those whose replica is gone with its disk, or is to have no
-     * items.
+     * Returns the members' nodes, except those that have lost the replica with their disk, and
+     * permanent log replicas.
      */
     static List<SimulatedNode> holders(SimulatedCluster cluster, ReplicaDescriptor group) {
         List<SimulatedNode> holders = new ArrayList<>();
@@ -135,7 +131,7 @@ public final class ReplicasEqualChecker {
         }
     }
 
-    /** Null where damage is in the way that nobody has met yet. */
+    /** Returns null if the scan meets damage that the node has not found yet. */
     private @Nullable ReplicaDigest content(SimulatedNode node, ReplicaDescriptor group) {
         StorePosition position = node.position(group.group()).orElse(null);
         long bound =

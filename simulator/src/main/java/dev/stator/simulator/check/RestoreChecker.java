@@ -25,16 +25,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks copies of tables as of a moment: restored tables, and reads of the archive. They are
- * judged when the history has ended, so that a change which was committed after a copy was made,
- * with an earlier timestamp, counts too.
+ * Checks copies of tables as of a point in time: restored tables, and reads of the archive. They
+ * are checked when the history has ended, so that a change which was committed after a copy was
+ * made, with an earlier timestamp, counts too.
  *
  * <ul>
- *   <li>Each key has the last committed change with a timestamp up to the moment. A dated entry
- *       counts from its dating.
+ *   <li>Each key has the last committed change with a timestamp up to that time. An entry with a
+ *       time record counts from that record's time.
  *   <li>By the clients' own history, a restored table has every write that was acknowledged before
- *       the moment, and none that was called after it.
- *   <li>The accounts of transactions add up to nothing, so no transfer is there in part.
+ *       that time, and none that was called after it.
+ *   <li>The accounts of transactions add up to zero, so no transfer is there in part.
  *   <li>A backup has every write that was acknowledged before its call, whatever the clocks say.
  * </ul>
  */
@@ -52,10 +52,10 @@ public final class RestoreChecker {
     private record RestoredBackup(RestoredTable table, long nanos) {}
 
     /**
-     * The moment of a restore.
+     * The point in time of a restore.
      *
-     * @param calledNanos when the restore was called. A clock that is ahead offers later moments
-     * @param isOfBackup whether the cluster has chosen the moment, by its timestamps
+     * @param calledNanos when the restore was called. A clock that is ahead offers later times
+     * @param isOfBackup whether the cluster has chosen the point in time, by its timestamps
      */
     public record RestoreTime(long millis, long calledNanos, boolean isOfBackup) {}
 
@@ -82,7 +82,7 @@ public final class RestoreChecker {
         isOn = true;
     }
 
-    /** Returns what watches the entries that a shard logs. */
+    /** Returns the monitors of the entries that a shard logs. */
     List<ShardMonitor> monitors() {
         return isOn ? List.of(versions) : List.of();
     }
@@ -94,7 +94,7 @@ public final class RestoreChecker {
     }
 
     /**
-     * Takes what the archive gives of a table.
+     * Records a table as read from the archive.
      *
      * @param hashes the hash of each item
      */
@@ -107,7 +107,7 @@ public final class RestoreChecker {
     /**
      * Takes the items of a restored table.
      *
-     * @param accounts sets of items whose counts always add up to nothing
+     * @param accounts sets of items whose counts always add up to zero
      */
     public void restored(
             TableDescriptor source,
@@ -160,13 +160,13 @@ public final class RestoreChecker {
         return new RestoredTable(what, source.name(), writes);
     }
 
-    /** Judges the backups by the clients' history, once all calls have ended. */
+    /** Checks the backups by the clients' history, once all calls have ended. */
     public void checkBackups() {
         backups.forEach(backup -> check(backup.table(), backup.nanos(), Long.MAX_VALUE));
     }
 
     /**
-     * Judges the restored tables, once all calls have ended. No wrong clock excuses them.
+     * Checks the restored tables, once all calls have ended. No wrong clock excuses them.
      *
      * @param skewNanos by how much any wall clock has been skewed
      */
@@ -183,7 +183,7 @@ public final class RestoreChecker {
     }
 
     /**
-     * A moment before the history's start is the reading of clocks that are behind, and bounds
+     * A time before the history's start is the reading of clocks that are behind, and bounds
      * nothing.
      */
     private static boolean isOfSlowClocks(long nanos) {
@@ -196,7 +196,7 @@ public final class RestoreChecker {
                 : nanos + TimeUnit.MICROSECONDS.toNanos(TimeRecord.TOLERANCE_MICROS);
     }
 
-    /** Judges all copies, in a history whose timestamps tell the time within this skew. */
+    /** Checks all copies, in a history whose timestamps are accurate within this skew. */
     public void checkByTimestamps(long skewNanos) {
         restored.forEach(
                 each -> check(each.table(), each.nanos() - skewNanos, each.nanos() + skewNanos));

@@ -12,15 +12,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks that nodes have no more than their roles let them: who is no storage node is given no
- * items, and who hosts no logs either has no replica at all. A log that begins with the group's
- * first entry makes a replica whole by itself, where a crash took the mark that it is to have none.
+ * Checks that nodes hold only what their roles allow. A node without the storage role is sent no
+ * items. One that also lacks the log role has no replica at all.
+ *
+ * <p>There is one exception. If a crash loses a replica's no-store position, a log that begins with
+ * the group's first entry rebuilds its items.
  */
 final class RoleChecker {
     private final Simulation simulation;
     private final Violations violations;
 
-    /** Replicas that became whole by a log without a gap. */
+    /** The replicas that got their items from a complete log. */
     private final Set<ReplicaKey> intactByLog = new HashSet<>();
 
     private record ReplicaKey(NodeId node, GroupId group) {}

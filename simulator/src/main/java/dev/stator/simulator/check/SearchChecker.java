@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Holds each vector search against the committed logs of its index. A search may lag as far as the
+ * Checks each vector search against the committed logs of its index. A search may lag as far as the
  * replicas that it has asked, and no further. It examines every entry that has not changed since
  * then, and returns none that was replaced before. {@link FeedChecker} ties these logs to the
  * table.
@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 public final class SearchChecker {
     private final Violations violations;
 
-    /** By the identity of the index. */
+    /** The versions of each index's entries, by the index's id. */
     private final Map<Long, List<EntryVersion>> versions = new HashMap<>();
 
     private final Map<ByteBuffer, EntryVersion> latest = new HashMap<>();
@@ -41,7 +41,7 @@ public final class SearchChecker {
     /** By group and LSN, when items or entries changed, or the group was split. */
     private final Map<Long, NavigableMap<Long, Long>> changeTimes = new HashMap<>();
 
-    /** For each search under way, the time up to which the asked replicas had all changes. */
+    /** For each search in flight, the time up to which the asked replicas had all changes. */
     private final Map<Long, Long> completeTimes = new HashMap<>();
 
     private boolean isOn;
@@ -129,7 +129,9 @@ public final class SearchChecker {
         };
     }
 
-    /** Notes that a search is sent now, and returns what takes its answer, or the lack of one. */
+    /**
+     * Notes that a search is sent now, and returns the callback for its answer, or the lack of one.
+     */
     public Consumer<Optional<SearchVectorsResponse>> calling(ReferenceSearch search) {
         long number = begun++;
         completeTimes.put(number, now);

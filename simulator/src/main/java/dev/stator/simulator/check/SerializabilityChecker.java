@@ -16,22 +16,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what transactions promise, on items of which every version has a name, by the order in
- * which the log made the versions:
+ * Checks the guarantees of transactions. Every version of an item has a unique id, and the log
+ * gives the versions' order.
  *
  * <ul>
- *   <li>All or nothing: of the versions that a transaction was to make, all were made or none; all
- *       if the client was told that it was done, none if it was told that it was not.
- *   <li>Once: no version was made twice, however often the request was sent.
- *   <li>Serializability, together with requests of single items: there is an order of all requests
- *       that explains what each of them read. That is so if no request must come before itself: the
- *       maker of a version comes before those who read it and before the maker of the next one, and
- *       who read a version comes before the maker of the next one (Adya, "Weak Consistency", 1999:
- *       no cycle in the direct serialization graph).
+ *   <li>Atomicity: a transaction commits all of its versions or none. It commits all if the client
+ *       saw a success, and none if the client saw a definite failure.
+ *   <li>Idempotency: no version is committed twice, however often the request was sent.
+ *   <li>Serializability, also with single-item requests: some order of all requests explains what
+ *       each has read. A version's writer precedes its readers and the next version's writer. Its
+ *       readers also precede the next writer. These edges must form no cycle (Adya, "Weak
+ *       Consistency", 1999: the direct serialization graph).
  * </ul>
  *
- * <p>That the order is one of real time for each item by itself is for the {@link
- * LinearizabilityChecker}; between items the service does not promise it, as its clocks may differ.
+ * <p>{@link LinearizabilityChecker} checks the real-time order of each single item. The service
+ * guarantees no such order between items, since its clocks may differ.
  */
 public final class SerializabilityChecker {
     private static final int SHOWN_MAX = 8;
@@ -44,14 +43,14 @@ public final class SerializabilityChecker {
         this.violations = violations;
     }
 
-    /** A request has ended, or nothing more will be heard of it. */
+    /** Records a request that has ended, or whose outcome will stay unknown. */
     public void ended(Transaction transaction) {
         transactions.add(transaction);
     }
 
     /**
-     * A read of all of these at one moment has seen counts that add up to this. Whatever is added
-     * to one is taken from others, so that is nothing. Simpler than the order of all requests, and
+     * Checks the sum of the counts that a read transaction has seen. It must be zero, since
+     * transfers only move amounts. This check is simpler than the search for an order, and
      * independent of it.
      */
     public void sum(List<ItemKey> keys, long sum) {
@@ -61,7 +60,7 @@ public final class SerializabilityChecker {
         }
     }
 
-    /** All versions of an item that were made, in the order of the log. */
+    /** Records all committed versions of an item, in log order. */
     public void versions(ItemKey key, List<Long> inOrder) {
         versions.put(key, inOrder);
     }
@@ -70,7 +69,7 @@ public final class SerializabilityChecker {
         return transactions.size();
     }
 
-    /** Checks all of it, once all calls have ended and all versions are known. */
+    /** Runs all checks, once all calls have ended and all versions are known. */
     public void check() {
         if (isCommittedOnce() && isAtomic()) {
             checkOrder();
@@ -127,7 +126,7 @@ public final class SerializabilityChecker {
 
     private record VersionKey(ItemKey key, long name) {}
 
-    /** What comes after what. */
+    /** The direct serialization graph of the requests that took effect. */
     private final class DependencyGraph {
         private final List<Transaction> nodes = new ArrayList<>();
         private final List<SequencedSet<Integer>> later = new ArrayList<>();
@@ -188,8 +187,8 @@ public final class SerializabilityChecker {
         }
 
         /**
-         * Takes away who has nobody before it, again and again; where some are left, they are in a
-         * cycle or behind one.
+         * Sorts the graph topologically, and describes a cycle; null if there is none. Nodes that
+         * remain unsorted are in a cycle or follow one.
          */
         @Nullable String cycle() {
             int[] before = new int[nodes.size()];
@@ -222,7 +221,7 @@ public final class SerializabilityChecker {
                     }
                 }
             }
-            // Whoever is left has somebody left before it: so this comes round.
+            // Every remaining node has a remaining predecessor, so this walk reaches a cycle.
             SequencedSet<Integer> path = new LinkedHashSet<>();
             int node = firstLeft(before);
             while (path.add(node)) {

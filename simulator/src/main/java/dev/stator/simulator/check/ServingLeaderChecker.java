@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks that at any moment at most one member of a group serves: leads, has applied all, and holds
- * a lease by its own clock. Also notes who comes to serve.
+ * Checks that at most one member of a group serves at any time. A member serves if it leads, has
+ * applied all entries, and holds a lease by its own clock. Each new leader is noted in the trace.
  */
 public final class ServingLeaderChecker {
 
@@ -33,7 +33,7 @@ public final class ServingLeaderChecker {
         this.violations = violations;
     }
 
-    /** These of the node's replicas may have done something; only then can one come to serve. */
+    /** Checks the replicas that an event may have changed. No other can have begun to serve. */
     void check(SimulatedNode node, List<ReplicaStatus> replicas) {
         Set<GroupId> served = serving.computeIfAbsent(node.id(), _ -> new HashSet<>());
         for (ReplicaStatus replica : replicas) {

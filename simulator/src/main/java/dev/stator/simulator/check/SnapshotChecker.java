@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a snapshot leaves exactly the rows in a store that the log has made up to the
- * position that it claims. The entries behind it would hide most mistakes by writing over them.
+ * Checks that a snapshot leaves exactly the rows that the log produces up to the snapshot's
+ * position. It checks at once, since later entries would overwrite most wrong rows.
  */
 final class SnapshotChecker {
 
@@ -36,7 +36,7 @@ final class SnapshotChecker {
     private final Violations violations;
     private final Map<Long, NavigableMap<Long, EntryEffect>> effects = new HashMap<>();
 
-    /** Of the groups that were split off. */
+    /** The parent of each group that was split off. */
     private final Map<Long, Long> parents = new HashMap<>();
 
     SnapshotChecker(Violations violations) {
@@ -81,7 +81,7 @@ final class SnapshotChecker {
         StorePosition position = node.position(group).orElse(null);
         Optional<ReplicaDescriptor> origin = node.replica(group).map(ReplicaStatus::origin);
         if (position == null || position.appliedLsn() == 0 || origin.isEmpty()) {
-            return; // The replica or the store was given up meanwhile.
+            return; // The replica or the store was dropped meanwhile.
         }
         List<StoreRange> ranges =
                 StoreKey.allOf(
@@ -95,7 +95,7 @@ final class SnapshotChecker {
                         .scan(part, (key, value) -> found.put(key, Arrays.hashCode(value)) == null);
             }
         } catch (IOException e) {
-            return; // Damage, which the replica will meet.
+            return; // The store is damaged, which the replica will detect.
         }
         if (!found.equals(expected)) {
             violations.add(
@@ -105,7 +105,7 @@ final class SnapshotChecker {
         }
     }
 
-    /** The batch must give its range the rows that the log has made up to its position. */
+    /** The batch must give its range the rows that the log produces up to its position. */
     void repaired(SimulatedNode node, StoreBatch batch) {
         StoreRange range = batch.rangeDeletes().getFirst().range();
         NavigableMap<byte[], Integer> given = new TreeMap<>(Arrays::compareUnsigned);

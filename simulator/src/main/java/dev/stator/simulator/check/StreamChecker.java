@@ -13,27 +13,27 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Holds what the streams of tables tell of each item against what was committed: each change once,
- * in its order, with the item as it was and as it became, and nothing where nothing changed. The
- * maps are never iterated in an order that matters.
+ * Checks the tables' streams against the committed changes. Each change of an item must appear
+ * once, in order, with the right old and new image. A write that changes nothing must have no
+ * record. The maps are never iterated in an order that matters.
  */
 public final class StreamChecker implements CommitListener {
     private static final List<ImageDigest> NEVER_WRITTEN = List.of(ImageDigest.NOTHING);
 
     private final Violations violations;
 
-    /** What each item was, one after the other, where that changed. */
+    /** The successive distinct images of each item. */
     private final Map<ByteBuffer, List<ImageDigest>> images = new HashMap<>();
 
-    /** How many of these changes the stream has told. */
+    /** For each item, the number of changes that the stream has delivered. */
     private final Map<ByteBuffer, Integer> recordsRead = new HashMap<>();
 
-    /** How many changes each item had when streams were enabled late; these need not be told. */
+    /** How many changes each item had when streams were enabled late; these need no records. */
     private final Map<ByteBuffer, Integer> earlierChanges = new HashMap<>();
 
     private long records;
 
-    /** Tells an item from what it was otherwise, in less memory. */
+    /** Identifies an image in less memory than the item takes. */
     private record ImageDigest(long writeId, int hash) {
         static final ImageDigest NOTHING = new ImageDigest(0, 0);
 
@@ -71,12 +71,14 @@ public final class StreamChecker implements CommitListener {
         }
     }
 
-    /** The streams of tables that were in use already tell every change from now on. */
+    /**
+     * Records that streams were enabled on tables in use. Every later change must have a record.
+     */
     public void enabledLate() {
         images.forEach((key, known) -> earlierChanges.put(key, known.size() - 1));
     }
 
-    /** Another reader begins, and must be told everything as well. */
+    /** Starts over for another reader, which must also get every record. */
     public void readAgain() {
         recordsRead.clear();
     }
@@ -92,7 +94,7 @@ public final class StreamChecker implements CommitListener {
         return Math.max(changes, 0);
     }
 
-    /** The next record of an item, from the beginning of its stream. */
+    /** Checks an item's next record. Records must be given from the stream's beginning. */
     public void checkRecord(byte[] storeKey, Optional<Item> before, Optional<Item> after) {
         records++;
         ByteBuffer key = ByteBuffer.wrap(storeKey);
@@ -103,16 +105,17 @@ public final class StreamChecker implements CommitListener {
         int number = recordsRead.merge(key, 1, Integer::sum);
         if (number >= known.size()) {
             violations.add(
-                    Property.STREAMS, "a change is told that never was: from " + was + " to " + is);
+                    Property.STREAMS,
+                    "a record has a change that was never committed: from " + was + " to " + is);
         } else if (!known.get(number - 1).equals(was) || !known.get(number).equals(is)) {
             violations.add(
                     Property.STREAMS,
-                    "change %d of an item is told as %s to %s, and was %s to %s"
+                    "change %d of an item is streamed as %s to %s, and was %s to %s"
                             .formatted(number, was, is, known.get(number - 1), known.get(number)));
         }
     }
 
-    /** The stream was read to its end; an item must have been told all its changes. */
+    /** Checks that all changes of an item were delivered, once the stream is read to its end. */
     public void atEnd(byte[] storeKey) {
         ByteBuffer key = ByteBuffer.wrap(storeKey);
         List<ImageDigest> known = images.getOrDefault(key, NEVER_WRITTEN);
@@ -121,17 +124,17 @@ public final class StreamChecker implements CommitListener {
         if (read < changes) {
             violations.add(
                     Property.STREAMS,
-                    "%d of %d changes of an item are told, which became %s"
+                    "%d of %d changes of an item are streamed, which became %s"
                             .formatted(read, changes, known.getLast()));
         }
     }
 
-    /** A shard has ended, and nothing goes on from it. */
+    /** Reports a shard that has ended without a child. */
     public void childless(String shardId) {
         violations.add(Property.STREAMS, "no shard goes on from " + shardId + ", which has ended");
     }
 
-    /** A stream cannot be read although all is quiet. */
+    /** Reports a stream that cannot be read in the idle cluster. */
     public void unreadable(String table) {
         violations.add(Property.STREAMS, "the stream of " + table + " cannot be read to its end");
     }

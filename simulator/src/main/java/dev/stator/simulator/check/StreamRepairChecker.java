@@ -19,21 +19,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks that a replica which says that it lacks no stream records has each one that any running
- * node has. Clients must write no more, and the replicas must have caught up.
+ * Checks that a replica which reports no missing stream records has every record that any running
+ * node has. Clients must have stopped, and the replicas must have caught up.
  */
 public final class StreamRepairChecker {
 
     private StreamRepairChecker() {}
 
-    /** Returns whether no replica says that it lacks records. */
+    /** Returns whether no replica reports missing records. */
     public static boolean isRepaired(SimulatedCluster cluster) {
         return cluster.nodes().stream()
                 .flatMap(node -> node.replicas().stream())
                 .noneMatch(ReplicaStatus::lacksRecords);
     }
 
-    /** Returns how many records those replicas have that say that they lack some. */
+    /** Returns the number of records on the replicas that report missing ones. */
     public static long recordsOfLacking(SimulatedCluster cluster) {
         long records = 0;
         for (SimulatedNode node : cluster.nodes()) {

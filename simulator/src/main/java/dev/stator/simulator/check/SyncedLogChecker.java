@@ -24,12 +24,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks that nobody relies on a record before the WAL has synced it. A mistake here shows at once,
- * where clients would see it only after a power failure at that very moment.
+ * Checks that no replica relies on a record before the WAL has synced it. A bug here shows at once,
+ * where clients would see it only after a power failure at exactly that time.
  *
  * <ul>
  *   <li>Promises, acceptances, a leader's entries and the answers to auto-admin leave only after
- *       the sync of what they vouch for.
+ *       the sync of what they confirm.
  *   <li>A leader has the promises of a quorum, and commits only what a quorum has synced.
  *   <li>A replica's items are deleted only after the sync of its tombstone.
  *   <li>A start finds every log as it was synced.
@@ -39,10 +39,10 @@ final class SyncedLogChecker {
 
     private final Violations violations;
 
-    /** The last LSN that a replica has ever synced of the entries of a ballot. */
+    /** For each replica and ballot, the last LSN that was ever synced. */
     private final Map<ReplicaBallot, Long> syncedLsns = new HashMap<>();
 
-    /** The latest run of each shard that has started. */
+    /** The monitor of each shard's latest incarnation. */
     private final Map<ShardKey, Monitor> incarnations = new HashMap<>();
 
     private record ReplicaBallot(NodeId node, GroupId group, Ballot ballot) {}
@@ -52,7 +52,7 @@ final class SyncedLogChecker {
     private record WrittenRecord(GroupId group, ReplicaRecord record) {}
 
     /**
-     * What a replica's records add up to.
+     * The state that a replica's records produce.
      *
      * @param endsWithPromise whether the last of them is the promise
      */
@@ -105,7 +105,7 @@ final class SyncedLogChecker {
         }
     }
 
-    /** Who has promised a ballot to its owner. */
+    /** The members whose promises of a ballot have reached its owner. */
     private record Votes(Ballot ballot, Set<NodeId> voters) {}
 
     SyncedLogChecker(Violations violations) {
@@ -124,7 +124,7 @@ final class SyncedLogChecker {
         private final ArrayDeque<WrittenRecord> unsynced = new ArrayDeque<>();
         private final Map<GroupId, Votes> votes = new HashMap<>();
 
-        /** Each leader as it was shown last. */
+        /** The last observed status of each leader. */
         private final Map<GroupId, ReplicaStatus> leaders = new HashMap<>();
 
         /** Calls to drop a replica that the WAL had when they came. */
@@ -217,19 +217,22 @@ final class SyncedLogChecker {
                 case Message.Replication(var group, var message) -> leaving(group, message);
                 case Message.ReplicaHosted(var _, var group) -> {
                     if (!synced.containsKey(group) && beginsUnsynced(group)) {
-                        violated(group, "is said to be hosted");
+                        violated(group, "is reported as hosted");
                     }
                 }
                 case Message.ReplicaDropped dropped -> {
                     if (drops.remove(dropped) && synced.containsKey(dropped.group())) {
-                        violated(dropped.group(), "is said to be dropped");
+                        violated(dropped.group(), "is reported as dropped");
                     }
                 }
                 default -> {}
             }
         }
 
-        /** As a first member does; one that joins or is split off begins with a base. */
+        /**
+         * Returns whether an initial member's first record is unsynced. A replica that joins or is
+         * split off has a base LSN above zero.
+         */
         private boolean beginsUnsynced(GroupId group) {
             return unsynced.stream()
                     .anyMatch(written ->

@@ -44,7 +44,7 @@ public final class ThrottlingChecker {
         this.violations = violations;
     }
 
-    /** The history has throttling. In any other, no client may be throttled. */
+    /** Records that the history has throttling. Without it, no client may be throttled. */
     public void turnOn() {
         isOn = true;
     }

@@ -30,18 +30,19 @@ import java.util.TreeMap;
  * Checks what functions and buckets are given against what was committed:
  *
  * <ul>
- *   <li>a change is handed over only after the item's earlier ones are delivered or given up, or
- *       with them in one event, and in the end all are;
+ *   <li>a change is sent only after the item's earlier ones are delivered or given up, or with them
+ *       in one event, and in the end all are;
  *   <li>a delivered change is repeated only if the process that delivered it was declared dead;
- *   <li>apart from the calls of such processes, a function has no more calls than it takes;
- *   <li>no process is declared dead that runs in a calm cluster.
+ *   <li>apart from the calls of such processes, a function has no more calls than its concurrency
+ *       allows;
+ *   <li>no process is declared dead that runs in a cluster without faults.
  * </ul>
  *
  * The maps are never iterated in an order that matters.
  */
 public final class TriggerChecker {
 
-    /** How many changes there are for each that the filter drops. */
+    /** The filter drops one in this many changes. */
     private static final int FILTERED_ONE_IN = 7;
 
     private final Simulation simulation;
@@ -53,13 +54,13 @@ public final class TriggerChecker {
     private final List<ItemChange> changes = new ArrayList<>();
     private final Map<String, Subscription> subscriptions = new TreeMap<>();
 
-    /** The change that each record that was seen tells of. */
+    /** The change of each record that was seen. */
     private final Map<RecordKey, ItemChange> changeOfRecord = new HashMap<>();
 
     private final Set<ItemChange> changesWithRecord = new HashSet<>();
     private final List<FunctionCall> running = new ArrayList<>();
 
-    /** When each run of a consumer was last declared dead. */
+    /** When each incarnation of a consumer was last declared dead. */
     private final Map<String, Long> expiredNanos = new HashMap<>();
 
     private long delivered;
@@ -81,7 +82,7 @@ public final class TriggerChecker {
     /** During an upgrade a record has two sequence numbers, with the same LSN. */
     private record RecordKey(ByteBuffer key, long lsn) {}
 
-    /** An invocation by one run of a consumer. */
+    /** An invocation by one incarnation of a consumer. */
     public record FunctionCall(
             String incarnation, Mapping mapping, List<ItemChange> changes, long startNanos) {}
 
@@ -165,7 +166,7 @@ public final class TriggerChecker {
     }
 
     /**
-     * Returns the change that a record tells of; empty, and a violation, if there was none. Where
+     * Returns the change that a record describes; empty, and a violation, if there was none. Where
      * regions repeat a write, an item has equal changes, which get their records in order.
      */
     public Optional<ItemChange> find(
@@ -253,7 +254,7 @@ public final class TriggerChecker {
                     && !earlier.contains(ofItem.get(at))) {
                 violations.add(
                         Property.TRIGGERS,
-                        "mapping %s hands over change %d of an item before its change %d"
+                        "mapping %s sends change %d of an item before its change %d"
                                 .formatted(
                                         mapping.uuid(), change.number(), ofItem.get(at).number()));
             }
@@ -281,12 +282,15 @@ public final class TriggerChecker {
     /**
      * A consumer declares another one dead.
      *
-     * @param mayBeDead whether that one has ended, or faults may have kept it from its heartbeat
+     * @param mayBeDead whether the other consumer has ended, or faults may have kept it from its
+     *     heartbeat
      */
     public void expires(String incarnation, boolean mayBeDead) {
         expiredNanos.put(incarnation, simulation.nowNanos());
         if (!mayBeDead) {
-            violations.add(Property.TRIGGERS, incarnation + " is declared dead in a calm cluster");
+            violations.add(
+                    Property.TRIGGERS,
+                    incarnation + " is declared dead in a cluster without faults");
         }
     }
 

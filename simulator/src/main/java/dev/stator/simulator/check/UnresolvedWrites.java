@@ -34,7 +34,7 @@ final class UnresolvedWrites {
         }
     }
 
-    /** In the order in which they left. */
+    /** The writes, in the order in which they were sent. */
     private final Map<CallKey, RoutedWrite> open = new LinkedHashMap<>();
 
     /**

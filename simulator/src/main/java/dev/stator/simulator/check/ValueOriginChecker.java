@@ -9,9 +9,8 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * Checks that no value comes from nowhere: whatever a client is shown of an item, by any kind of
- * read or as the image of a write, was sent before by some client for that very item, whether or
- * not it was told that it was written.
+ * Checks that every value that a client sees was sent by some client for the same item,
+ * acknowledged or not. This covers all kinds of reads, and the images that writes return.
  */
 public final class ValueOriginChecker {
 
@@ -30,7 +29,7 @@ public final class ValueOriginChecker {
         call.token().ifPresent(token -> tokens.put(token, key));
     }
 
-    /** A client was shown the item under the given key. */
+    /** Checks an item that a client has received for this key. */
     public void seen(ItemKey key, Item item) {
         values++;
         OptionalLong token = WorkloadItems.image(item).token();

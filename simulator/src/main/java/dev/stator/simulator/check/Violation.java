@@ -1,9 +1,9 @@
 package dev.stator.simulator.check;
 
 /**
- * A promise is broken.
+ * A violation of a property.
  *
- * @param what has happened instead
+ * @param what describes what happened
  */
 public record Violation(Property property, String what) {
 

@@ -4,7 +4,7 @@ import dev.stator.simulator.engine.Simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The violations of one history, the first of them; a violation ends the history. */
+/** Collects the first few violations of one history. Any violation stops the simulation. */
 public final class Violations {
     private static final int KEPT_MAX = 5;
 

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 final class AdminProcess {
     private static final long TICK_NANOS = 50_000_000;
 
-    /** So soon that some machines lose their replicas while they are away. */
+    /** This is so short that some machines lose their replicas while they are down. */
     private static final long REPLACE_AFTER_NANOS = 8_000_000_000L;
 
     private static final long LOG_REPLICA_AFTER_NANOS = 1_000_000_000L;
@@ -175,7 +175,7 @@ final class AdminProcess {
             return process.node().cluster().partitionsMax();
         }
 
-        /** By another thread of the node, and so after a while. */
+        /** The server does this on another thread, so it is a separate event. */
         @Override
         public void nodesKnown(NodeList nodes) {
             process.after(0, () -> process.node().launcher().setNodes(nodes));
@@ -196,7 +196,7 @@ final class AdminProcess {
         admin.receive(envelope, process.clockNanos(), process.agreedMillis());
     }
 
-    /** Told by another thread of the node, and so after a while. */
+    /** The server reports this from another thread, so it is a separate event. */
     void systemLeadership(boolean leads, long ballotRound) {
         process.after(
                 0,

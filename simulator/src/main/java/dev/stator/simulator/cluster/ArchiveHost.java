@@ -9,7 +9,7 @@ import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What the archive's threads and the stream consumer need of their run of a node. */
+/** The services of a node's process that the archive's threads and the stream consumer use. */
 interface ArchiveHost extends ProcessTime {
     NodeId id();
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** The threads of one run of a node that use the archive, as its auto-admin sees them. */
+/** The threads of one incarnation of a node that use the archive, as its auto-admin sees them. */
 final class ArchiveProcess implements ArchivePort {
     private final SpoolProcess spool;
     private final SimulatedArchive archive;

@@ -9,17 +9,19 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The archivist's thread of one run of a node. */
+/** The archiver's thread in one incarnation of a node. */
 final class ArchiverProcess {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A hole is waited for longer than faults last. */
     private static final long HOLE_WAIT_MICROS = TimeUnit.SECONDS.toMicros(40);
 
-    /** Readers meet layers that are deleted. */
+    /** This is so short that readers meet deleted sorted runs. */
     private static final long GRACE_MICROS = TimeUnit.MILLISECONDS.toMicros(500);
 
-    /** Layers have several parts, and a base several layers. */
+    /**
+     * This is so small that a sorted run has several files, and a full copy several sorted runs.
+     */
     private static final long MEMORY_BYTES = 512 << 10;
 
     private final ArchiveHost process;
@@ -56,7 +58,7 @@ final class ArchiverProcess {
     }
 
     /**
-     * @param next null dismisses the archivist
+     * @param next null stops the archiver
      */
     void assign(@Nullable ArchiveAssignment next) {
         assignment = next;

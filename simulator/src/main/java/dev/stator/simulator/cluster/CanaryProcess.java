@@ -24,10 +24,10 @@ public final class CanaryProcess {
     private final Prober prober;
     private final CanaryRole role;
 
-    /** The nodes whose probe is under way, or was begun less than a period ago. */
+    /** The nodes whose probe is in flight, or was begun less than a period ago. */
     private final Set<NodeId> probed = new TreeSet<>();
 
-    /** Talks through the endpoint of a node. */
+    /** Probes the endpoint of a node. */
     public interface Prober {
         /**
          * @param then takes the problem, or an empty text; exactly once
@@ -35,7 +35,7 @@ public final class CanaryProcess {
         void probe(NodeId from, NodeId to, Consumer<String> then);
     }
 
-    /** The process of the node. Its actions end with it, and wait while it stands still. */
+    /** The process of the node. Its actions end with it, and wait while it is paused. */
     interface Host {
         long clockNanos();
 

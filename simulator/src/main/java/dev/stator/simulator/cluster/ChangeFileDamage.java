@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** What goes wrong with the files of one machine's change log and backlog, running or not. */
+/** Damages the files of one machine's change log and backlog, whether or not its node runs. */
 public final class ChangeFileDamage {
     private static final int BACKLOG_ONE_IN = 4;
 
@@ -31,7 +31,7 @@ public final class ChangeFileDamage {
 
         Optional<StorePosition> position(GroupId group);
 
-        /** Returns when a record expires that is written now, by its wall clock. */
+        /** Returns the expiry time of a record that is written now, by the machine's wall clock. */
         long expiryMillis();
     }
 
@@ -109,7 +109,10 @@ public final class ChangeFileDamage {
         };
     }
 
-    /** Deletes the files up to an age before their time, as when the space for them runs out. */
+    /**
+     * Deletes the files that are older than this age before they expire, as when their space runs
+     * out.
+     */
     public void trim(long ageMillis) {
         long nowMillis = node.expiryMillis() - ageMillis;
         node.simulation().note("the change log of " + node.name() + " is trimmed");

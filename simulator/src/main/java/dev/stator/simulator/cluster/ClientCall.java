@@ -5,7 +5,9 @@ import dev.stator.model.error.ApiError;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A client that waits for the end of its request; exactly one of the three ends is called. */
+/**
+ * A client that waits for the outcome of its request. Exactly one of the three callbacks is called.
+ */
 public interface ClientCall {
     String ACCOUNT = "000000000000";
 
@@ -48,6 +50,6 @@ public interface ClientCall {
 
     void failed(ApiError error);
 
-    /** The router has ended, or the connection to it: what became of the request is not known. */
+    /** Called if the router or the connection to it has ended. The request's outcome is unknown. */
     void lost();
 }

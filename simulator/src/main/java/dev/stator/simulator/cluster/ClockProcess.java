@@ -17,10 +17,10 @@ import java.util.function.Consumer;
  * Clusters without an archive do not start it, so that their leaders may have any clock.
  */
 final class ClockProcess {
-    /** A connection that is down is tried so often, and begins with a reading. */
+    /** A broken connection is retried at this interval. A new one begins with a clock reading. */
     private static final long CONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** One run of a node. */
+    /** One incarnation of a node. */
     interface Host extends ArchiveHost {
         /** Returns the other nodes, and whether each runs. */
         Map<NodeId, Boolean> others();

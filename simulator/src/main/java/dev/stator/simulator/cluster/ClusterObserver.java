@@ -8,10 +8,10 @@ import dev.stator.replication.NodeId;
 import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.List;
 
-/** Is told what happens inside the cluster, where no client can see it. Must not interfere. */
+/** Observes the events inside the cluster, which no client can see. It must not interfere. */
 public interface ClusterObserver {
 
-    /** Whom to tell what passes the ports of one shard of the node, from now to its end. */
+    /** Returns the monitors of one shard's ports, for the rest of the node's incarnation. */
     default List<ShardMonitor> monitorsOf(SimulatedNode node, int shard) {
         return List.of();
     }
@@ -40,10 +40,10 @@ public interface ClusterObserver {
     /** The node's store has all of a snapshot, and nothing that follows it. */
     default void snapshotInstalled(SimulatedNode node, GroupId group) {}
 
-    /** A job writes items into the table; no client has called for them. */
+    /** A job writes items into the table; no client has written them. */
     default void loads(TableId table) {}
 
-    /** The node's process has ended, however it came to. */
+    /** The node's process has ended, for any reason. */
     void crashed(SimulatedNode node);
 
     /** A replica has stopped by itself; no fault that is simulated gives it reason to. */
@@ -52,7 +52,7 @@ public interface ClusterObserver {
     /** The node's code has failed: a violated invariant, or any other exception. */
     void failed(SimulatedNode node, Throwable cause);
 
-    /** The node has entered the cluster, or was refused, against a promise. */
+    /** The node has entered the cluster, or was refused, in violation of a guarantee. */
     default void brokeMembership(SimulatedNode node, String what) {
         failed(node, new IllegalStateException(what));
     }

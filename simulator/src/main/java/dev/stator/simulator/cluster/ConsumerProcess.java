@@ -67,7 +67,7 @@ public final class ConsumerProcess implements ConsumerPort, RequestPort {
         return nodeName;
     }
 
-    /** Runs the action next, or once the process goes on; not at all if it has ended. */
+    /** Runs the action next, or once the process resumes; not at all if it has ended. */
     public void execute(Runnable action) {
         host.after(0, action);
     }

@@ -11,14 +11,14 @@ import java.util.Set;
  * What the calls of clients cost the processors of some nodes, and what each account has used.
  * Without a model, simulated processors take no time.
  *
- * <p>The costs are not those that the fair queue estimates, so a test also shows that it bears an
- * error of estimation. Replication costs followers nothing here.
+ * <p>The costs are not those that the fair queue estimates, so a test also shows that it tolerates
+ * an error of estimation. Replication costs followers nothing here.
  */
 public final class CostModel {
     private final Set<NodeId> nodes;
     private final int slowdown;
 
-    /** Never iterated. */
+    /** The time used by each account. The map is never iterated. */
     private final Map<Long, Long> usedNanos = new HashMap<>();
 
     /**

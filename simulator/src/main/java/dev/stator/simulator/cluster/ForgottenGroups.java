@@ -14,9 +14,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The groups that the WAL of one disk has forgotten, and the requests that once gave it their
- * replicas. These come again, later than any network would bring them: as soon as the group is
- * forgotten, and at every start.
+ * Replays the requests that created replicas of groups which a WAL has since forgotten. They arrive
+ * later than any network would deliver them: as soon as the group is forgotten, and at every start.
+ * They must not create the replica again.
  */
 final class ForgottenGroups {
     private final Map<GroupId, Envelope> requests = new TreeMap<>();
@@ -33,7 +33,7 @@ final class ForgottenGroups {
         }
     }
 
-    /** The WAL has durably forgotten a group; returns the requests that come again. */
+    /** Records that the WAL has durably forgotten a group, and returns the requests to replay. */
     List<Envelope> onForgotten(GroupId group) {
         Envelope request = requests.remove(group);
         return forgotten.computeIfAbsent(
@@ -46,7 +46,7 @@ final class ForgottenGroups {
         return all;
     }
 
-    /** Stops the node, which is a violation, where a forgotten group has a replica again. */
+    /** Throws if a forgotten group has a replica again. That stops the node, and is a violation. */
     void written(GroupId group, ReplicaRecord record) {
         if (forgotten.containsKey(group)) {
             throw new IllegalStateException(
@@ -55,7 +55,7 @@ final class ForgottenGroups {
         }
     }
 
-    /** The disk is another one, or what it was earlier. */
+    /** Called when the disk is replaced, or restored from a copy. */
     void clear() {
         forgotten.clear();
     }

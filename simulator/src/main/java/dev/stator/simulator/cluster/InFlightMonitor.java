@@ -11,7 +11,7 @@ import dev.stator.simulator.engine.Simulation;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Knows which writes a shard has not answered, and so when two of them are to one item. */
+/** Tracks a shard's unanswered writes, to count concurrent calls on one item as rare events. */
 final class InFlightMonitor {
     private static final int FLOOD = 20;
 

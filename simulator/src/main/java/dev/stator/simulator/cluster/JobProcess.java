@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The thread of one run of a node that moves the data of jobs. */
+/** The thread of one incarnation of a node that moves the data of jobs. */
 final class JobProcess {
     private static final long READER_BYTES = 64 << 10;
 

@@ -9,7 +9,7 @@ import dev.stator.simulator.engine.Simulation;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Knows from the records of a node's log how far the logs of its replicas reach. */
+/** Tracks each replica's last LSN from the WAL's records, to count rare events. */
 final class LogMonitor {
     private final Simulation simulation;
     private final Map<GroupId, Long> lastLsn = new HashMap<>();
@@ -30,9 +30,7 @@ final class LogMonitor {
         }
     }
 
-    /**
-     * @return whether entries that were held go
-     */
+    /** Returns whether the record replaces existing entries. */
     private boolean take(GroupId group, ReplicaRecord record) {
         return switch (record) {
             case ReplicaRecord.Progress(GroupRecord.Appended(var entries)) -> {

@@ -8,9 +8,9 @@ import dev.stator.replication.NodeMessage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A kind of message, as the network can tell it from others. */
+/** A kind of message that the network can filter. */
 public record MessageKind(Class<?> type) {
-    /** What the members of a replication group say to each other. */
+    /** The messages between the members of a replication group. */
     public static final List<MessageKind> REPLICATION = of(GroupMessage.class);
 
     /**
@@ -24,7 +24,7 @@ public record MessageKind(Class<?> type) {
         all.addAll(of(NodeMessage.class));
         for (MessageKind kind : of(Message.class)) {
             if (kind.type() != Message.Replication.class
-                    && kind.type() != Message.MessageBatch.class // A transport's own affair.
+                    && kind.type() != Message.MessageBatch.class // Only the transport sees batches.
                     && !Message.OfRouterSettings.class.isAssignableFrom(kind.type())
                     && !CanaryMessage.class.isAssignableFrom(kind.type())
                     && !TokenMessage.class.isAssignableFrom(kind.type())

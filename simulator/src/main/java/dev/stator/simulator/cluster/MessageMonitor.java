@@ -14,14 +14,14 @@ import dev.stator.simulator.engine.Simulation;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Knows from the messages that arrive which rare turns replication has taken. */
+/** Counts the protocols' rare events from the messages that arrive. */
 final class MessageMonitor {
-    /** From then on others look after a transaction. */
+    /** After this time, other routers recover a transaction. */
     private static final long STALLED_NANOS = 5_000_000_000L;
 
     private final Simulation simulation;
 
-    /** Who prepared what first; never iterated. */
+    /** The first Prepare of each transaction. The map is never iterated. */
     private final Map<TransactionId, FirstPrepare> prepared = new HashMap<>();
 
     private record FirstPrepare(SimulatedNode node, long atNanos) {}
@@ -30,11 +30,6 @@ final class MessageMonitor {
         this.simulation = simulation;
     }
 
-    /**
-     * A message has arrived.
-     *
-     * @param sender of the message
-     */
     void delivered(SimulatedNode sender, Message message) {
         switch (message) {
             case Message.Replication(var _, GroupMessage inner) -> replication(sender, inner);

@@ -13,7 +13,7 @@ import dev.stator.simulator.engine.Latency;
 public record NetworkConditions(
         Latency latency, double lossRate, double duplicateRate, double corruptRate) {
 
-    /** Nothing is wrong. */
+    /** Returns conditions without faults. */
     public static NetworkConditions healthy(Latency latency) {
         return new NetworkConditions(latency, 0, 0, 0);
     }

@@ -10,7 +10,7 @@ import dev.stator.simulator.engine.Latency;
  * @param apply of a batch to the store
  * @param read of an item or a page
  * @param flushEvery between two flushes of the store: what is not flushed is lost in a crash
- * @param itemCacheBytes how much a shard remembers of its store
+ * @param itemCacheBytes how much a shard caches of its store
  */
 @Withers
 public record NodeConditions(

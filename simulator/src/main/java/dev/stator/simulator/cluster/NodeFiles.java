@@ -35,7 +35,7 @@ final class NodeFiles {
     /** Small segments, so that they are deleted; a small buffer, so that writes can be torn. */
     private static final WalOptions WAL_OPTIONS = new WalOptions(96 << 10, 16 << 10, 4 << 10);
 
-    /** So much of the newest segment at its end may not have been synced for long. */
+    /** This many bytes at the end of the newest segment may have been synced only recently. */
     private static final int NEWEST_BYTES = 48 << 10;
 
     private final Disk disk;
@@ -56,12 +56,12 @@ final class NodeFiles {
         peerIncarnations = PeerIncarnations.open(disk);
     }
 
-    /** The runs of this directory's node, the present one included. */
+    /** Returns the incarnations of this directory's node, including the present one. */
     IncarnationHistory incarnations() {
         return incarnations;
     }
 
-    /** What it has heard of the runs of others. */
+    /** Returns the known incarnations of other nodes. */
     PeerIncarnations peerIncarnations() {
         return peerIncarnations;
     }
@@ -111,15 +111,15 @@ final class NodeFiles {
     }
 
     /**
-     * Flips a bit of the log, in a place that was synced long ago. Damage to what was synced last
-     * is left alone: where the power fails right after it, nothing in the log can tell it from a
-     * torn write ({@link SharedWal} says why).
+     * Flips a bit in a part of the WAL that was synced long ago. The most recent part is exempt:
+     * after a power failure, damage there cannot be distinguished from a torn write ({@link
+     * SharedWal} says why).
      *
-     * @return false where the log is still too short
+     * @return false if the WAL is still too short
      */
     static boolean flipBitOfLog(SimulatedDisk disk, SplittableRandom random) throws IOException {
         if (!disk.list("").contains(WAL_DIRECTORY)) {
-            return false; // Emptied before.
+            return false; // The disk was wiped.
         }
         List<String> segments = disk.list(WAL_DIRECTORY);
         int first = segments.isEmpty() ? 0 : random.nextInt(segments.size());
@@ -138,7 +138,7 @@ final class NodeFiles {
         return false;
     }
 
-    /** Without the zeros ahead of the end. */
+    /** Returns the length without trailing zeros. */
     private static int usedBytes(byte[] content) {
         int used = content.length;
         while (used > 0 && content[used - 1] == 0) {

@@ -53,15 +53,20 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * One run of a node, from its start to its crash: shards, WAL, store, MemDS, auto-admin and a
- * router, put together as the server does it. What it has planned is not done any more once it has
- * ended, and waits while it is paused.
+ * One incarnation of a node: its shards, WAL, store, MemDS, auto-admin and router, wired as in the
+ * server.
+ *
+ * <p>The constructor recovers from the disk, and {@link #start} lets the roles send. The process
+ * may then be paused and resumed, until it ends by a crash or a stop. Timers and messages pass
+ * through {@link #run}. So they wait during a pause, and are dropped after the end.
  */
 final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
-    /** What comes within this time goes into the same batch as what waited. */
+    /**
+     * With the planted bug, events within this time after a pause still see the clock of before it.
+     */
     private static final long PLANTED_BATCH_NANOS = 20_000_000;
 
-    /** How long the server watches an open connection before it calls it silent. */
+    /** How long the server monitors an open connection before it calls the peer unresponsive. */
     private static final long UNRESPONSIVE_AFTER_NANOS = 1_600_000_000;
 
     private final SimulatedNode node;
@@ -69,8 +74,8 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     private final ClockProcess clocks;
 
     /**
-     * Runs of other nodes that this one has let in, each as by a connection of its own. Never
-     * iterated.
+     * The incarnations of peers that this one has admitted, one for each connection. The set is
+     * never iterated.
      */
     private final Set<IncarnationHistory> admitted =
             Collections.newSetFromMap(new IdentityHashMap<>());
@@ -98,7 +103,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     private boolean paused;
     private long pausedAtNanos;
 
-    /** In the place of the clock, while a planted bug has it so. */
+    /** Overrides the clock while a planted bug freezes it. */
     private OptionalLong batchClockNanos = OptionalLong.empty();
 
     /** Opens what is on the disk and recovers from it; nothing is sent before {@link #start}. */
@@ -319,7 +324,10 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         }
     }
 
-    /** As the server does, before the WAL's entries are added to the change log. */
+    /**
+     * Repairs an incomplete change log before the WAL's entries are added to it, as the server
+     * does.
+     */
     private void repairChanges() throws IOException {
         if (!changes.isComplete()) {
             shards.forEach(shard -> shard.logged().markLostChanges(store.appliedPositions()));
@@ -359,7 +367,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         deliverLate(node.forgotten().lateRequests());
     }
 
-    /** Requests for replicas of groups that this node has forgotten. */
+    /** Replays requests to create replicas of groups that this node has forgotten. */
     void deliverLate(List<Envelope> requests) {
         for (Envelope request : requests) {
             node.simulation().happened(RareEvent.FORGOTTEN_GROUP_ASKED_FOR);
@@ -379,7 +387,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         return store;
     }
 
-    /** Empty where members that lag get snapshots. */
+    /** Returns empty if lagging members get snapshots. */
     Optional<Backlog> backlog() {
         return backlog;
     }
@@ -436,7 +444,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         return shards.stream().flatMap(shard -> shard.tombstones().stream()).toList();
     }
 
-    /** Every shard is asked: that tells it the time, as {@link #status()} does. */
+    /** Queries every shard, since a query also advances a shard's time, as in {@link #status()}. */
     Optional<ReplicaStatus> status(GroupId group) {
         Optional<ReplicaStatus> found = Optional.empty();
         for (ShardProcess shard : shards) {
@@ -457,8 +465,9 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     // ---- Messages
 
     /**
-     * Whether messages of that run are taken. The latest run of each peer is noted, durably, before
-     * any is; one that knows nothing of it is refused.
+     * Returns whether messages of the peer's incarnation are accepted. Each peer's latest
+     * incarnation is stored durably before its first message is accepted. A peer whose history
+     * lacks the stored incarnation is refused.
      */
     private boolean admits(NodeId peer, IncarnationHistory incarnations) {
         if (peer.equals(node.id()) || admitted.contains(incarnations)) {
@@ -492,7 +501,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
                 return;
             }
             Envelope forRole = relay.receive(envelope);
-            // A shard knows itself what to do with what comes before its start.
+            // A shard itself handles messages that arrive before its start.
             if (forRole != null && (started || forRole.to().role() == Address.Role.STORAGE)) {
                 dispatch(forRole);
             }
@@ -622,7 +631,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         node.simulation().after(realNanos, () -> run(action));
     }
 
-    /** Runs the action now, or once this process goes on; not at all if it has ended. */
+    /** Runs the action now, or once this process resumes; not at all if it has ended. */
     @Override
     public void run(Runnable action) {
         if (!alive) {
@@ -641,7 +650,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         }
     }
 
-    /** All threads stand still, as under a long garbage collection or in a stopped machine. */
+    /** Pauses all threads, as under a long garbage collection or in a stopped machine. */
     void pause() {
         paused = true;
         pausedAtNanos = node.clock().nanos();
@@ -659,7 +668,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         }
     }
 
-    /** The disk has failed: that node stops, as it should. */
+    /** Stops the node after a disk failure, which is the correct reaction. */
     void ioFailed(IOException cause) {
         node.ioFailed(this, cause);
     }

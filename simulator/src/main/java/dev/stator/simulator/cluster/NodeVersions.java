@@ -39,7 +39,7 @@ public final class NodeVersions {
         this.cluster = cluster;
     }
 
-    /** Gives all founders the release of this level. Must be called before any node starts. */
+    /** Gives all initial nodes the release of this level. Must be called before any node starts. */
     public void beginAt(int level) {
         released = level;
         cluster.nodes()
@@ -56,7 +56,7 @@ public final class NodeVersions {
         install(node, FeatureLevel.HIGHEST);
     }
 
-    /** The same with the version of a level. */
+    /** Installs the version of this level, which runs from the node's next start on. */
     public void install(SimulatedNode node, int level) {
         Optional.ofNullable(programs.get(node.descriptor().name()))
                 .ifPresent(levels -> levels.put(node.starts() + 1, level));
@@ -101,7 +101,7 @@ public final class NodeVersions {
         return newest.nodes().stream().map(descriptor -> cluster.node(descriptor.node())).toList();
     }
 
-    /** Returns the highest level that the node has heard to be in force. */
+    /** Returns the highest level that the node knows to be in force. */
     public int inForceAt(SimulatedNode node) {
         return isUpgrade() ? inForce.getOrDefault(node.descriptor().name(), released) : released;
     }
@@ -136,7 +136,7 @@ public final class NodeVersions {
         }
     }
 
-    /** A connection tells the sender's level in force before it carries the sender's message. */
+    /** A connection reports the sender's level in force before it carries the sender's message. */
     void arrives(Envelope envelope) {
         if (isUpgrade()) {
             SimulatedNode receiver = cluster.node(envelope.to().node());

@@ -6,9 +6,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.TimeUnit;
 
-/** The thread of one run of a node that reads other epochs and the archives of other clusters. */
+/**
+ * The thread of one incarnation of a node that reads other epochs and the archives of other
+ * clusters.
+ */
 final class OldArchiveProcess {
-    /** So much that no fold spills into real files. */
+    /** This is so large that no compaction spills into real files. */
     private static final long MEMORY_BYTES = 64 << 20;
 
     private final ArchiveHost process;

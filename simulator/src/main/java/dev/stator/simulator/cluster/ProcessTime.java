@@ -1,9 +1,9 @@
 package dev.stator.simulator.cluster;
 
-/** The clock and the timers of one run of a node. */
+/** The clock and the timers of one incarnation of a node. */
 interface ProcessTime {
     long clockNanos();
 
-    /** Runs the action later, unless the run has ended by then. */
+    /** Runs the action later, unless the incarnation has ended by then. */
     void after(long realNanos, Runnable action);
 }

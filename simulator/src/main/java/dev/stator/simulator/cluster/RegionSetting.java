@@ -1,7 +1,7 @@
 package dev.stator.simulator.cluster;
 
 /**
- * The region that a cluster is.
+ * The region of a cluster.
  *
  * @param retentionMillis for how long its nodes keep stream records
  */
@@ -9,7 +9,7 @@ public record RegionSetting(String name, long retentionMillis) {
     /** The only cluster of a history. It deletes no stream record. */
     public static final RegionSetting ALONE = new RegionSetting("local", Long.MAX_VALUE / 4);
 
-    /** Returns what tells its nodes from those of other regions in the trace. */
+    /** Returns the prefix of its nodes' names in the trace. */
     String prefix() {
         return equals(ALONE) ? "" : name + "/";
     }

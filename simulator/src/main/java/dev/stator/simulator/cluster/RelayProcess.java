@@ -70,7 +70,7 @@ final class RelayProcess {
         return forRole;
     }
 
-    /** Returns whether the sender acts on the news that this message has not arrived. */
+    /** Returns whether the sender acts on a notification that this message has not arrived. */
     static boolean needsLossNotification(Envelope envelope) {
         return envelope.from().role() == Address.Role.ROUTER
                 || envelope.message() instanceof RelayMessage.RelayedFrom;

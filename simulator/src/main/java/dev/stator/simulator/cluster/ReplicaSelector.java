@@ -73,7 +73,7 @@ final class ReplicaSelector {
         }
     }
 
-    /** The event is over: the replicas to show, in the order of their groups. */
+    /** Ends the event, and returns the selected replicas in the order of their groups. */
     List<ReplicaStatus> take(Function<GroupId, Optional<ReplicaStatus>> statusOf) {
         List<ReplicaStatus> replicas = new ArrayList<>();
         selected.removeIf(group -> {

@@ -46,12 +46,12 @@ final class RouterProcess {
     private static final long TICK_NANOS = 5_000_000;
 
     /**
-     * From one step of the walk over the ledger to the next at most, while nothing is wrong: less
-     * than the time for which no faults have come when the cluster is to be at rest.
+     * The longest time between two steps of the ledger scan without faults. It is shorter than the
+     * time from the last fault to the final checks.
      */
     private static final long LEDGER_SCAN_NANOS_MAX = 12_000_000_000L;
 
-    /** Between a client and its router. */
+    /** The latency between a client and its router. */
     private static final Latency CLIENT_LATENCY = Latency.micros(20, 400);
 
     private final NodeProcess process;
@@ -185,7 +185,10 @@ final class RouterProcess {
         router.flush();
     }
 
-    /** What has not come to an end; empty where nothing is under way and all is looked after. */
+    /**
+     * Describes the router's unfinished work. Returns empty if nothing is in flight and the ledger
+     * was scanned recently.
+     */
     Optional<String> pendingWork() {
         Transactions.Activity activity = router.transactionActivity();
         boolean idle =
@@ -196,7 +199,7 @@ final class RouterProcess {
         return idle && scansLedger
                 ? Optional.empty()
                 : Optional.of(
-                        "%d requests, %d attempts and %d transactions under way, recovers %d more, and was last done with the ledger %d ms ago"
+                        "%d requests, %d attempts and %d transactions in flight, recovers %d more, and was last done with the ledger %d ms ago"
                                 .formatted(
                                         router.requestsInFlight(),
                                         router.attemptsInFlight(),
@@ -214,7 +217,7 @@ final class RouterProcess {
                 call -> process.node().simulation().after(CLIENT_LATENCY.draw(random), call::lost));
     }
 
-    /** Carries the end of a request to its client. */
+    /** Carries the outcome of a request to its client. */
     private final class Reply implements Router.Requester {
         private final ClientCall call;
         private final ApiRequest request;

@@ -16,7 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** The thread of one run of a node that reads the archive for its scrub. */
+/** The thread of one incarnation of a node that reads the archive for its scrub. */
 final class ScrubReaderProcess {
     private static final long READ_BYTES = 1 << 20;
     private static final long IDLE_NANOS = TimeUnit.HOURS.toNanos(1);

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Is told, in order, what passes the ports of one shard for as long as its process runs: what the
- * shard is given, and what of its effects really comes about. Must not interfere.
+ * Observes, in order, the inputs and the actual effects of one shard during one incarnation. It
+ * must not interfere.
  */
 public interface ShardMonitor {
     /** A record of the log was read back. */
@@ -34,7 +34,7 @@ public interface ShardMonitor {
     /** A record was handed to the log. */
     default void written(GroupId group, ReplicaRecord record) {}
 
-    /** The first so many records of the shard are on the disk, whether or not it was told so. */
+    /** The shard's records up to this count are durable. The shard may not know that yet. */
     default void durable(long records) {}
 
     /** The store has these groups' effects on the disk up to these LSNs. */
@@ -43,13 +43,13 @@ public interface ShardMonitor {
     /** A batch was handed to the store. */
     default void applying(StoreBatch batch) {}
 
-    /** The node's store has these positions on the disk, whether or not the shard was told so. */
+    /** The node's store has these positions on the disk, whether or not the shard was notified. */
     default void storeDurable(Map<Long, StorePosition> positions) {}
 
     /** The change log was given an entry. */
     default void kept(GroupId group, LogEntry entry) {}
 
-    /** The change log was told that it lacks entries up to an LSN. */
+    /** The change log was given a gap marker: it lacks the entries up to this LSN. */
     default void keptFrom(GroupId group, long lsn) {}
 
     /** All that the change log was given is on the disk. */

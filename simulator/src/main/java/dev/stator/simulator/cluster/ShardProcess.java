@@ -59,8 +59,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one shard of a node: gives it events with the time of the node's clock, lets it flush after
- * each batch of them, and takes its effects to network, WAL and store.
+ * Runs one shard of a node. It gives the shard events with the time of the node's clock, and lets
+ * it flush after each batch of them. It carries the shard's effects to the network, the WAL and the
+ * store.
+ *
+ * <p>Messages, records and batches first pass the {@link ShardInterceptor}, where a planted bug may
+ * change them. So each {@link ShardMonitor} sees the effects that really happen.
  */
 final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     /** Events that come within this time are one batch. */
@@ -89,7 +93,10 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     private long lastReadEnded;
     private int openViews;
 
-    /** Groups whose content is void; and the one whose snapshot has just ended, for its flush. */
+    /**
+     * The groups that have no items. The next field holds a group from its snapshot's end until its
+     * flush.
+     */
     private final Set<Long> awaitingSnapshot = new HashSet<>();
 
     private @Nullable GroupId installed;
@@ -100,7 +107,8 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
         this.random = process.node().simulation().split();
         PlantedBug bug = process.node().bug();
         this.interceptor = bug.interceptor(new BugAccess());
-        // A node that says it started a lease ago has granted nothing that may still bind it.
+        // The planted bug backdates the start by one lease, so the shard ignores the leases of its
+        // last incarnation.
         long startedNanos =
                 bug == PlantedBug.NO_SILENCE_AFTER_RESTART
                         ? process.clockNanos() - setup.timing().leaseNanos()
@@ -260,7 +268,8 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
         for (ShardMonitor monitor : monitors) {
             monitor.eventEnded(this::status);
         }
-        shard.resume(() -> {}, process.clockNanos()); // The end of a read has not told it the time.
+        // A completed read has not advanced the shard's time.
+        shard.resume(() -> {}, process.clockNanos());
         List<ReplicaStatus> selected = selector.take(this::status);
         for (ShardMonitor monitor : monitors) {
             for (ReplicaStatus replica : selected) {
@@ -319,12 +328,12 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
         event(now -> shard.onLogSynced(records, now));
     }
 
-    /** So many records are on the disk; the shard is told later. */
+    /** Called when this many records are durable. The shard is notified later. */
     void onDurable(long records) {
         monitors.forEach(monitor -> monitor.durable(records));
     }
 
-    /** The store has these positions on the disk; the shard is told later. */
+    /** The store has these positions on the disk; the shard is notified later. */
     void onStoreDurable(Map<Long, StorePosition> positions) {
         monitors.forEach(monitor -> monitor.storeDurable(positions));
     }
@@ -522,7 +531,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
         T run() throws IOException;
     }
 
-    /** Reads after a while, and hands over what was read after another. */
+    /** Reads after half of the latency, and delivers the result after the other half. */
     private <T extends @Nullable Object> void read(
             StoreRead<T> read, Consumer<T> then, Consumer<String> damaged) {
         long delay = process.node().conditions().read().draw(random);
@@ -573,7 +582,7 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
                 damaged);
     }
 
-    /** Is created at the first search, so that other histories draw nothing for it. */
+    /** Creates the cache at the first search, so that other histories draw nothing for it. */
     @Override
     public SimulatedVectors vectorCache() {
         if (vectors == null) {

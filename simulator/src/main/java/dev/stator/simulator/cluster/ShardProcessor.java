@@ -89,7 +89,7 @@ final class ShardProcessor {
         }
     }
 
-    /** Returns the time that a real processor would take: half of the mean more or less. */
+    /** Returns the time that a real processor would take, between 0.5 and 1.5 times the mean. */
     private long spend(long account, long meanNanos) {
         long nanos = meanNanos / 2 + random.nextLong(meanNanos);
         dueNanos += nanos * model.slowdown();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The sender of one request that policies decide on, and what the router has noted about it. */
 public final class SignedRequest {
-    /** One run of a router's process. Its caches end with it. */
+    /** One incarnation of a router's process. Its caches end with it. */
     public record RouterIncarnation(NodeId node, String nodeName, long start) {}
 
     private final Principal principal;
@@ -33,7 +33,7 @@ public final class SignedRequest {
         router = incarnation;
     }
 
-    /** Returns the router that has taken the request. One must have. */
+    /** Returns the router that has received the request, which must have arrived. */
     public RouterIncarnation router() {
         return Objects.requireNonNull(router);
     }

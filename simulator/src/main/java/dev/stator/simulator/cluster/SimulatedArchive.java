@@ -27,7 +27,7 @@ public record SimulatedArchive(
      * Where and how the objects are kept.
      *
      * @param sizeBoundBytes zero for no bound
-     * @param periodMicros between two checks of all objects, and two merges of all layers
+     * @param periodMicros between two checks of all objects, and two merges of all sorted runs
      * @param sectionGroups a manifest with more groups is large
      */
     public record StorageOptions(

@@ -15,7 +15,7 @@ final class SimulatedBucket implements Bucket {
     private final SimulatedObjectStore.StoreClient client;
     private final NavigableMap<String, byte[]> objects;
 
-    /** The bucket answers wrongly whenever this place does. */
+    /** The bucket answers wrongly whenever this location does. */
     private final SimulatedLocation location;
 
     SimulatedBucket(SimulatedObjectStore.StoreClient client, SimulatedArchive archive) {

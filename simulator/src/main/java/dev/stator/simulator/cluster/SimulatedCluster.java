@@ -48,11 +48,17 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** All machines, and the network between them. */
+/**
+ * All machines of one cluster, and the network between them.
+ *
+ * <p>A machine is either a node of the cluster, or outside it: not yet joined, refused or removed.
+ * It keeps its name, but may get a new identity with a new disk. Every identity that it has had
+ * still resolves to it, since messages can outlive an identity.
+ */
 public final class SimulatedCluster {
     /**
-     * How often a sender is told that what it sent found no process any more. One that has been
-     * down for longer has no connections: what is sent to it is always known not to have left.
+     * The share of messages to a recently ended process whose sender learns that they were not
+     * delivered. Once the connections are gone, the sender always learns it.
      */
     private static final double REFUSAL_NOTICED_RATE = 0.5;
 
@@ -63,7 +69,7 @@ public final class SimulatedCluster {
 
     private static final int SYSTEM_MEMBERS = 3;
 
-    /** More machines than that share them. */
+    /** Further machines share these zones. */
     private static final int ZONES = 4;
 
     private static final int ZONES_OF_LARGE = 3;
@@ -74,14 +80,13 @@ public final class SimulatedCluster {
     private static final int LETTERS = 26;
 
     /**
-     * What a cluster is made with.
+     * The parameters of a cluster.
      *
-     * @param initialNodes machines that the cluster begins with, one in each zone where they are
-     *     few
-     * @param joiningNodes machines that may join it
-     * @param specialized whether these do nothing but store, and others do the rest
+     * @param initialNodes the number of initial nodes; one in each zone if they are few
+     * @param joiningNodes the number of machines that may join
+     * @param specialized whether these nodes only store, and further nodes have the other roles
      * @param shards of each node
-     * @param usual what holds while nothing is wrong
+     * @param usual the conditions without faults
      */
     public record Setup(
             int initialNodes,
@@ -92,8 +97,8 @@ public final class SimulatedCluster {
             UsualConditions usual,
             PlantedBug bug) {
         /**
-         * With more founders than zones: three zones of equal machines, none of them full or busy.
-         * Two in each zone are MemDS nodes.
+         * Returns whether there are more initial nodes than zones. Such a cluster has three zones
+         * of equal machines, none full or busy. Two in each zone are MemDS nodes.
          */
         public boolean isLarge() {
             return initialNodes > ZONES;
@@ -101,8 +106,8 @@ public final class SimulatedCluster {
     }
 
     /**
-     * What else a cluster begins with whose nodes have one role each. Where it has three zones, the
-     * node for logs has a fourth to itself, and stands in for whoever is away.
+     * The additional initial nodes if each node has one role. With three storage zones, the log
+     * node is alone in a fourth, and hosts log replicas for any node that is down.
      */
     private static final List<NodeRole> SPECIALISTS =
             List.of(NodeRole.LOG, NodeRole.MEMDS, NodeRole.ROUTER, NodeRole.MEMDS, NodeRole.ROUTER);
@@ -140,7 +145,7 @@ public final class SimulatedCluster {
     /** All machines, by every identity that they have had. Never iterated. */
     private final Map<NodeId, SimulatedNode> machines = new HashMap<>();
 
-    /** Never iterated. */
+    /** All machines by name. The map is never iterated. */
     private final Map<String, SimulatedNode> named = new HashMap<>();
 
     /** For each node, those that could not notice the end of its last process. Never iterated. */
@@ -201,7 +206,9 @@ public final class SimulatedCluster {
         return new SimulatedCluster(simulation, setup, observer);
     }
 
-    /** Returns machines on a network of their own, with copies of the founders' directories. */
+    /**
+     * Returns machines on a network of their own, with copies of the initial nodes' directories.
+     */
     public SimulatedCluster copy() {
         return copy(observer);
     }
@@ -212,7 +219,7 @@ public final class SimulatedCluster {
         return copy;
     }
 
-    /** Of all machines, those that join later last. */
+    /** Returns the roles of all machines, with the joining nodes last. */
     private static List<NodeRoles> roles(Setup setup) {
         NodeRoles usual = setup.specialized() ? NodeRoles.of(NodeRole.STORAGE) : NodeRoles.ALL;
         List<NodeRoles> roles = new ArrayList<>(Collections.nCopies(setup.initialNodes(), usual));
@@ -226,7 +233,7 @@ public final class SimulatedCluster {
         return roles;
     }
 
-    /** From a to z, and then a1 to z1. */
+    /** Returns the names a to z, and then a1 to z1. */
     private static String letter(int i) {
         return (char) ('a' + i % LETTERS) + (i < LETTERS ? "" : Integer.toString(i / LETTERS));
     }
@@ -297,7 +304,10 @@ public final class SimulatedCluster {
         return network;
     }
 
-    /** Where all routers see at once what any MemDS node learns, as in the embedded cluster. */
+    /**
+     * Returns the shared counter if all routers see at once what any MemDS node learns, as in the
+     * embedded cluster.
+     */
     Optional<TableChangeCounter> sharedTableChanges() {
         return setup.usual().sharesTableChanges() ? Optional.of(tableChanges) : Optional.empty();
     }
@@ -346,7 +356,7 @@ public final class SimulatedCluster {
         return startContext;
     }
 
-    /** Whom to tell of each start that has to join, or to replace a disk. */
+    /** Sets the listener for each start that has to join, or to replace a disk. */
     public void onEntry(Consumer<SimulatedNode> listener) {
         onEntry = listener;
     }
@@ -394,7 +404,7 @@ public final class SimulatedCluster {
         }
     }
 
-    /** The machine's node has heard that it is not in the cluster. */
+    /** Removes a node that has learned that it is not in the cluster. */
     void leave(SimulatedNode node) {
         if (nodes.remove(node.id()) != null) {
             nonMembers.put(node.id(), node);
@@ -450,7 +460,7 @@ public final class SimulatedCluster {
         return hasLowUsage || setup.isLarge();
     }
 
-    /** Whom to tell of each node that writes the entry of a split into its log. */
+    /** Sets the listener for each node that writes the entry of a split into its log. */
     public void onSplit(Consumer<SimulatedNode> listener) {
         onSplit = listener;
     }
@@ -472,7 +482,9 @@ public final class SimulatedCluster {
         return List.copyOf(nodes.sequencedKeySet());
     }
 
-    /** The group with the members that its leader names; as it is where nobody leads. */
+    /**
+     * Returns the group with its serving leader's members, or unchanged if it has no such leader.
+     */
     public ReplicaDescriptor withCurrentMembers(ReplicaDescriptor group) {
         for (SimulatedNode node : nodes.sequencedValues()) {
             Optional<ReplicaStatus> replica = node.replica(group.group());
@@ -504,7 +516,7 @@ public final class SimulatedCluster {
                         .allMatch(node -> zones.contains(node.descriptor().zone()));
     }
 
-    /** The group of the cluster's own metadata, as it begins: on the first three that store. */
+    /** Returns the system group with its initial members, the first three storage nodes. */
     public ReplicaDescriptor systemReplica() {
         List<Member> members = new ArrayList<>();
         for (ClusterNode node : NodeList.with(NodeRole.STORAGE, initialNodes.nodes())) {
@@ -515,10 +527,7 @@ public final class SimulatedCluster {
         return new ReplicaDescriptor(GroupId.SYSTEM, SYSTEM_TABLE, KeyRange.ALL, members);
     }
 
-    /**
-     * A table that takes requests at every node: all MemDS nodes know it, but for those that are
-     * lost for good.
-     */
+    /** Returns the table if all MemDS nodes know it, except those that are permanently lost. */
     public Optional<TableDescriptor> findTable(String name) {
         Optional<TableDescriptor> found = Optional.empty();
         for (SimulatedNode node : nodes.sequencedValues()) {
@@ -652,7 +661,7 @@ public final class SimulatedCluster {
                 && unaware.getOrDefault(ended, List.of()).contains(to);
     }
 
-    /** Sets the throttling of every node that has not been told of a setting by auto-admin. */
+    /** Sets the throttling of every node that has not received a setting from auto-admin. */
     public void throttle(Throttling configured) {
         throttling = configured;
     }

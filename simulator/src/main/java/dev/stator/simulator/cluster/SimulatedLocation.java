@@ -15,9 +15,12 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The objects at one value of the setting {@code archive}, and what is wrong with single ones. */
+/**
+ * The objects at one location (a value of the setting {@code archive}), and the faults of single
+ * objects.
+ */
 public final class SimulatedLocation {
-    /** What the store may answer to a read of a sound object. */
+    /** What the store may answer to a read of an intact object. */
     public enum WrongAnswer {
         FLIPPED_BIT,
         NO_SUCH_KEY,
@@ -28,7 +31,7 @@ public final class SimulatedLocation {
     private final SplittableRandom random;
     private final MemoryObjectStore objects = new MemoryObjectStore();
 
-    /** The sound bytes of lost and altered objects. What a node has deleted does not come back. */
+    /** The intact bytes of lost and altered objects. What a node has deleted does not come back. */
     private final Map<String, byte[]> originals = new TreeMap<>();
 
     private final Map<String, WrongAnswer> alwaysWrong = new TreeMap<>();
@@ -60,7 +63,7 @@ public final class SimulatedLocation {
         return names;
     }
 
-    /** While the place is missing, every call fails. */
+    /** While the location is missing, every call fails. */
     public void setMissing(boolean missing) {
         isMissing = missing;
     }
@@ -112,7 +115,7 @@ public final class SimulatedLocation {
         return bytes;
     }
 
-    /** Puts the lost and altered objects back, and ends the wrong answers. */
+    /** Restores the lost and altered objects, and ends the wrong answers. */
     public void repair() {
         originals.forEach((name, bytes) -> {
             simulation.note("the object store has " + name + " again");

@@ -27,36 +27,38 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between the machines: delays, loses, repeats, reorders and corrupts messages, and can
- * be cut between any two machines, in one direction or in both.
+ * The network between the machines. It delays, loses, duplicates, reorders and corrupts messages.
+ * It can be cut between any two machines, in one direction or both.
  *
- * <p>Calls of routers and of auto-admin are never repeated, nor is what MemDS is told of tables:
- * the transport sends them once over a connection that repeats nothing, a write that arrives twice
- * is done twice, and a MemDS node that was started anew would take an old push for a new one. All
- * else may be.
+ * <p>Calls of routers and of auto-admin, and pushes of tables to MemDS, are never duplicated. The
+ * real transport sends them at most once, and the code relies on that: a duplicate write would be
+ * executed twice, and a restarted MemDS node would take an old push for a new one.
  *
- * <p>A message whose frame is corrupted is encoded as on the wire. The receiver finds the wrong
- * checksum and closes the connection, since what follows cannot be trusted to begin where it seems
- * to: what is on its way is lost with it.
+ * <p>A message that is to be corrupted is encoded as on the wire. The receiver finds the wrong
+ * checksum and closes the connection, since it cannot trust later frame boundaries. The
+ * connection's messages in flight are lost with it.
  */
 public final class SimulatedNetwork {
-    /** Between roles on one machine. */
+    /** The latency between roles on one machine. */
     private static final Latency LOCAL = Latency.micros(1, 50);
 
-    /** What becomes of messages. */
+    /** The nodes' transports, which send and receive the messages. */
     interface Receiver {
-        /** A message is sent; false where the sender's transport holds it back. */
+        /**
+         * Called for each message that is sent. Returns false if the sender's transport holds it
+         * back.
+         */
         boolean accepts(Envelope envelope);
 
         /** Returns what the sender's transport sends for a message; null if it refuses it. */
         @Nullable Envelope route(Envelope envelope);
 
         /**
-         * @param sender the run of the node that has sent it
+         * @param sender the incarnation of the node that has sent it
          */
         void deliver(Envelope envelope, IncarnationHistory sender);
 
-        /** The run that a node is in, or was in last; null before the first. */
+        /** Returns a node's latest incarnation; null before its first start. */
         @Nullable IncarnationHistory incarnationOf(NodeId node);
 
         /** The connection over which this node sent to the other has ended. */
@@ -107,7 +109,7 @@ public final class SimulatedNetwork {
         conditions = changed;
     }
 
-    /** Links that carry nothing until they are mended; several cuts may hold at a time. */
+    /** Links that carry nothing until they are repaired; several cuts may hold at a time. */
     public final class Cut {
         private final Set<Link> links = new HashSet<>();
 
@@ -132,14 +134,14 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** A cut of nothing yet. */
+    /** Returns a new cut, which has no links yet. */
     public Cut cut() {
         Cut cut = new Cut();
         cuts.add(cut);
         return cut;
     }
 
-    /** Links that lose the messages of one kind, or hold them up, until they are mended. */
+    /** Links that lose the messages of one kind, or delay them, until they are repaired. */
     public final class MessageFilter {
         private final Set<Link> links = new HashSet<>();
         private final MessageKind kind;
@@ -150,7 +152,7 @@ public final class SimulatedNetwork {
             this.lateNanos = lateNanos;
         }
 
-        /** One direction more. */
+        /** Adds one direction of a link. */
         public MessageFilter link(NodeId from, NodeId to) {
             links.add(new Link(from, to));
             return this;
@@ -166,7 +168,7 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * A sieve on no link yet.
+     * Returns a new filter, which has no links yet.
      *
      * @param lateNanos by how much messages of the kind are late; zero where they are lost
      */
@@ -195,12 +197,12 @@ public final class SimulatedNetwork {
         delaysNanos.put(new Link(from, to), nanos);
     }
 
-    /** Messages are carried as usual again, but for what is cut. */
+    /** Restores the usual latency and loss. Cuts stay. */
     public void resetConditions() {
         conditions = usual.network();
     }
 
-    /** Everything is as usual again. */
+    /** Removes all cuts, filters and delays, and restores the usual conditions. */
     public void heal() {
         cuts.clear();
         filters.clear();
@@ -265,9 +267,7 @@ public final class SimulatedNetwork {
         }
     }
 
-    /**
-     * A sieve on the link from a node to itself silences one role for the others in the process.
-     */
+    /** A filter on a node's link to itself drops messages between the roles of its process. */
     private boolean losesLocally(Envelope envelope) {
         if (filters.isEmpty()) {
             return false;
@@ -320,7 +320,7 @@ public final class SimulatedNetwork {
 
     private IncarnationHistory senderIncarnation(NodeId sending) {
         return Objects.requireNonNull(
-                receiver.incarnationOf(sending), "who sends has been started");
+                receiver.incarnationOf(sending), "the sender has never started");
     }
 
     private static Envelope throughCodec(Envelope envelope) {
@@ -337,7 +337,7 @@ public final class SimulatedNetwork {
         frame.flipBits(1 + random.nextInt(3), random);
         boolean checked = bug != PlantedBug.SKIP_FRAME_CHECKSUM;
         Optional<Envelope> taken = frame.open(checked);
-        // What names other nodes by now is not of this connection.
+        // A frame whose addresses were corrupted does not belong to this connection.
         if (taken.isPresent() && isOfConnection(taken.get(), envelope)) {
             receiver.deliver(taken.get(), sender);
             return;
@@ -358,7 +358,7 @@ public final class SimulatedNetwork {
         return bug == PlantedBug.REPEAT_CALLS || !call;
     }
 
-    /** Carries a message that has a connection of its own, such as a hello. */
+    /** Carries a message that has a connection of its own, such as a handshake. */
     void carry(NodeId from, NodeId to, Runnable arrival) {
         if (!reaches(from, to) || random.nextDouble() < conditions.lossRate()) {
             lose();
@@ -376,14 +376,14 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** Something a transport notices about a connection, after the time that it takes to. */
+    /** Notifies a transport of a connection's event after one latency, unless the link is cut. */
     void notice(Address of, NodeId about, Runnable notice) {
         if (reaches(about, of.node())) {
             simulation.after(conditions.latency().draw(random), notice);
         }
     }
 
-    /** Messages from one machine to another. */
+    /** Returns the number of messages between different machines. */
     public long sent() {
         return sent;
     }

@@ -51,8 +51,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One machine: its disk, store and clock outlast the node's process, which crashes and is started
- * again.
+ * One machine. Its disk, store and clocks outlast the node's process, which crashes and restarts.
+ * It is in one of these states:
+ *
+ * <ul>
+ *   <li>Down: it has no process.
+ *   <li>Entering: a process runs the start check, and may form or join the cluster.
+ *   <li>Up: the roles exist. They run once they have started, unless the process is paused.
+ *   <li>Lost: it was destroyed or refused, and does not start again unless it gets a new disk.
+ * </ul>
+ *
+ * <p>A crash may lose whatever the disk has not synced and the store has not flushed. A start that
+ * finds bad files is a violation unless a fault has damaged the machine.
  */
 public final class SimulatedNode implements ChangeFileDamage.Machine {
     /** How a process ends. */
@@ -73,7 +83,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** For how long a node that stops still answers, after its hand-over. */
+    /** For how long a node that stops still answers, after its leadership transfers. */
     private static final long LAST_ANSWERS_NANOS = 100 * NANOS_PER_MILLI;
 
     private final SimulatedCluster cluster;
@@ -98,14 +108,14 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     private @Nullable IncarnationHistory incarnations;
     private @Nullable DiskCopy copy;
 
-    /** The latest runs of others that this one has heard of; it keeps them on its disk. */
+    /** The latest known incarnation of each peer. The node keeps these on its disk. */
     private final Map<NodeId, Long> peerIncarnations = new TreeMap<>();
 
     private NodeList known;
     private boolean damaged;
     private boolean lost;
 
-    /** What the disk durably held at one moment. */
+    /** What the disk durably held at one time. */
     private record DiskCopy(
             SimulatedDisk.Image image, MemoryPartitionStore store, long incarnation) {}
 
@@ -131,18 +141,20 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         return cluster.region().prefix() + descriptor.name();
     }
 
-    /** Whether it is one of the first members of the system group. */
+    /** Whether it is one of the initial members of the system group. */
     public boolean beganSystemGroup() {
         return cluster.systemReplica().members().stream()
                 .anyMatch(member -> member.node().equals(id()));
     }
 
-    /** As the cluster is to know it. */
+    /** Returns this node's entry in the list of nodes. */
     public ClusterNode descriptor() {
         return descriptor;
     }
 
-    /** The nodes of the cluster, as this one was told last; it keeps them on its disk. */
+    /**
+     * Returns the last list of nodes that this node has received. The node keeps it on its disk.
+     */
     public NodeList knownNodes() {
         return known;
     }
@@ -246,17 +258,20 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         return wipes;
     }
 
-    /** The store as it is now, to compare. */
+    /** Returns the present store, for checkers. */
     public MemoryPartitionStore store() {
         return store;
     }
 
-    /** Whether the store has given up a replica's content, for a snapshot that is not whole yet. */
+    /**
+     * Returns whether the store has dropped a replica's items for a snapshot that is not complete
+     * yet.
+     */
     public boolean lacksItems(GroupId group) {
         return position(group).filter(position -> position.appliedLsn() == 0).isPresent();
     }
 
-    /** Where the store stands in a group's log. */
+    /** Returns the store's position in a group's log. */
     @Override
     public Optional<StorePosition> position(GroupId group) {
         try (StoreView view = store.view()) {
@@ -266,12 +281,12 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         }
     }
 
-    /** What the node's replicas are doing; nothing where it is down. */
+    /** Returns the status of each replica; empty if the node is down. */
     public List<ReplicaStatus> replicas() {
         return process == null || !process.started() ? List.of() : process.status();
     }
 
-    /** The same of one group. */
+    /** Returns the status of one group's replica; empty if there is none, or the node is down. */
     public Optional<ReplicaStatus> replica(GroupId group) {
         return process == null || !process.started() ? Optional.empty() : process.status(group);
     }
@@ -301,14 +316,14 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         return memDs().flatMap(known -> known.find(RouterProcess.ACCOUNT, name));
     }
 
-    /** Returns what its archivist has last told; empty where none works. */
+    /** Returns the archiver's last status; empty if none runs here. */
     public Optional<ArchiveStatus> archiveStatus() {
         return Optional.ofNullable(process)
                 .flatMap(NodeProcess::archive)
                 .flatMap(ArchiveProcess::status);
     }
 
-    /** What its router has not ended; nothing where it is down. */
+    /** Describes the router's unfinished work; empty if there is none, or the node is down. */
     public Optional<String> busyRouter() {
         return Optional.ofNullable(process).flatMap(running -> running.router().pendingWork());
     }
@@ -340,13 +355,13 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         return lost;
     }
 
-    /** Makes a fault of the disk come. */
+    /** Makes a disk operation fail after this many have succeeded. */
     public void arm(SimulatedDisk.Fault fault, int passing) {
         armed = fault;
         disk.armAfter(fault, passing);
     }
 
-    /** No fault of the disk comes any more. */
+    /** Cancels any armed disk fault. */
     public void disarm() {
         disk.disarm();
     }
@@ -488,7 +503,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         simulation().note("node " + name() + " is lost: " + cause.getMessage());
     }
 
-    /** Ends the process in good order: it hands its leaderships over first. */
+    /** Stops the process gracefully, after it has transferred its leaderships. */
     public void stop(Runnable then) {
         NodeProcess stopping = process;
         if (stopping != null) {
@@ -585,7 +600,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         }
     }
 
-    /** Keeps a copy of what is durable on the disk now, to be put back later. */
+    /** Keeps a copy of what is durable on the disk now, to be restored later. */
     public void copyDisk() {
         IncarnationHistory present = incarnations;
         if (copy == null && process != null && present != null) {
@@ -594,8 +609,8 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     }
 
     /**
-     * Whether a copy was made, and all others have heard of a later run than that: only then does
-     * anything tell them that the disk is not what it was (see {@code IncarnationHistory}).
+     * Returns whether a copy exists, and all peers know a later incarnation than the copy's. Only
+     * then can they detect a stale copy (see {@code IncarnationHistory}).
      */
     public boolean mayRestoreCopy() {
         DiskCopy kept = copy;
@@ -611,7 +626,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         return true;
     }
 
-    /** Puts the copy back, on a node that is down. */
+    /** Restores the disk from the copy, if the node is down. */
     public void restoreCopy() {
         DiskCopy kept = copy;
         if (!launcher.hasProcess() && kept != null) {
@@ -636,25 +651,25 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         peerIncarnations.merge(peer, theirs.incarnation(), Math::max);
     }
 
-    /** Tells a peer that this node has heard of runs of it that it knows nothing of. */
+    /** Notifies a peer that its history lacks an incarnation which this node has seen. */
     void refuses(NodeId peer, IncarnationHistory theirs) {
         SimulatedNode refused = cluster.node(peer);
         Address storage = Address.storage(peer);
         cluster.network().notice(storage, id(), () -> refused.refusedBy(this, theirs));
     }
 
-    /** Notes that it must not start again, and stops. */
+    /** Stops the refused incarnation, and marks the node as lost. */
     private void refusedBy(SimulatedNode peer, IncarnationHistory refused) {
         if (process != null && refused.equals(incarnations)) {
             crash(Crash.PROCESS);
             refuse(
                     RareEvent.RESTORED_NODE_REFUSED,
                     new IOException(
-                            peer.name() + " has heard of a run that is not in its history"));
+                            peer.name() + " knows an incarnation that is not in its history"));
         }
     }
 
-    /** The run that it is in, or was in last; null before the first. */
+    /** Returns the latest incarnation; null before the first start. */
     @Nullable IncarnationHistory incarnations() {
         return incarnations;
     }
@@ -677,7 +692,10 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         }
     }
 
-    /** Its store has damage that may stay, as it does below the feature level of repairs. */
+    /**
+     * Records that the store has damage that may stay, as it does below the feature level of
+     * repairs.
+     */
     public void markDamaged() {
         damaged = true;
     }
@@ -691,7 +709,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         }
     }
 
-    /** The disk has failed: the node stops, as it should. */
+    /** Stops the node after a disk failure, which is the correct reaction. */
     void ioFailed(NodeProcess failed, IOException cause) {
         if (failed == process) {
             simulation()
@@ -742,7 +760,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     /**
      * Sends a client's request to the router of this node.
      *
-     * @return false where nobody accepts the connection: nothing was done
+     * @return false if no router accepts the connection, so nothing was done
      */
     public boolean request(ClientCall call, ApiRequest request) {
         if (process == null || !process.started() || !descriptor.has(NodeRole.ROUTER)) {
@@ -764,7 +782,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
         return true;
     }
 
-    /** An answer that the node's own transport gives. */
+    /** Gives the router an answer from the node's own transport. */
     void answerRouter(Envelope envelope) {
         NodeProcess current = process;
         if (current != null && current.started()) {

@@ -24,8 +24,8 @@ import java.util.TreeMap;
 
 /**
  * The object store of a history, and its faults. A call takes effect within one event, and its
- * caller's thread then stands still for the time that the call took. A write without an answer has
- * taken effect, takes effect later, or never does.
+ * caller's thread then blocks for the time that the call took. A write without an answer has taken
+ * effect, takes effect later, or never does.
  */
 public final class SimulatedObjectStore {
     private static final long LATE_NANOS_MAX = 5_000_000_000L;
@@ -58,12 +58,12 @@ public final class SimulatedObjectStore {
         conditions = changed;
     }
 
-    /** Returns a place for archives, which is empty at first. */
+    /** Returns a location for archives, which is empty at first. */
     public SimulatedLocation location(String name) {
         return locations.computeIfAbsent(name, _ -> new SimulatedLocation(simulation, random));
     }
 
-    /** Exchanges the names of two places, for the processes that start from now on. */
+    /** Exchanges the names of two locations, for the processes that start from now on. */
     public void swap(String one, String other) {
         SimulatedLocation first = location(one);
         locations.put(one, location(other));

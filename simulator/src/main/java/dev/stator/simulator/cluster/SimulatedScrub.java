@@ -30,7 +30,7 @@ public final class SimulatedScrub {
     private final Listener listener;
     private boolean isPaused;
 
-    /** Is told of the findings of all leaders. */
+    /** Receives the findings of all leaders. */
     public interface Listener {
         void found(GroupId group, ScrubFinding finding);
     }
@@ -40,7 +40,7 @@ public final class SimulatedScrub {
         this.listener = listener;
     }
 
-    /** While the scrub rests, passes end and none begins. */
+    /** While the scrub is paused, passes end and none begins. */
     public void setPaused(boolean paused) {
         isPaused = paused;
     }

@@ -161,7 +161,7 @@ final class SpoolProcess {
             return process.hasLevel(FeatureLevel.ARCHIVE);
         }
 
-        /** A simulated full disk refuses writes of clients, and has room for the rest. */
+        /** A simulated full disk refuses writes of clients, and has space for the rest. */
         @Override
         public long spareBytes() {
             return Long.MAX_VALUE;
@@ -182,7 +182,7 @@ final class SpoolProcess {
             uploads.wake();
         }
 
-        /** The report has the losses. */
+        /** Does nothing, since the spool's report includes the losses. */
         @Override
         public void lost(String what) {}
     }

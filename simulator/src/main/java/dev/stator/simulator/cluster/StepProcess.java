@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 
 /** A thread of a node that runs one blocking step after the other against the object store. */
 final class StepProcess {
-    /** What a step takes besides its calls. */
+    /** The duration of a step without its calls. */
     private static final long STEP_NANOS = 200_000;
 
     private final ArchiveHost process;
@@ -25,7 +25,7 @@ final class StepProcess {
         this.store = client.at(archive.storage().location());
     }
 
-    /** Returns the archive's place as this thread reaches it. */
+    /** Returns the archive's location as this thread reaches it. */
     ObjectStore store() {
         return store;
     }

@@ -20,32 +20,32 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * The writing side of a node's store as the server runs it: gathers what all shards have to apply
- * into one write, and flushes now and then, or when asked to, while writes go on. A flush covers
- * what was written before it began; a crash before it ends may lose all of that.
+ * The writing side of a node's store, as the server runs it. It combines the batches of all shards
+ * into one write. It flushes periodically or on request, while writes continue. A flush covers what
+ * was written before it began, and a crash before its end may lose all of that.
  */
 final class StoreProcess {
     private static final int BATCHES_MAX = 1_024;
 
-    /** Until it works where somebody waits. */
+    /** The delay of a write for which a caller waits. */
     private static final long URGENT_NANOS = 1_000_000;
 
-    /** With as many waiting, no writes are taken. */
+    /** With this many queued tasks, the node accepts no writes. */
     private static final int TASKS_MAX = 256;
 
-    /** Until a shard hears of what was done; the same for all news, so that it stays in order. */
+    /** The delay of a notification to a shard. It is constant, so notifications stay in order. */
     private static final long NOTICE_NANOS = 10_000;
 
-    /** What the store tells the shards. */
+    /** Receives the store's notifications to the shards. */
     interface Listener {
         void applied(int shard, GroupId group, long lsn);
 
         void flushed(Map<Long, Long> lsns);
 
-        /** The store has these positions on the disk; no shard is told yet. */
+        /** The store has these positions on the disk; no shard is notified yet. */
         void durable(Map<Long, StorePosition> positions);
 
-        /** The same of all that the change log was given. */
+        /** All entries that the change log was given are on the disk. */
         void changesDurable();
     }
 
@@ -121,7 +121,7 @@ final class StoreProcess {
         }
     }
 
-    /** The change log alone. */
+    /** Flushes the change log and the backlog, but not the store. */
     void flushChanges(Runnable then) {
         process.after(
                 process.node().conditions().sync().draw(random),
@@ -139,7 +139,7 @@ final class StoreProcess {
                 });
     }
 
-    /** Somebody waits for what was given so far. */
+    /** Writes the queued batches sooner, because a caller waits for them. */
     void expedite(Urgency urgency) {
         if (urgency == Urgency.NOW && busy && !isUrgent) {
             isUrgent = true;
@@ -151,7 +151,7 @@ final class StoreProcess {
         return tasks.size() < TASKS_MAX;
     }
 
-    /** For how long on end it has not kept up, or has written nothing. */
+    /** Returns for how long the store has been continuously behind or stalled. */
     long behindNanos() {
         return tasks.isEmpty() ? 0 : process.clockNanos() - keptUpAtNanos;
     }
@@ -167,7 +167,7 @@ final class StoreProcess {
         }
     }
 
-    /** In the place of what was planned before. */
+    /** Schedules the next write, and cancels the one that was scheduled before. */
     private void planWork(long delayNanos) {
         long number = ++plans;
         process.after(
@@ -222,7 +222,7 @@ final class StoreProcess {
             keptUpAtNanos = process.clockNanos();
         }
         busy = !tasks.isEmpty();
-        isUrgent &= busy; // What is wanted may be among the rest.
+        isUrgent &= busy; // The awaited batch may still be queued.
         if (busy) {
             boolean goesOn = isUrgent || task instanceof Ingest; // The server gathers only batches.
             planWork(goesOn ? URGENT_NANOS : process.node().conditions().apply().draw(random));
@@ -251,7 +251,7 @@ final class StoreProcess {
         batch.child().ifPresent(child -> reportApplied(shard, child));
     }
 
-    /** One is under way at a time; what is asked for meanwhile is done by the next, together. */
+    /** One flush is in flight at a time. The next one serves all requests that arrive meanwhile. */
     private void beginFlush() {
         if (flushing || requestedFlushes.isEmpty()) {
             return;

@@ -1,6 +1,9 @@
 package dev.stator.simulator.cluster;
 
-/** How often MemDS nodes of a process have learnt of a change of a table; its routers look. */
+/**
+ * Counts the table changes that the MemDS nodes of a process have received. Its routers poll the
+ * count.
+ */
 final class TableChangeCounter {
     private long changes;
 

@@ -8,7 +8,7 @@ import dev.stator.storagenode.shard.port.SplitLimits;
 import java.util.function.Consumer;
 
 /**
- * What holds while nothing is wrong.
+ * The conditions of a cluster without faults.
  *
  * @param limits of what replication sends and keeps
  * @param encoded whether every message goes through the codec of the wire, and not only those whose
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * @param sharesTableChanges whether all routers see when any MemDS node learns of a change of a
  *     table, as those of the embedded cluster do
  * @param shardMillis how old the shards of streams become
- * @param shardLevel the feature level by which snapshots are sent
+ * @param shardLevel the feature level at which shards run, unless the history is an upgrade
  * @param backlogs whether nodes keep in files what members lack; else these get snapshots
  */
 public record UsualConditions(
@@ -46,7 +46,7 @@ public record UsualConditions(
                     FeatureLevel.HIGHEST,
                     SplitLimits.DEFAULT);
 
-    /** Without backlogs. */
+    /** Creates conditions without backlogs. */
     public UsualConditions(
             NodeConditions machines,
             NetworkConditions network,
@@ -97,7 +97,7 @@ public record UsualConditions(
         return with(copy -> copy.shardMillis = millis);
     }
 
-    /** Members that lag are left behind at once, and each row of a snapshot goes by itself. */
+    /** Lagging members need a snapshot at once, and each of its chunks has one row. */
     public UsualConditions withManySnapshots() {
         return with(copy -> {
             copy.limits = keepingNothing(1);
@@ -105,7 +105,7 @@ public record UsualConditions(
         });
     }
 
-    /** What members lack goes into files at once. */
+    /** Entries that a member lacks move to the backlog at once. */
     public UsualConditions withBacklogs() {
         return with(copy -> {
             copy.limits = keepingNothing(limits.snapshotChunkBytes());
@@ -113,7 +113,7 @@ public record UsualConditions(
         });
     }
 
-    /** What may differ in a copy. */
+    /** The fields that a modified copy may change. */
     private final class Builder {
         private Limits limits = limits();
         private long shardMillis = shardMillis();

@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 
 /**
  * A node's WAL as the server runs it: takes what all shards have appended meanwhile, writes it,
- * syncs once, and tells each shard. The write and the sync are two events, so that a crash can come
- * between them.
+ * syncs once, and notifies each shard. The write and the sync are two events, so that a crash can
+ * come between them.
  */
 final class WalProcess {
     /** Much less than the server's, so that segments are deleted within a short history. */
@@ -21,14 +21,14 @@ final class WalProcess {
     private static final int SYNCS_BETWEEN_RECLAIMS = 16;
     private static final int CHECKPOINTS_AT_A_TIME = 16;
 
-    /** Until a shard hears of what was done; the same for all news, so that it stays in order. */
+    /** The delay of a notification to a shard. It is constant, so notifications stay in order. */
     private static final long NOTICE_NANOS = 10_000;
 
-    /** What the log tells the shards. */
+    /** Receives the WAL's notifications to the shards. */
     interface Listener {
         void synced(int shard, long records);
 
-        /** So many records are on the disk; the shard is not told yet. */
+        /** This many records are on the disk; the shard is not notified yet. */
         void durable(int shard, long records);
 
         void wantsCheckpoint(GroupId group);

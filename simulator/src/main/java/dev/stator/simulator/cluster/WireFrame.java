@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** A message as it is on the wire: checksum, kind, content, as the transport of the server. */
+/** A message as the server's transport frames it: checksum, kind and content. */
 final class WireFrame {
     private static final int CONTENT_AT = Integer.BYTES + 1;
     private static final byte WHOLE = 0;
@@ -38,10 +38,10 @@ final class WireFrame {
     }
 
     /**
-     * What the receiver makes of it.
+     * Decodes the frame, as its receiver does.
      *
-     * @param checked whether the checksum is looked at, as it should be
-     * @return empty where the frame is no good
+     * @param checked whether the checksum is verified, as it should be
+     * @return empty if the frame is invalid
      */
     Optional<Envelope> open(boolean checked) {
         ByteBuffer frame = ByteBuffer.wrap(bytes);

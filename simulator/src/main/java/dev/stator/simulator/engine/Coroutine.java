@@ -4,9 +4,11 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Steps that wait for simulated time beside those that run the simulation. They have a thread for
- * their stack, but run only within an event, while the simulation's thread stands still. So the
- * history stays that of its seed.
+ * Runs sequential steps that wait for simulated time, beside the code that drives the simulation.
+ *
+ * <p>The steps have their own thread, only for its stack. Exactly one of the two threads runs at a
+ * time: the steps run within an event, while the simulation's thread blocks. So the history stays
+ * deterministic.
  */
 public final class Coroutine {
     private final Simulation simulation;

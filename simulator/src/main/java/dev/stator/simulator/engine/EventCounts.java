@@ -14,7 +14,7 @@ public final class EventCounts {
         times.merge(event, 1L, Long::sum);
     }
 
-    /** Takes the counts of one history. */
+    /** Adds the counts of one history. */
     public void add(EventCounts history) {
         history.times.forEach((event, count) -> {
             times.merge(event, count, Long::sum);
@@ -26,12 +26,12 @@ public final class EventCounts {
         return times.getOrDefault(event, 0L);
     }
 
-    /** In how many of the histories that were {@link #add added} it happened. */
+    /** Returns the number of {@link #add added} histories in which the event happened. */
     public long histories(RareEvent event) {
         return histories.getOrDefault(event, 0L);
     }
 
-    /** What never happened. */
+    /** Returns the events that never happened. */
     public List<RareEvent> missing() {
         List<RareEvent> missing = new ArrayList<>();
         for (RareEvent event : RareEvent.values()) {

@@ -3,9 +3,9 @@ package dev.stator.simulator.engine;
 import java.util.SplittableRandom;
 
 /**
- * How long something takes: evenly between two bounds, and now and then much longer.
+ * A distribution of durations: uniform between two bounds, with an optional long tail.
  *
- * @param tailRate how often it takes longer, up to {@code tailMaxNanos}
+ * @param tailRate the share of longer durations, up to {@code tailMaxNanos}
  */
 public record Latency(long minNanos, long maxNanos, double tailRate, long tailMaxNanos) {
     private static final long NANOS_PER_MICRO = 1_000;

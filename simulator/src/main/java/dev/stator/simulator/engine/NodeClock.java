@@ -1,9 +1,8 @@
 package dev.stator.simulator.engine;
 
 /**
- * The clock of one machine: starts anywhere, and runs at a rate that changes, within the bound that
- * leases tolerate or beyond it. It never goes back, and survives the crashes of what runs on the
- * machine.
+ * The monotonic clock of one machine. It starts at any value, and survives crashes. Its rate
+ * changes, within or beyond the bound that leases tolerate.
  */
 public final class NodeClock {
     private final Simulation simulation;
@@ -25,7 +24,7 @@ public final class NodeClock {
         return baseLocalNanos + (long) ((simulation.nowNanos() - baseNanos) * rate);
     }
 
-    /** From now on a second of real time is so many seconds here. */
+    /** Sets the clock's seconds per second of real time. */
     public void setRate(double newRate) {
         baseGainedNanos = gainedNanos();
         baseLocalNanos = nanos();
@@ -33,7 +32,7 @@ public final class NodeClock {
         rate = newRate;
     }
 
-    /** Goes ahead at once; no clock that leases tolerate does. */
+    /** Jumps ahead, which leases do not tolerate. */
     public void jump(long nanos) {
         if (nanos < 0) {
             throw new IllegalArgumentException("this clock never goes back: " + nanos);
@@ -48,7 +47,7 @@ public final class NodeClock {
                 + (long) ((simulation.nowNanos() - baseNanos) * Math.max(0, rate - 1));
     }
 
-    /** How long it really takes until this clock has gone on by so much. */
+    /** Returns the real time in which this clock advances by the given time. */
     public long realNanos(long localNanos) {
         return (long) Math.ceil(localNanos / rate);
     }

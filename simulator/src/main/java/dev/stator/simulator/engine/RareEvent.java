@@ -1,9 +1,8 @@
 package dev.stator.simulator.engine;
 
 /**
- * What happens seldom and matters: each fault that is made, and each turn of the protocol that only
- * faults bring about. A run of many seeds counts them; one that never happened is a hole in what
- * was tried.
+ * The rare events that matter: each injected fault, and each path of a protocol that only faults
+ * reach. A run of many seeds counts them. An event that never happened is a gap in the coverage.
  */
 public enum RareEvent {
     // Machines
@@ -15,8 +14,8 @@ public enum RareEvent {
     STORE_TAIL_LOST("a crash loses what the store had not flushed"),
     LOG_TAIL_TORN("recovery cuts a torn tail off the log"),
     STORE_AHEAD_OF_LOG("after a crash the store holds more than the log"),
-    PAUSED("a process stands still"),
-    PAUSED_BEYOND_LEASE("a process stands still for longer than a lease"),
+    PAUSED("a process is paused"),
+    PAUSED_BEYOND_LEASE("a process is paused for longer than a lease"),
 
     // Streams
     SHARD_FOLLOWED("a reader of a stream goes on with the shard that follows the one it has read"),
@@ -58,22 +57,23 @@ public enum RareEvent {
     DAMAGE_FORGOTTEN("a store forgets damage to keys of no replica"),
     ENTRY_INTERRUPTED(
             "a node crashes while it checks its start, forms, joins or replaces its disk"),
-    FOUNDER_LOST_DISK("a founder loses its disk while the cluster forms"),
+    FOUNDER_LOST_DISK("an initial node loses its disk while the cluster forms"),
     DIRECTORY_WIPED("a machine's directory is emptied"),
     DISK_REPLACED_IN_TURN(
             "a disk is replaced as soon as the cluster is healthy after the last one"),
     DISK_REPLACED("a machine gets a new disk in the place of one that was emptied"),
     WIPED_NODE_REFUSED("a node with an emptied directory is not taken for the old one"),
-    DISK_RESTORED("a machine's disk is put back to an older copy"),
-    RESTORED_NODE_REFUSED("a node whose disk was put back is refused by its peers"),
+    DISK_RESTORED("a machine's disk is restored to an older copy"),
+    RESTORED_NODE_REFUSED("a node whose disk was restored is refused by its peers"),
     SEGMENTS_DELETED("old segments of a log are deleted"),
 
     // Network
     MESSAGE_LOST("a message is lost"),
     MESSAGE_HELD("a message arrives later than a lease lasts"),
-    MESSAGE_TO_LATER_RUN("a message arrives at another run of its receiver than it was sent to"),
+    MESSAGE_TO_LATER_RUN(
+            "a message arrives at another incarnation of its receiver than it was sent to"),
     ZONE_SICK("links of a zone are cut for long"),
-    ZONE_FLICKERS("links of a zone flicker for long"),
+    ZONE_FLICKERS("links of a zone flap for long"),
     MESSAGE_RELAYED("a message arrives through a third node"),
     MESSAGE_REPEATED("a message arrives twice"),
     MESSAGE_OVERTAKEN("a message arrives before one that was sent earlier"),
@@ -83,7 +83,7 @@ public enum RareEvent {
     CUT_HEARS_NOBODY("a machine is heard and hears nobody"),
     CUT_HEARD_BY_NOBODY("a machine hears and is heard by nobody"),
     CUT_OFF("a machine is cut off"),
-    CUT_LONG("a machine is cut off for longer than a leader's word is good for"),
+    CUT_LONG("a machine is cut off for longer than it may serve eventual reads"),
     CUT_ROLLING("one machine after the other is cut off"),
     CUT_FROM_ONE("two machines cannot talk, a third can with both"),
     CUT_FROM_MEMBERS("a leader reaches no member of its group, and other machines"),
@@ -100,7 +100,7 @@ public enum RareEvent {
     PARTITION_AHEAD("a transaction is refused by a partition whose timestamps are ahead"),
 
     // Replication
-    LEADER_HUNTED("a leader is taken away with writes under way, or as soon as it leads"),
+    LEADER_HUNTED("a leader is taken away with writes in flight, or as soon as it leads"),
     SUPPORTER_RESTARTED("the only follower that a lease rests on restarts unseen by the leader"),
     LEADER_CHANGED("a group gets another leader"),
     LEASE_RAN_OUT("a leader that served has no lease any more"),
@@ -116,11 +116,11 @@ public enum RareEvent {
     LEASE_WITHDRAWN("a member tells an old leader that its promise stands no more"),
     LEADERSHIP_CEDED("a node tells with a heartbeat that it leads no more"),
     MEMBER_READMITTED("a leader takes a member back that has lost its log"),
-    LOG_NODE_STOOD_IN("a node that hosts logs only stands in for one that is away"),
+    LOG_NODE_STOOD_IN("a node that hosts logs only stands in for one that is down"),
     NODE_DRAINED("an operator lets a node lose its replicas, or get some again"),
     NODE_JOINED("a node joins the cluster while it runs"),
     NODE_REMOVED("a node hears that it was taken out of the cluster"),
-    LOG_REPLICA_STARTED("a log replica stands in for a member that is away"),
+    LOG_REPLICA_STARTED("a log replica stands in for a member that is down"),
     MEMBER_REMOVED("a replica learns that it is no member any more"),
     RESIGNED("a leader gives up its leadership"),
     SNAPSHOT_SENT("a member is sent a snapshot"),
@@ -128,15 +128,15 @@ public enum RareEvent {
     SNAPSHOT_RESUMED("a snapshot goes on from what an earlier transfer has brought"),
     SNAPSHOT_FOLLOWS_LOG("a snapshot brings changes of rows that it has brought before"),
     FILE_INGESTED("a store ingests a file of a snapshot"),
-    SNAPSHOT_INTERRUPTED("a node starts with a store that a snapshot has voided"),
-    LOG_CUT("a leader has the log cut"),
+    SNAPSHOT_INTERRUPTED("a node starts with a store that a snapshot has emptied"),
+    LOG_CUT("a leader has the log truncated"),
     BACKLOG_READ("a leader reads from files what a member or an index lacks"),
 
     // Splits
     SPLIT_APPLIED("a replica applies a split, in the cluster that has the features"),
     SPLIT_MADE("a partition is split"),
     SPLIT_DECLINED("a partition declines to split"),
-    SPLIT_STRUCK("a fault comes while a split is under way"),
+    SPLIT_STRUCK("a fault comes while a split is in flight"),
     SPLIT_WITH_PREPARED("a split gives its child items that transactions have prepared"),
     INDEX_SPLIT("a partition of an index is split"),
     ROUTER_TOLD_OF_SPLIT("a router hears of a split from a replica of the parent"),
@@ -154,13 +154,13 @@ public enum RareEvent {
     // Requests
     BLIND_DELETE("a leader logs the delete of an item that is not there, since it has not read it"),
     SHARED_ENTRY("several writes of a batch share an entry of the log"),
-    WRITES_TO_ONE_KEY("a write comes to an item while another write to it is under way"),
+    WRITES_TO_ONE_KEY("a write comes to an item while another write to it is in flight"),
     CONDITION_FAILED("a condition does not hold"),
     OUTCOME_UNKNOWN("the outcome of a write is unknown"),
     REQUEST_NOT_DONE("a request cannot be served"),
     TRANSACTION_CANCELED("a transaction is cancelled"),
     TRANSACTION_REPEATED("a transaction is asked for again, and was done or is done then"),
-    TRANSACTION_IN_PROGRESS("a transaction is asked for again while it is under way"),
+    TRANSACTION_IN_PROGRESS("a transaction is asked for again while it is in flight"),
     TRANSACTION_COMPLETED_LATER(
             "a transaction that was committed is completed by others, or long afterwards"),
     TRANSACTION_GIVEN_UP_LATER(
@@ -168,9 +168,9 @@ public enum RareEvent {
     WRITE_MET_TRANSACTION("a single write meets an item that a transaction holds"),
     EVENTUAL_READ_STALE("an eventually consistent read sees what is no longer so"),
     PAGE_CONTINUED("a range is read in more than one page"),
-    READ_WHILE_WRITING("a range is read while writes to it are under way"),
-    WRITES_IN_FLOOD("twenty writes to one item and more are under way"),
-    TABLE_CREATED("a table comes into being while faults come"),
+    READ_WHILE_WRITING("a range is read while writes to it are in flight"),
+    WRITES_IN_FLOOD("twenty writes to one item and more are in flight"),
+    TABLE_CREATED("a table is created during faults"),
     TABLE_OF_MANY_PARTITIONS("a table of more than twenty partitions is used"),
     TABLE_DELETED("a table is deleted"),
     CHANGES_FOUND_LOST("a node finds that files of its change log are damaged or missing"),
@@ -189,17 +189,17 @@ public enum RareEvent {
     SCRUB_READ_RANGE("the scrub reads a range of a replica"),
     SCRUB_MET_DAMAGE("the scrub meets a row that fails its checksum"),
     SCRUB_READ_ARCHIVE("the scrub compares a range with the archive's copy"),
-    SCRUB_HEALED("the scrub heals a row that was wrong behind its checksum"),
+    SCRUB_HEALED("the scrub repairs a row that was wrong behind its checksum"),
     OBJECT_STORE_AWAY("a node cannot reach the object store"),
     OBJECT_STORE_ANSWER_LOST("a call to the object store gets no answer"),
     OBJECT_LOST("the object store loses an object"),
     OBJECT_ALTERED("the object store alters an object"),
-    OBJECT_BACK("a lost or altered object is put back"),
-    OBJECT_ANSWER_WRONG("the object store gives a wrong answer about a sound object"),
+    OBJECT_BACK("a lost or altered object is restored"),
+    OBJECT_ANSWER_WRONG("the object store gives a wrong answer about an intact object"),
     ENTRY_UPLOADED("a log object has the first copy of an entry"),
     ENTRY_UPLOADED_AGAIN("a log object has a further copy of an entry"),
     DIGEST_UPLOADED("a follower drops its copies of entries, and uploads their digest"),
-    ARCHIVE_FINDING("the archivist finds a hole or a bad object"),
+    ARCHIVE_FINDING("the archiver finds a hole or a bad object"),
     WINDOW_WITH_GAP("a table's window has a gap"),
     ITEMS_RESTORED("a restore or an import writes a batch of items"),
     TABLE_RESTORED("a table is restored to a point in time"),
@@ -207,8 +207,8 @@ public enum RareEvent {
     SYSTEM_BACKUP_RESTORED("a deleted table is restored from its system backup"),
     BACKUP_LOST("a backup is reported as lost"),
     LOSS_ACCEPTED("an operator gives up a lost backup or window"),
-    MOMENT_EXPIRED("retention ends a moment"),
-    WINDOW_SHORTENED("the archive's bound of size ends a moment"),
+    MOMENT_EXPIRED("retention ends a point in time"),
+    WINDOW_SHORTENED("the archive's bound of size ends a point in time"),
     EXPORT_IMPORTED("a table is exported, and imported again"),
     CLUSTER_COPIED("a copy of a cluster uses the archive of the original"),
     WRONG_PLACE("a cluster starts with an empty or missing archive"),
@@ -237,7 +237,7 @@ public enum RareEvent {
     TOMBSTONE_PURGED("a tombstone is purged"),
     LATE_WRITES_FENCED("writes of another region are refused for their round"),
     SHARED_SETTING_CHANGED("a shared setting or an index of a global table is changed"),
-    DIFFERENCE_HEALED("a verification finds and heals a planted difference between regions"),
+    DIFFERENCE_HEALED("a verification finds and repairs a planted difference between regions"),
     REQUEST_THROTTLED("a client is throttled"),
     PARTITION_THROTTLED("a partition refuses a call for its cap"),
     TRANSACTION_OVER_CAP("a transaction that has begun overdraws the bucket of a partition"),

@@ -5,12 +5,12 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * The events of one history, in the order of their times and then of when they were planned. All
- * that happens in a simulated cluster happens in an event, and all randomness comes from the one
- * seed: the same seed makes the same history.
+ * The event loop of one history. Events run in the order of their times, and ties in the order of
+ * scheduling. Everything in a simulated cluster happens in an event, and all randomness comes from
+ * one seed. So the same seed gives the same history.
  *
- * <p>Times are nanoseconds since the start, of a clock that no node can read; nodes have clocks of
- * their own ({@link NodeClock}). One thread.
+ * <p>Times are nanoseconds since the start, by a clock that no node can read. Nodes have their own
+ * clocks ({@link NodeClock}). Only one thread may use this class at a time.
  */
 public final class Simulation {
     private static final long STEP_NANOS = 100_000_000;
@@ -46,7 +46,7 @@ public final class Simulation {
         return trace;
     }
 
-    /** Something rare has happened. */
+    /** Counts a rare event. */
     public void happened(RareEvent event) {
         events.happened(event);
     }
@@ -55,7 +55,7 @@ public final class Simulation {
         return events;
     }
 
-    /** A stream of choices for one purpose, so that one part draws nothing out of another's. */
+    /** Returns an independent random stream, so that one part's draws do not change another's. */
     public SplittableRandom split() {
         return random.split();
     }
@@ -80,7 +80,9 @@ public final class Simulation {
         }
     }
 
-    /** Runs until something holds, which is asked ten times a second; for so long at most. */
+    /**
+     * Runs until the condition holds or the time is up. The condition is polled ten times a second.
+     */
     public void runUntil(BooleanSupplier reached, long nanosMax) {
         long end = nowNanos + nanosMax;
         while (!stopped && !reached.getAsBoolean() && nowNanos < end) {
@@ -92,7 +94,7 @@ public final class Simulation {
         runUntil(nowNanos + nanos);
     }
 
-    /** Ends the history after the present event: there is nothing more to learn. */
+    /** Ends the history after the present event. */
     public void stop() {
         stopped = true;
     }
@@ -105,7 +107,7 @@ public final class Simulation {
         return eventsRun;
     }
 
-    /** A line of the history, at the present time. */
+    /** Adds a line to the trace, at the present time. */
     public void note(String line) {
         trace.line(nowNanos, line);
     }

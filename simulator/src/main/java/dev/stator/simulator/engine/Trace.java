@@ -5,9 +5,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * What happened, as lines for people and as a digest for machines. Every line and every fold goes
- * into the digest; only so many lines are given out, and the rest is counted. Two runs with the
- * same digest did the same.
+ * Records a history as lines of text and as a digest. Every line and every mixed value goes into
+ * the digest, so two runs with the same digest did the same. Lines beyond a limit are only counted.
  */
 public final class Trace {
     private static final long FNV_PRIME = 0x100000001b3L;
@@ -24,7 +23,7 @@ public final class Trace {
     private boolean omitsGroups;
 
     /**
-     * @param linesMax lines that are given out at most
+     * @param linesMax lines that are printed at most
      * @param out takes a line
      */
     public Trace(int linesMax, Consumer<String> out) {
@@ -32,7 +31,7 @@ public final class Trace {
         this.out = out;
     }
 
-    /** Lines about groups are only counted: of a large cluster they would hide all else. */
+    /** Omits the lines about groups, which in a large cluster would hide all others. */
     public void omitGroups() {
         omitsGroups = true;
     }
@@ -53,7 +52,7 @@ public final class Trace {
         }
     }
 
-    /** Takes something into the digest that is not worth a line. */
+    /** Adds a value to the digest without printing a line. */
     public void mix(long value) {
         digest = (digest ^ value) * FNV_PRIME;
         digest ^= digest >>> 29;

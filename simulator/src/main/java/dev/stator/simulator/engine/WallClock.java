@@ -19,7 +19,7 @@ public final class WallClock {
         this.simulation = simulation;
     }
 
-    /** What a clock shows that is right. */
+    /** Returns the time of a correct clock. */
     public static long trueMillis(Simulation simulation) {
         return START_MILLIS + simulation.nowNanos() / NANOS_PER_MILLI;
     }
@@ -28,14 +28,14 @@ public final class WallClock {
         return trueMillis(simulation) + skewMillis + errorMillis;
     }
 
-    /** From now on it is ahead by so much; behind, where that is negative. */
+    /** Sets the skew. A positive one puts the clock ahead. */
     public void setSkewMillis(long skew) {
         latestBeforeJumpMillis = latestMillis();
         skewMillis = skew;
         aheadMillisMax = Math.max(aheadMillisMax, skewMillis + errorMillis);
     }
 
-    /** From now on it is wrong by so much besides its skew; zero corrects it. */
+    /** Sets an error in addition to the skew. Zero corrects it. */
     public void setErrorMillis(long error) {
         if (error != errorMillis) {
             latestBeforeJumpMillis = latestMillis();

@@ -31,19 +31,19 @@ public final class EntryProcess {
     public interface Machine {
         NodeClock clock();
 
-        /** Returns false for a version that closes the connection of an inquiry. */
+        /** Returns false for a version that closes the connection of a start check request. */
         boolean answersStartChecks();
 
-        /** Runs the action now, or when the process goes on after a pause. */
+        /** Runs the action now, or when the process resumes after a pause. */
         void run(Runnable action);
     }
 
-    /** What the start leads to. */
+    /** Receives the progress and the outcome of the start. */
     interface StartListener {
         /** Returns the identity for an empty directory. */
         UUID freshIdentity();
 
-        /** A run has begun, and other nodes may hear of its identity from now on. */
+        /** An incarnation has begun, and other nodes may learn of its identity from now on. */
         void begins(NodeId identity);
 
         /** Starts the roles of a node that belongs to a cluster. */

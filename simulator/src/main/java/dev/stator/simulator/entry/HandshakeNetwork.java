@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Carries the hellos and inquiries of starting nodes, each over a connection of its own. A
- * machine's address is its name.
+ * Carries the handshakes and start check requests of starting nodes, each over a connection of its
+ * own. A machine's address is its name.
  */
 public final class HandshakeNetwork {
     private static final long CONNECT_NANOS_MAX = 1_000_000_000L;
@@ -31,7 +31,7 @@ public final class HandshakeNetwork {
     private final Simulation simulation;
     private final Links links;
 
-    /** Never iterated. */
+    /** The listeners by address. The map is never iterated. */
     private final Map<String, Listener> listeners = new HashMap<>();
 
     public HandshakeNetwork(Simulation simulation, Links links) {

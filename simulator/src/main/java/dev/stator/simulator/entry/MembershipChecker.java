@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  * Checks each node that enters the cluster, before its roles start.
  *
  * <ul>
- *   <li>All disks that hold a genesis hold the same one.
+ *   <li>All disks that hold an initial cluster hold the same one.
  *   <li>Lists of nodes that have the same version give a name to the same identity.
  *   <li>A node that keeps its identity on a new disk knows each group in which it may have voted.
  * </ul>
@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 public final class MembershipChecker {
     private final GroupFinder groups;
 
-    /** The genesis on each machine's present disk, by the machine's name. */
+    /** The initial cluster on each machine's present disk, by the machine's name. */
     private final SortedMap<String, InitialCluster> initialClusters = new TreeMap<>();
 
     /** The groups of each node that has lost its disk, and has not run since. Never iterated. */
@@ -53,7 +53,7 @@ public final class MembershipChecker {
         }
     }
 
-    /** Returns whether the newest list of nodes that any node has had has the name. */
+    /** Returns whether the name is in the newest list of nodes that any node has seen. */
     public boolean isListed(String name) {
         return newest.named(name).isPresent();
     }
@@ -74,13 +74,13 @@ public final class MembershipChecker {
         }
     }
 
-    /** Notes that a node has an earlier disk again. Other nodes refuse it by its runs. */
+    /** Notes that a node has an earlier disk again. Other nodes refuse it by its incarnations. */
     public void diskRestored(NodeId node) {
         forgotten.remove(node);
     }
 
     /**
-     * Returns the promise that a node breaks by entering.
+     * Returns the guarantee that a node breaks by entering.
      *
      * @param nodes the node's own list of nodes
      * @param lastGroupLost up to which its replicas wait to be readmitted

@@ -23,7 +23,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the processes of one machine as an operator does, and judges how each start ends. The
+ * Starts the processes of one machine as an operator does, and checks how each start ends. The
  * operator leaves a flag out once the node has entered.
  */
 public final class NodeLauncher {
@@ -37,7 +37,7 @@ public final class NodeLauncher {
         /** Returns whether its directory may be refused. */
         boolean damaged();
 
-        /** Other nodes may hear of this identity from now on. */
+        /** Other nodes may learn of this identity from now on. */
         void begins(NodeId identity);
 
         /** Starts the roles of a node that belongs to a cluster. */
@@ -65,7 +65,7 @@ public final class NodeLauncher {
     private boolean joins;
     private boolean replacesDisk;
 
-    /** Whether it was to join while the feature level might not allow that. */
+    /** Whether the node was started to join while the feature level might not allow that. */
     private boolean mayBeRefusedToJoin;
 
     private boolean hasStartedBefore;
@@ -195,7 +195,7 @@ public final class NodeLauncher {
         hasStartedBefore = true;
     }
 
-    /** Gives an empty directory the node's identity, and nothing else. It is a planted mistake. */
+    /** Gives an empty directory the node's identity, and nothing else. It is a planted bug. */
     public void forgeIdentity() {
         try (Disk empty = disk.open()) {
             NodeIdentity.openOrCreate(empty, uuidOf(machine.descriptor().node()));

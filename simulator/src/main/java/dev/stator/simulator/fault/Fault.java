@@ -27,12 +27,11 @@ public enum Fault {
         this.description = description;
     }
 
-    /** What happens. */
     public String description() {
         return description;
     }
 
-    /** As on the command line. */
+    /** Returns the name on the command line. */
     public String optionName() {
         return name().toLowerCase(Locale.ROOT);
     }

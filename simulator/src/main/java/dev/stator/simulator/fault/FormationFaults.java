@@ -15,9 +15,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Forms a cluster among faults. The founders start at different times, crash, and are cut off,
- * while messages are lost, repeated and late. One founder may lose its disk. If it is refused then,
- * the operator starts it with {@code --disk-replaced}, as the refusal advises.
+ * Forms a cluster among faults. The initial nodes start at different times, crash, and are cut off,
+ * while messages are lost, duplicated and late. One of them may lose its disk. If it is refused
+ * then, the operator starts it with {@code --disk-replaced}, as the refusal advises.
  */
 public final class FormationFaults {
     private static final long MILLIS = 1_000_000;
@@ -31,7 +31,10 @@ public final class FormationFaults {
     private final SplittableRandom random;
     private final List<Fault> kinds;
 
-    /** The founder that may lose its disk. Most often it is the first, which writes the genesis. */
+    /**
+     * The initial node that may lose its disk. Most often it is the first, which writes the initial
+     * cluster.
+     */
     private final SimulatedNode victim;
 
     private long victimStartsAtNanos;
@@ -44,7 +47,7 @@ public final class FormationFaults {
         this.victim = random.nextBoolean() ? cluster.nodes().getFirst() : anyNode();
     }
 
-    /** Starts all founders, and returns the promise that is broken if they do not come to run. */
+    /** Starts all initial nodes, and describes the violation if they do not form a cluster. */
     public Optional<String> form() {
         simulation.note("the cluster forms among faults");
         if (kinds.contains(Fault.STORM)) {
@@ -89,21 +92,22 @@ public final class FormationFaults {
         } else if (dice > 20 && !node.isUp() && !node.isEntering()) {
             start(node);
             if (kinds.contains(Fault.CRASH) && random.nextInt(3) == 0) {
-                EntryCrashes.aimAt(node, random, () -> true); // The forming starts it again.
+                EntryCrashes.aimAt(node, random, () -> true); // A later step restarts the node.
             }
         }
     }
 
-    /** A cluster that is to be upgraded reaches its first level only with all its founders. */
+    /** A cluster that is to be upgraded reaches its first level only with all its initial nodes. */
     private boolean mayLoseDisk() {
         return victim.starts() > 0 && !cluster.versions().isUpgrade();
     }
 
     /**
-     * The formation assumes that no hello with a genesis outlasts the exchange of its only disk.
+     * The formation assumes that no handshake with an initial cluster outlasts the replacement of
+     * the only disk that has it.
      */
     private void loseDisk() {
-        simulation.note("the founder " + victim.name() + " loses its disk");
+        simulation.note("the initial node " + victim.name() + " loses its disk");
         simulation.happened(RareEvent.FOUNDER_LOST_DISK);
         victim.crash(SimulatedNode.Crash.POWER);
         victim.wipe();
@@ -124,7 +128,9 @@ public final class FormationFaults {
         node.start();
     }
 
-    /** Returns a founder that does not run, or has not filled its replica of the system group. */
+    /**
+     * Returns an initial node that does not run, or has not filled its replica of the system group.
+     */
     private Optional<SimulatedNode> unfinished() {
         return cluster.nodes().stream()
                 .filter(node ->

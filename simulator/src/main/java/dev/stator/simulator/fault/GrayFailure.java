@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 /**
  * A long failure of the links of one zone, whose machines keep running (ATC'22, section 6.2).
  *
- * @param zone the sick one
+ * @param zone the faulty zone
  * @param other the zone that the shape treats differently from the rest
  * @param flap empty if the links stay cut
  */
@@ -26,7 +26,7 @@ public record GrayFailure(
     private static final double PHASE_MILLIS_MIN = 50;
     private static final double PHASE_MILLIS_MAX = 4_000;
 
-    /** Which directions of a link are cut, as the sick zone sees them. */
+    /** Which directions of a link are cut, as the faulty zone sees them. */
     private enum Loss {
         NONE,
         IN,
@@ -38,7 +38,7 @@ public record GrayFailure(
         }
     }
 
-    /** What is cut between the sick zone and the other zone, and between it and the rest. */
+    /** What is cut between the faulty zone and the other zone, and between it and the rest. */
     public enum Shape {
         NO_INBOUND("hears no other zone", Loss.IN, Loss.IN),
         NO_OUTBOUND("is heard by no other zone", Loss.OUT, Loss.OUT),
@@ -59,7 +59,7 @@ public record GrayFailure(
         }
     }
 
-    /** The links are cut and whole in turn, each time for up to a tenth longer than this. */
+    /** The links are cut and up in turn, each time for up to a tenth longer than this. */
     public record Flap(long cutMillis, long upMillis) {}
 
     public static GrayFailure draw(SimulatedCluster cluster, SplittableRandom random) {
@@ -89,12 +89,12 @@ public record GrayFailure(
         return node.descriptor().zone().equals(zone);
     }
 
-    /** Returns whether the sick zone still exchanges messages with all zones but one. */
+    /** Returns whether the faulty zone still exchanges messages with all zones but one. */
     public boolean isOfOneLink() {
         return shape.withRest == Loss.NONE;
     }
 
-    /** Returns whether the failure takes a direction of the link between two nodes. */
+    /** Returns whether the failure cuts a direction of the link between two nodes. */
     public boolean separates(SimulatedNode one, SimulatedNode another) {
         return cuts(one, another) || cuts(another, one);
     }
@@ -110,7 +110,7 @@ public record GrayFailure(
         return healthy.descriptor().zone().equals(other) ? shape.withOther : shape.withRest;
     }
 
-    /** Runs the simulation for the length of the failure, and leaves all links whole. */
+    /** Runs the simulation for the length of the failure, and leaves all links intact. */
     public void run(SimulatedCluster cluster, SplittableRandom random) {
         Simulation simulation = cluster.simulation();
         simulation.note(toString());

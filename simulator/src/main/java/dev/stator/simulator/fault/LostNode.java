@@ -10,7 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** A node that is lost with its disk, and how far the cluster has made up for it. */
+/** Destroys a node with its disk, and tracks the rebuild of its replicas. */
 public final class LostNode {
     private static final int MEMBERS = 3;
 
@@ -21,7 +21,7 @@ public final class LostNode {
     /** Its groups that were not yet seen with three other members. */
     private final Deque<GroupId> degraded = new ArrayDeque<>();
 
-    /** Takes one of the nodes, at once. */
+    /** Destroys a random node at once. */
     public LostNode(SimulatedCluster cluster) {
         this.cluster = cluster;
         List<SimulatedNode> nodes = cluster.nodes();
@@ -32,10 +32,10 @@ public final class LostNode {
                 .note("%s is lost for good, with %d replicas".formatted(node.name(), replicas));
         node.crash(SimulatedNode.Crash.POWER);
         node.wipe();
-        node.start(); // It is refused.
+        node.start(); // The cluster refuses the emptied node.
     }
 
-    /** How many it had. */
+    /** Returns the number of replicas that the node had. */
     public int replicas() {
         return replicas;
     }

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** What goes wrong with machines: crashes, pauses, clocks, disks. */
+/** Injects the faults of machines: crashes, pauses, wrong clocks and failing disks. */
 final class MachineFaults {
     private static final long MILLIS = 1_000_000;
     private static final double PPM = 1e6;
@@ -30,7 +30,7 @@ final class MachineFaults {
     private final SplittableRandom random;
     private final Set<SimulatedNode> restarting = new HashSet<>();
 
-    /** The one whose disk is damaged, so that a quorum stays whole whatever becomes of it. */
+    /** The only machine that may lose all its data, so that a quorum stays intact. */
     private final SimulatedNode victim;
 
     private final StoreDamage stores;
@@ -47,14 +47,15 @@ final class MachineFaults {
         return cluster.nodes().get(random.nextInt(cluster.nodes().size()));
     }
 
-    /** Everything runs as usual. */
+    /** Ends the machines' faults, and starts all nodes. */
     void repair(NodeConditions usual, boolean clocksToo) {
         for (SimulatedNode node : cluster.nodes()) {
             node.setConditions(usual);
             node.disarm();
             node.fillDiskUntil(0);
             node.wallClock().setErrorMillis(0);
-            if (cluster.archive().isPresent()) { // Its nodes lead only while their clocks agree.
+            // With an archive, nodes lead only while their clocks agree.
+            if (cluster.archive().isPresent()) {
                 node.wallClock().setSkewMillis(0);
             }
             if (clocksToo) {
@@ -94,11 +95,11 @@ final class MachineFaults {
 
     private void restartGracefully() {
         SimulatedNode node = anyNode();
-        simulation.note(node.name() + " is restarted in good order");
+        simulation.note(node.name() + " is restarted gracefully");
         node.stop(node::start);
     }
 
-    /** One node loses power or is killed, and is started again before so many milliseconds. */
+    /** One node loses power or is killed, and is started again within the given time. */
     void kill(SimulatedNode node, long millisMax) {
         if (!node.isUp() || !restarting.add(node)) {
             return;
@@ -160,7 +161,9 @@ final class MachineFaults {
         node.arm(fault, seldom ? 0 : random.nextInt(20));
     }
 
-    /** Their logs still find room, as they do in the reserve of a real node. */
+    /**
+     * Fills some disks. Their logs can still be written, as in the reserved space of a real node.
+     */
     void fillDisks() {
         List<SimulatedNode> others = new ArrayList<>(cluster.nodes());
         int count = random.nextInt(3) == 0 ? others.size() : 1 + random.nextInt(2);
@@ -176,7 +179,7 @@ final class MachineFaults {
     void damage() {
         victim.copyDisk();
         if (stores.othersHaveDamage()) {
-            return; // The victim may have the last sound copy of something.
+            return; // The victim may have the last intact copy of something.
         }
         // The first level can neither replace nor remove a lost node, so it could never rise.
         if (!cluster.versions().isInForce(FeatureLevel.DISKS_REPLACED)) {
@@ -188,7 +191,7 @@ final class MachineFaults {
             return;
         }
         if (cluster.setup().bug() == PlantedBug.RESTORED_DISK_VOTES) {
-            restoreCopy(); // The other kinds would let its search take minutes.
+            restoreCopy(); // With the other kinds of damage, finding this bug would take minutes.
             return;
         }
         switch (random.nextInt(12)) {
@@ -207,7 +210,7 @@ final class MachineFaults {
         }
     }
 
-    /** Most often the node is started anew right after it, and has only the files to go by. */
+    /** Usually also restarts the node, which must then detect the damage from the files alone. */
     void damageChangeLog(SplittableRandom choices) {
         if (choices.nextInt(3) != 0) {
             kill(victim, 1_000);
@@ -233,7 +236,7 @@ final class MachineFaults {
         restartLater(victim);
     }
 
-    /** Often the node is started anew right after it, so that the log is read. */
+    /** Often also restarts the node, so that it reads the damaged WAL. */
     private void damageLog() {
         if (!victim.flipBitOfLog()) {
             stores.damageVictim();
@@ -245,11 +248,14 @@ final class MachineFaults {
         }
     }
 
-    /** Or, while nobody could tell, a restart that its peers hear of. */
+    /**
+     * Restores the disk from a copy. If the peers could not detect that yet, it restarts the node
+     * instead, so that they see a later incarnation.
+     */
     private void restoreCopy() {
         boolean possible = victim.mayRestoreCopy();
         if (possible) {
-            simulation.note("the disk of " + victim.name() + " is put back to an older copy");
+            simulation.note("the disk of " + victim.name() + " is restored from an older copy");
             victim.crash(SimulatedNode.Crash.POWER);
             victim.restoreCopy();
             restartLater(victim);
@@ -283,7 +289,7 @@ final class MachineFaults {
     void pause() {
         SimulatedNode node = anyNode();
         long millis = 20 + random.nextLong(random.nextInt(3) == 0 ? 3_000 : 600);
-        simulation.note("node " + node.name() + " stands still for " + millis + " ms");
+        simulation.note("node " + node.name() + " is paused for " + millis + " ms");
         boolean beyond = millis * MILLIS > cluster.setup().timing().leaseNanos();
         simulation.happened(beyond ? RareEvent.PAUSED_BEYOND_LEASE : RareEvent.PAUSED);
         node.pause(millis * MILLIS);
@@ -300,7 +306,9 @@ final class MachineFaults {
         }
     }
 
-    /** All machines at once are what the three nodes of one process see. */
+    /**
+     * Sometimes all clocks jump at once, as they do for the three nodes of the embedded cluster.
+     */
     void jumpWallClocks() {
         List<SimulatedNode> targets =
                 random.nextInt(3) == 0 ? List.copyOf(cluster.nodes()) : List.of(anyNode());

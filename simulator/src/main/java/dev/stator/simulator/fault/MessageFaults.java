@@ -15,8 +15,8 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * Messages of one kind that are lost or late while all others arrive. Where everything is lost
- * alike, a later message makes good what an earlier one has not done; here nothing does.
+ * Drops or delays the messages of one kind, while all others arrive ({@link Fault#SIEVE}). Under
+ * uniform loss a later message soon replaces a lost one. Under this fault none does.
  */
 final class MessageFaults {
     private static final long MILLIS = 1_000_000;
@@ -28,7 +28,7 @@ final class MessageFaults {
     private final boolean indexed;
     private boolean aimsAtMetadata;
 
-    /** Between which machines. */
+    /** The links that a filter covers. */
     private enum Shape {
         FROM_ONE_TO_ONE,
         BETWEEN_TWO,
@@ -39,7 +39,7 @@ final class MessageFaults {
 
     /**
      * @param active whether faults still come
-     * @param indexed whether there are global indexes: half of the sieves make them lag then
+     * @param indexed whether there are global indexes: half of the filters make them lag then
      */
     MessageFaults(
             SimulatedCluster cluster,
@@ -53,7 +53,7 @@ final class MessageFaults {
         this.active = active;
     }
 
-    /** From now on, half of the sieves keep the news of tables from one node. */
+    /** From now on, half of the filters keep the updates of tables from one node. */
     void aimAtMetadata() {
         aimsAtMetadata = true;
     }
@@ -67,8 +67,8 @@ final class MessageFaults {
     }
 
     /**
-     * The node's MemDS gets no pushes and its router hears no other MemDS, for longer than a change
-     * of a policy may take. Often the router still hears auto-admin.
+     * The node's MemDS gets no pushes and its router reaches no other MemDS, for longer than a
+     * change of a policy may take. Often the router still reaches auto-admin.
      */
     private void withholdMetadata() {
         SimulatedNode victim = cluster.nodes().get(random.nextInt(cluster.nodes().size()));

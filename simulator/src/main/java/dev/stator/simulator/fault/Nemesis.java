@@ -17,16 +17,16 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Makes things go wrong, one after the other and several at a time: which, where and how badly
- * follows from the seed and the {@link Swarm} drawn from it.
+ * Injects faults at random intervals between {@link #start} and {@link #stop}. Faults may overlap.
+ * The seed and its {@link Swarm} decide their kinds, targets and severity.
  */
 public final class Nemesis {
     private static final long MILLIS = 1_000_000;
 
-    /** Longer than a lease and a restart. */
+    /** This delay is longer than a lease and a restart. */
     private static final long HELD_MICROS_MAX = 10_000_000;
 
-    /** No partition splits while a member is away: where they are to, other faults are rarer. */
+    /** No partition splits while a member is down, so histories with splits have fewer faults. */
     private static final int SPLIT_INTERVAL_FACTOR = 5;
 
     private static final long CHANGE_LOG_EVERY_MILLIS_MAX = 20_000;
@@ -55,7 +55,7 @@ public final class Nemesis {
     private long networkChange;
 
     /**
-     * @param faultsMax faults at most; the history goes on without more
+     * @param faultsMax limits the number of faults; the history continues after the last one
      */
     public Nemesis(SimulatedCluster cluster, Swarm swarm, long faultsMax) {
         this.cluster = cluster;
@@ -101,7 +101,7 @@ public final class Nemesis {
         }
     }
 
-    /** Lets some sieves leave a router with old metadata, and so with old policies. */
+    /** Lets some message filters leave a router with old metadata, and so with old policies. */
     public void aimAtMetadata() {
         filters.aimAtMetadata();
     }
@@ -120,8 +120,8 @@ public final class Nemesis {
     }
 
     /**
-     * Undoes everything: from now on all machines run that are not lost for good, and all reach
-     * each other.
+     * Ends all faults. Every machine that is not permanently lost runs again, and reaches all
+     * others.
      */
     public void stop() {
         active = false;
@@ -135,7 +135,6 @@ public final class Nemesis {
         return counts;
     }
 
-    /** How many faults there were. */
     public long faultCount() {
         return counts.values().stream().mapToLong(Long::longValue).sum() + changeLogFaults;
     }
@@ -161,7 +160,10 @@ public final class Nemesis {
                 });
     }
 
-    /** A split takes a few syncs: faults that come at any time would hardly ever meet one. */
+    /**
+     * Injects a fault during some splits. A split takes only a few syncs, so random faults would
+     * seldom hit one.
+     */
     private void aimAtSplit(SimulatedNode node) {
         if (simulation.nowNanos() - splitFaultNanos < swarm.intervalNanosMax()
                 || random.nextInt(SPLIT_FAULT_ONE_IN) != 0) {
@@ -235,7 +237,7 @@ public final class Nemesis {
 
     private void resetNetwork(long change) {
         if (active && change == networkChange) {
-            simulation.note("the network is calm");
+            simulation.note("the network is healthy");
             cluster.network().resetConditions();
         }
     }

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
-/** Machines that cannot talk. Each cut is mended by itself, so that several may hold at a time. */
+/** Injects network partitions. Each cut is repaired separately, so several may overlap. */
 final class NetworkPartitions {
     private static final long MILLIS = 1_000_000;
 
-    /** With no more machines, one of two parts is a single machine. */
+    /** A cluster needs more machines than this to be split into two sides of at least two. */
     private static final int PARTED_MIN = 3;
 
     private final SimulatedCluster cluster;
@@ -112,8 +112,8 @@ final class NetworkPartitions {
     }
 
     /**
-     * Cuts off one machine for longer than any word of a leader is good for, with the clients that
-     * are connected to it.
+     * Cuts off one machine and its clients for longer than a replica may rely on its leader's last
+     * message.
      */
     private void isolate() {
         SimulatedNode node = anyNode();
@@ -135,9 +135,8 @@ final class NetworkPartitions {
     }
 
     /**
-     * Cuts off one machine after the other, each for about as long as it takes the others to elect
-     * a leader: so that leaders lose their leaderships with entries which nobody else has, and
-     * their successors soon after them.
+     * Cuts off one machine after the other, each for about the time of an election. So leaders are
+     * deposed with entries that no other member has, and their successors soon after them.
      */
     private void roll() {
         long millis = 900 + random.nextLong(1_600);
@@ -157,12 +156,12 @@ final class NetworkPartitions {
         }
     }
 
-    /** From all others, in both directions, until it is mended. */
+    /** Cuts a node off from all others, in both directions, until the cut is repaired. */
     SimulatedNetwork.Cut cutOff(SimulatedNode node) {
         return cutOff(node, cluster.nodes());
     }
 
-    /** From these, likewise. */
+    /** Cuts a node off from these nodes, in both directions. */
     SimulatedNetwork.Cut cutOff(SimulatedNode node, List<SimulatedNode> others) {
         SimulatedNetwork.Cut cut = cluster.network().cut();
         for (SimulatedNode other : others) {

@@ -72,11 +72,11 @@ public final class ObjectStoreFaults {
         long usualNanos = Conditions.HEALTHY.callNanosMax();
         List<NodeId> nodes = cluster.nodeIds();
         switch (random.nextInt(damages ? 13 : 9)) {
-            case 0 -> become("is away", new Conditions(usualNanos, 0, Set.copyOf(nodes)));
+            case 0 -> become("is unreachable", new Conditions(usualNanos, 0, Set.copyOf(nodes)));
             case 1 -> {
                 NodeId node = nodes.get(random.nextInt(nodes.size()));
                 become(
-                        "is away for " + cluster.node(node).name(),
+                        "is unreachable for " + cluster.node(node).name(),
                         new Conditions(usualNanos, 0, Set.of(node)));
             }
             case 2 -> become("is slow", new Conditions(SLOW_CALL_NANOS, 0, Set.of()));
@@ -85,7 +85,7 @@ public final class ObjectStoreFaults {
                             "loses answers",
                             new Conditions(
                                     usualNanos, random.nextDouble(UNANSWERED_RATE_MAX), Set.of()));
-            case 5, 6 -> become("is calm", Conditions.HEALTHY);
+            case 5, 6 -> become("is healthy", Conditions.HEALTHY);
             case 7, 8 -> location.answerWronglyOnce(random.nextDouble());
             case 9 -> location.repair();
             default -> damage();

@@ -23,14 +23,18 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Damages stores so that every row keeps a sound copy that the log can bring up to date. A flipped
- * bit stays unknown until a read meets it. A lost range is known at once, as after a salvage.
+ * Damages stores so that every row keeps an intact copy that the log can bring up to date. A
+ * flipped bit stays unknown until a read meets it. A lost range is known at once, as after a
+ * salvage.
  */
 final class StoreDamage {
-    /** A bit flips among these first ones of a value; its checksum alone has as many. */
+    /**
+     * The flipped bit is among this many first bits of a value. Every value has them, for its
+     * checksum.
+     */
     private static final int BITS = Integer.SIZE;
 
-    /** With the rows that groups keep for themselves. */
+    /** Includes the groups' own rows. */
     private static final StoreRange ALL_KEYS =
             new StoreRange(new byte[0], new byte[] {(byte) 0xFF});
 
@@ -62,7 +66,10 @@ final class StoreDamage {
         }
     }
 
-    /** Damages other keys of one group on two machines beside the victim; false where it cannot. */
+    /**
+     * Damages disjoint keys of one group on two machines other than the victim. Returns false if
+     * that is not possible.
+     */
     boolean damageTwo() {
         List<ReplicaStatus> groups = new ArrayList<>(victim.replicas());
         if (cluster.setup().usual().shardLevel() < FeatureLevel.REPAIRS
@@ -105,7 +112,7 @@ final class StoreDamage {
         return true;
     }
 
-    /** Whether it is whole, and its log has all that any store has applied. */
+    /** Returns whether the replica is intact, and its log has all that any store has applied. */
     private boolean isUpToDate(SimulatedNode node, GroupId group) {
         long appliedLsn =
                 cluster.nodes().stream()
@@ -118,7 +125,7 @@ final class StoreDamage {
                 .isPresent();
     }
 
-    /** Without the keys that splits have given to other groups. */
+    /** Returns the group's ranges, without the keys that it has split off. */
     private static List<StoreRange> ownRanges(ReplicaStatus group, SimulatedNode node) {
         byte[] state = node.position(group.group()).orElse(StorePosition.NONE).state();
         return StoreKey.allOf(PartitionState.decode(state).splits().narrow(group.origin()));
@@ -174,7 +181,7 @@ final class StoreDamage {
         } while (!isRead);
     }
 
-    /** Up to the first damage. */
+    /** Returns the keys up to the first damage. */
     private static List<byte[]> keysOf(SimulatedNode node, List<StoreRange> ranges) {
         List<byte[]> keys = new ArrayList<>();
         scan(node.store(), ranges, keys);

@@ -16,16 +16,16 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * What a seed tries: which kinds of faults, how often each of them, and on which machines. No
- * history tries everything, so that no fault always hides what another one would show (Groce et
- * al., "Swarm Testing", 2012).
+ * The configuration that a seed draws: which kinds of faults, how often each of them, and on which
+ * machines. No history tries everything, so that no fault always hides what another one would show
+ * (Groce et al., "Swarm Testing", 2012).
  *
- * @param weightedFaults the kinds that come, each as often as it stands here
+ * @param weightedFaults the kinds of faults, each listed in proportion to its frequency
  * @param intervalNanosMax between one fault and the next
  * @param shards of each node
  * @param widePartitions of a table that has many; zero where there is none
- * @param bulk whether large items are written, so that members which are away need snapshots
- * @param indexed whether a table has global secondary indexes, which are read, made and dropped
+ * @param bulk whether large items are written, so that members which are down need snapshots
+ * @param indexed whether a table has global secondary indexes, which are read, created and dropped
  * @param rolling whether shards of streams become old within seconds, and are read while clients
  *     write
  * @param specialized whether each node has one role only
@@ -47,7 +47,7 @@ public record Swarm(
     private static final long MILLIS = 1_000_000;
     private static final int WEIGHT_MAX = 4;
 
-    /** One history in so many has such faults, where all kinds may come. */
+    /** If all kinds are allowed, one in this many histories has such faults. */
     private static final int DAMAGED_ONE_IN = 3;
 
     private static final int DRIFTING_ONE_IN = 8;
@@ -71,7 +71,7 @@ public record Swarm(
 
     private static final int RARE_ONE_IN = 6;
 
-    /** Disks, from one that is hardly there to one that spins and is shared. */
+    /** The sync latencies, from an almost instant disk to a shared spinning one. */
     private static final List<Latency> SYNCS =
             List.of(
                     Latency.micros(1, 20),
@@ -105,7 +105,10 @@ public record Swarm(
                     Latency.micros(100, 1_000),
                     Latency.micros(500, 6_000).withTail(0.005, 50_000));
 
-    /** Nothing but what is on its way to the store; a few items, so that they come and go; all. */
+    /**
+     * The cache sizes: only items that are not yet stored; a few items, which causes evictions; all
+     * items.
+     */
     private static final List<Long> ITEM_CACHES = List.of(0L, 2_000L, 64L << 20);
 
     public Swarm {
@@ -113,9 +116,9 @@ public record Swarm(
     }
 
     /**
-     * Draws one.
+     * Draws a configuration.
      *
-     * @param kinds that may come; how often is drawn for each, and it may be never
+     * @param kinds the allowed faults. Each gets a random weight, which may be zero
      */
     public static Swarm draw(SplittableRandom random, List<Fault> kinds, Set<Feature> features) {
         Swarm usual = drawUsual(random, kinds, features);
@@ -128,7 +131,10 @@ public record Swarm(
         return usual.withWeightedFaults(weightedFaults);
     }
 
-    /** The same without the rare kinds, which leave less room for those that show a planted bug. */
+    /**
+     * Draws a configuration without the rare faults, which would displace those that reveal a
+     * planted bug.
+     */
     public static Swarm drawUsual(
             SplittableRandom random, List<Fault> kinds, Set<Feature> features) {
         List<Fault> weightedFaults = new ArrayList<>();
@@ -147,7 +153,7 @@ public record Swarm(
                         any(SYNCS, random),
                         any(APPLIES, random),
                         any(READS, random),
-                        // A log is cut below what is flushed; only then snapshots are needed.
+                        // Only flushed entries are truncated, and only then are snapshots needed.
                         bulk ? FLUSHES.getFirst() : any(FLUSHES, random),
                         ITEM_CACHES.get(random.nextInt(ITEM_CACHES.size())));
         NetworkConditions network = NetworkConditions.healthy(any(NETWORKS, random));
@@ -192,10 +198,10 @@ public record Swarm(
     }
 
     /**
-     * The same for a large cluster, of which there are few histories: each tries every kind of
-     * fault that leaves all checks in force. All nodes store.
+     * Adapts this configuration to a large cluster, in which all nodes store. Such histories are
+     * few, so each has every kind of fault that leaves all checks in force.
      *
-     * @param kinds that may come
+     * @param kinds the allowed faults
      */
     public Swarm large(List<Fault> kinds) {
         List<Fault> all = new ArrayList<>(weightedFaults);
@@ -216,7 +222,8 @@ public record Swarm(
     }
 
     /**
-     * Mostly those of the server; else small ones, so that everything takes many messages.
+     * Usually returns the server's limits, and otherwise small ones, so that everything takes many
+     * messages.
      *
      * @param requiresAvailability if so, messages have the server's size. With one entry at a time,
      *     a group is overloaded without any fault

@@ -18,15 +18,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Faults at the moments that matter to the protocol. What is drawn blindly seldom meets the few
- * milliseconds between two steps of an election; these look at who leads, and strike then. Nothing
- * is done that blind faults could not do.
+ * Injects faults at the times that matter to the replication protocol ({@link Fault#HUNT}). Random
+ * faults seldom hit the few milliseconds between two steps of an election. These poll the replicas'
+ * state, and hit such times on purpose. They do nothing that random faults could not do.
  */
 final class TargetedFaults {
     private static final long MILLIS = 1_000_000;
     private static final long POLL_NANOS = 2 * MILLIS;
 
-    /** Of a group. */
+    /** The number of members of a group. */
     private static final int MEMBERS = 3;
 
     private final SimulatedCluster cluster;
@@ -91,13 +91,13 @@ final class TargetedFaults {
         }
     }
 
-    // ---- Watching
+    // ---- Polling
 
     private boolean matches(SimulatedNode node, GroupId group, Predicate<ReplicaStatus> condition) {
         return node.replica(group).filter(condition).isPresent();
     }
 
-    /** Does something as soon as a condition holds; something else where it did not in time. */
+    /** Runs one action as soon as the condition holds, or the other after the timeout. */
     private void await(long nanosMax, BooleanSupplier condition, Runnable then, Runnable orElse) {
         if (!active.getAsBoolean()) {
             return;
@@ -130,9 +130,9 @@ final class TargetedFaults {
     // ---- Leader after leader
 
     /**
-     * Takes the leader away while writes are under way, its successor as soon as it leads, and so
-     * on, while the one before comes back: so that logs end in what only one has, each in a ballot
-     * of its own, and the next leader has to choose.
+     * Cuts off the leader while writes are in flight, and then each successor as soon as it leads,
+     * while its predecessor returns. So each log ends with entries that no other has, each in
+     * another ballot, and the next leader has to choose.
      */
     private void deposeLeaders(Leadership leadership, int turns) {
         simulation.note("the leaders of " + leadership.group() + " are hunted");
@@ -185,8 +185,8 @@ final class TargetedFaults {
     }
 
     /**
-     * From all machines, or where there are others from the members of its group alone: so that it
-     * still reaches those that were members, or are about to be.
+     * Cuts the leader off from all machines, or in a larger cluster often only from its group's
+     * members. It then still reaches former and future members.
      */
     private SimulatedNetwork.Cut cutOff(Leadership leadership) {
         Optional<ReplicaStatus> replica = leadership.leader().replica(leadership.group());
@@ -204,9 +204,9 @@ final class TargetedFaults {
     // ---- Leases
 
     /**
-     * A leader is first cut off from one follower, for longer than a lease, so that its own lease
-     * rests on the other one alone; then from that one, too, which restarts at that moment and has
-     * forgotten what it granted.
+     * Cuts a leader off from one follower for longer than a lease, so that its lease depends on the
+     * other follower alone. Then cuts it off from that one too, which restarts at once and forgets
+     * the lease that it granted.
      */
     private void restartSupporter(Leadership leadership) {
         List<SimulatedNode> followers = new ArrayList<>(cluster.nodes());
@@ -236,9 +236,9 @@ final class TargetedFaults {
     }
 
     /**
-     * The leader's clock is as slow as leases tolerate, those of the others as fast, all machines
-     * are as fast as can be, and the leader is cut off: its lease and those that were granted end
-     * as close together as they ever do.
+     * Makes the leader's lease and those of its followers end as close together as possible. The
+     * leader's clock is as slow as leases tolerate, and the others are as fast. All disks are fast,
+     * and the leader is cut off.
      */
     private void raceAtTheBound(Leadership leadership) {
         double bound = cluster.setup().timing().driftPpm() / 1e6;
@@ -294,8 +294,9 @@ final class TargetedFaults {
 
     /**
      * A follower of a group with large items is cut off until it lags by more than fits into one
-     * message, or by more than the log keeps for it. In the first case the leader goes when it
-     * comes back; in the second it needs a snapshot, and crashes in the midst of it.
+     * message, or by more than the log keeps for it. In the first case the leader is cut off when
+     * the follower returns; in the second the follower needs a snapshot, and crashes in the midst
+     * of it.
      */
     private void makeFollowerLag(Leadership leadership, boolean beyondLog) {
         SimulatedNode straggler = nextNode(leadership.leader());

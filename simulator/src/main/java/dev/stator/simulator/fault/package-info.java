@@ -1,4 +1,4 @@
-/** What goes wrong, when, and how badly. */
+/** Injects faults into machines, disks, clocks, the network and the object store. */
 @NullMarked
 package dev.stator.simulator.fault;
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** What a history may have. Each is drawn from the seed, independently of the others. */
+/** The optional features of a history. Each is drawn from the seed, independently of the others. */
 public enum Feature {
     /** An archive in a failing object store, with backups and restores. */
     ARCHIVE(3, RareEvent.ITEMS_RESTORED),
@@ -55,7 +55,7 @@ public enum Feature {
     }
 
     /**
-     * @param activityEvent happens only while the feature is at work
+     * @param activityEvent happens only while the feature is active
      */
     Feature(int oneIn, @Nullable RareEvent activityEvent) {
         this.oneIn = oneIn;
@@ -69,7 +69,7 @@ public enum Feature {
                 == 0;
     }
 
-    /** Returns the feature that comes with this one. */
+    /** Returns the feature that this one requires. */
     Optional<Feature> prerequisite() {
         return switch (this) {
             case TRIGGERS -> Optional.of(STREAMS);
@@ -84,7 +84,7 @@ public enum Feature {
         return Optional.ofNullable(activityEvent);
     }
 
-    /** As on the command line. */
+    /** Returns the name on the command line. */
     public String optionName() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -18,7 +18,7 @@ public record FeatureFlags(Set<Feature> on, Set<Feature> off, boolean drawsOther
             Set.of(Feature.RECOVERY, Feature.ARCHIVE, Feature.SPLITS);
 
     /**
-     * @throws IllegalArgumentException if no history can obey the flags
+     * @throws IllegalArgumentException if no history can satisfy the flags
      */
     public FeatureFlags {
         on = union(on, Set.of());

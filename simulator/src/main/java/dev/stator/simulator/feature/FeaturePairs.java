@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Counts the histories in which two features were both at work while faults struck. */
+/** Counts the histories in which two features were both active during faults. */
 public final class FeaturePairs {
     public static final List<Feature> COUNTED =
             Arrays.stream(Feature.values())
@@ -17,7 +17,7 @@ public final class FeaturePairs {
 
     private final long[][] histories = new long[COUNTED.size()][COUNTED.size()];
 
-    /** Returns those of a history's features that were at work between two counts of its events. */
+    /** Returns those of a history's features that were active between two counts of its events. */
     public static Set<Feature> activeBetween(
             Set<Feature> features, EventCounts from, EventCounts to) {
         Set<Feature> active = EnumSet.noneOf(Feature.class);
@@ -31,7 +31,7 @@ public final class FeaturePairs {
         return active;
     }
 
-    /** Takes the features that were at work in one history. */
+    /** Counts the features that were active in one history. */
     public void add(Set<Feature> active) {
         for (Feature one : active) {
             for (Feature other : active) {

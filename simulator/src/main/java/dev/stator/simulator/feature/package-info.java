@@ -1,4 +1,4 @@
-/** What a history has besides plain tables, and which of these features have met. */
+/** Draws the features of a history, and counts which pairs of them were tested together. */
 @NullMarked
 package dev.stator.simulator.feature;
 

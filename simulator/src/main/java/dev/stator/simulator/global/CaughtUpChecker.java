@@ -9,14 +9,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Asks each region how far it has received its peers' writes, and holds that against the data. */
+/**
+ * Asks each region how far it has received the remote regions' writes, and checks the answer
+ * against the data.
+ */
 final class CaughtUpChecker {
     private static final long PERIOD_NANOS = 700 * Script.MILLIS;
 
     private final Simulation simulation;
     private final List<Region> regions;
 
-    /** How far a peer's clock was ahead while a region believed it, by region and peer. */
+    /** How far a remote region's clock was ahead while a region trusted it, for each such pair. */
     private final Map<List<Region>, Long> believedMillis = new HashMap<>();
 
     private boolean isRunning = true;
@@ -60,8 +63,8 @@ final class CaughtUpChecker {
     }
 
     /**
-     * A restored peer may have lost writes that it never sent, and the checker knows none from
-     * before.
+     * A restored remote region may have lost writes that it never sent, and the checker knows none
+     * from before.
      */
     private void check(Region region, String log, PeerRegion claim) {
         Region remote =

@@ -21,7 +21,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** The incidents in which a region looks right and is not: by its clock, its link, or as a copy. */
+/**
+ * The incidents in which a region seems healthy, but has wrong clocks or a faulty link, or is a
+ * copy.
+ */
 record FailbackIncidents(
         Script script,
         SimulatedLink link,
@@ -100,7 +103,7 @@ record FailbackIncidents(
         link.reconnect();
     }
 
-    /** The region loses writes that it has sent while no peer could call it. */
+    /** The region loses writes that it has sent while no remote region could call it. */
     void restoreBehindOneWayLink(RemoteRegion victim) {
         others(victim).forEach(other -> link.block(other, victim));
         script.sleep(ProgressChecker.RECOVERY_NANOS);

@@ -5,7 +5,7 @@ import dev.stator.simulator.plant.PlantedBug;
 import java.util.List;
 
 /**
- * What may go wrong in a history of several regions.
+ * The faults of a history of several regions.
  *
  * @param kinds the faults within a region. The link is cut by PARTITION, and unreliable by STORM
  * @param phaseNanos the length of each of the two phases with faults

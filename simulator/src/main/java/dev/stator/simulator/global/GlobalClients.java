@@ -56,7 +56,10 @@ final class GlobalClients {
     private static final int COLLECTIONS = 16;
     private static final int OLD_KEY_ONE_IN = 30;
 
-    /** No client deletes every so manieth key, so each of its tombstones must be an expiry's. */
+    /**
+     * No client deletes one in this many keys, so each tombstone of such a key must come from an
+     * expiry.
+     */
     private static final int UNDELETED_ONE_IN = 4;
 
     private final Simulation simulation;

@@ -55,9 +55,9 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * JOIN      under faults, a table with items gets a replica, and perhaps another
  * INCIDENT  under faults, one of the {@link RegionIncident}s
- * CALM      no local request may fail any more, although a region may still be cut off
+ * RECOVER   no local request may fail any more, although a region may still be cut off
  * QUIET     items and settings converge, tombstones are purged, and the link repeats old writes
- * PLANT     a verification must find and heal a difference
+ * PLANT     a verification must find and repair a difference
  * CHECK     each region's table, indexes and stream are read
  * </pre>
  */
@@ -79,22 +79,27 @@ public final class GlobalHistory {
         DISASSOCIATED(FeatureLevel.GLOBAL_TABLES),
         /** A region is restored from a copy of its disks that is seconds old. */
         RECENT_COPY(FeatureLevel.FAILBACK),
-        /** The same with a copy that has items whose tombstones are purged. */
+        /** A region is restored from a copy that has items whose tombstones are purged. */
         OLD_COPY(FeatureLevel.GLOBAL_TABLES),
         /**
-         * All clocks of a region are half a day ahead for two seconds. A whole one would expire its
+         * All clocks of a region are half a day ahead for two seconds. A whole day would expire its
          * stream.
          */
         CLOCK_JUMP(FeatureLevel.FAILBACK),
         /** Each region is asked at once to delete the replica of another. */
         CROSSED_DELETIONS(FeatureLevel.FAILBACK),
         LARGE_CALLS_LOST(FeatureLevel.FAILBACK),
-        /** A region is restored after its writes have reached peers that could not call it. */
+        /**
+         * A region is restored after its writes have reached remote regions that could not call it.
+         */
         ONE_WAY_COPY(FeatureLevel.FAILBACK),
         /** A copy of a region runs beside it, with its link. */
         SECOND_CLUSTER(FeatureLevel.FAILBACK);
 
-        /** The feature level from which on the manual says that regions cope with it. */
+        /**
+         * The first feature level at which the manual guarantees that regions tolerate the
+         * incident.
+         */
         final int level;
 
         RegionIncident(int level) {
@@ -184,7 +189,9 @@ public final class GlobalHistory {
         haveHomeFaultsBegun = true;
     }
 
-    /** Runs the simulation until the last step has ended. The home region must be calm. */
+    /**
+     * Runs the simulation until the last step has ended. The home region's faults must have ended.
+     */
     public void runToItsEnd() {
         haveHomeFaultsEnded = true;
         simulation.runUntil(() -> !script.steps().isRunning(), STEPS_NANOS_MAX);
@@ -193,7 +200,7 @@ public final class GlobalHistory {
         }
     }
 
-    /** Returns the home region's replica, once nobody changes it any more. */
+    /** Returns the home region's replica, once no client changes it any more. */
     public Optional<TableDescriptor> tableAtRest() {
         return isAtRest ? home.cluster().findTable(Region.TABLE) : Optional.empty();
     }
@@ -220,7 +227,7 @@ public final class GlobalHistory {
         }
     }
 
-    /** Must be called at the history's end, however it comes to that. */
+    /** Must be called at the history's end, also after a failure. */
     public void abandon() {
         script.steps().abandon();
     }
@@ -251,7 +258,7 @@ public final class GlobalHistory {
 
         remotes.forEach(region -> region.checkers().progress().faultsStopped());
         script.sleep(ProgressChecker.RECOVERY_NANOS + SERVING_NANOS);
-        script.until("the home region is calm", () -> haveHomeFaultsEnded);
+        script.until("the faults of the home region have ended", () -> haveHomeFaultsEnded);
         link.reconnect();
         script.sleep(SERVING_NANOS);
         clients.stop();
@@ -285,7 +292,7 @@ public final class GlobalHistory {
         isAtRest = true;
     }
 
-    /** A gray failure may come first, which no other fault must meet. */
+    /** A gray failure may come first, which no other fault must overlap. */
     private void awaitFaultsAtHome() {
         mayStartHomeFaults = true;
         script.until("the faults of the home region begin", () -> haveHomeFaultsBegun);
@@ -380,7 +387,7 @@ public final class GlobalHistory {
         }
     }
 
-    /** A restored region catches up, or it is reported; then the operator adds it anew. */
+    /** A restored region catches up, or it is reported; then the operator adds it again. */
     private void restore(RemoteRegion victim, Runnable meanwhile) {
         RemoteRegion.RegionCopy copy = victim.copy();
         meanwhile.run();

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks what regions say of their progress: that writes have arrived, and that they have found no
- * difference. It also makes the planted mistakes in the writes that the link carries.
+ * Checks what regions report about their progress: that writes have arrived, and that they have
+ * found no difference. It also applies the planted bugs to the writes that the link carries.
  */
 final class LinkChecker implements SimulatedLink.Tap {
     private static final long FAR_ROUND = 1L << 40;
@@ -29,7 +29,7 @@ final class LinkChecker implements SimulatedLink.Tap {
     private final VersionChecker checker;
     private final PlantedBug bug;
 
-    /** By the id of its replica. */
+    /** The regions, by the ids of their replicas. */
     private final Map<String, Region> regions = new HashMap<>();
 
     private final Map<String, Integer> admitted = new HashMap<>();
@@ -38,7 +38,10 @@ final class LinkChecker implements SimulatedLink.Tap {
     private Optional<PlacementKey> lost = Optional.empty();
     private Optional<Reconciliation> reconciling = Optional.empty();
 
-    /** A third region has each of these before the one that reconciles, and may report that. */
+    /**
+     * A third region gets each of these writes before the reconciling region does, and may report a
+     * difference.
+     */
     private final Set<ReconciledWrite> reconciled = new HashSet<>();
 
     record Reconciliation(Region asked, Region removed) {}
@@ -51,7 +54,7 @@ final class LinkChecker implements SimulatedLink.Tap {
         this.bug = bug;
     }
 
-    /** From now on regions may differ by more than the writes that are under way. */
+    /** From now on regions may differ by more than the writes that are in flight. */
     void expectFindings() {
         expectsFindings = true;
     }
@@ -153,7 +156,10 @@ final class LinkChecker implements SimulatedLink.Tap {
                                         .toList()));
     }
 
-    /** Rounds are so short here that their fence would mostly hide it. */
+    /**
+     * Reports the write when it is sent. Rounds are so short here that their fence would usually
+     * hide it.
+     */
     @Override
     public void secondClusterWrites(String region) {
         violations.add(Property.REPLICAS_OF_REGIONS, "a second cluster sends writes as " + region);

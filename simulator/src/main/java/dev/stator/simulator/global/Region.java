@@ -75,7 +75,7 @@ abstract sealed class Region permits HomeRegion, RemoteRegion {
         return clocks().mapToLong(WallClock::aheadMillisMax).reduce(0, Math::max);
     }
 
-    /** Returns whether the table serves clients, and nobody has asked to delete it. */
+    /** Returns whether the table serves clients, and no operator has asked to delete it. */
     boolean keepsTable() {
         return keepsTable;
     }
@@ -91,7 +91,10 @@ abstract sealed class Region permits HomeRegion, RemoteRegion {
         send(request, answered, (_, error) -> failed.accept(error));
     }
 
-    /** Also tells at which router the request has failed. */
+    /**
+     * Sends a request to any router that is up, and passes that router to the callback of a
+     * failure.
+     */
     void send(
             ApiRequest request,
             Consumer<ApiResponse> answered,
@@ -120,7 +123,7 @@ abstract sealed class Region permits HomeRegion, RemoteRegion {
         return script.attempt(then -> offer(request, then));
     }
 
-    /** Repeats a request until it is served. */
+    /** Retries a request until it is served. */
     <R extends ApiResponse> R ask(ApiRequest request, Class<R> type) {
         return type.cast(
                 script.<ApiResponse>result(
@@ -128,7 +131,9 @@ abstract sealed class Region permits HomeRegion, RemoteRegion {
                         then -> offer(request, then)));
     }
 
-    /** Repeats a change until the table shows it. An attempt that has failed may have made it. */
+    /**
+     * Retries a change until the table shows it. An attempt that has failed may have applied it.
+     */
     void change(ApiRequest request, Predicate<TableDescriptor> isChanged) {
         script.until(
                 name + " has carried out " + request.operation().wireName(),

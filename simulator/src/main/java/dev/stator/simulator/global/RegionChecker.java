@@ -37,9 +37,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/** Reads a region once all is quiet, and holds its table, indexes and stream against its log. */
+/** Reads an idle region, and checks its table, indexes and stream against its log. */
 record RegionChecker(Script script, Region region) {
-    /** As many empty pages in a row mean that an open shard has been read to its end. */
+    /** This many empty pages in a row mean that an open shard has been read to its end. */
     private static final int EMPTY_PAGES = 10;
 
     /** A shard that is just ending gives no records until its successor is listed. */
@@ -162,7 +162,7 @@ record RegionChecker(Script script, Region region) {
         return true;
     }
 
-    /** Reads the children of a shard, each before its own. */
+    /** Reads the descendants of a shard, parents before their children. */
     private void read(String arn, Optional<String> parent, List<StreamRecord> records) {
         DescribeStreamResponse found =
                 region.ask(

@@ -35,7 +35,7 @@ final class RegionLog {
 
     /** An item or a tombstone. */
     record Row(PlacementKey key, Version version, Optional<Item> item) {
-        /** Returns the client's write that has made the item; zero for a tombstone. */
+        /** Returns the client's write that has created the item; zero for a tombstone. */
         long writeId() {
             return item.map(WorkloadItems::writeId).orElse(0L);
         }
@@ -52,7 +52,7 @@ final class RegionLog {
     }
 
     interface Listener {
-        /** Is called before the log has the row. */
+        /** Called before the log has the row. */
         void written(Row row, boolean isGlobal);
 
         void purged(Row tombstone);
@@ -111,7 +111,7 @@ final class RegionLog {
     }
 
     /**
-     * Takes the batch if it is the first of its entry.
+     * Records the batch if no other replica has applied its entry yet.
      *
      * @param isOfTable whether a table's id is one that the global table has or had
      */

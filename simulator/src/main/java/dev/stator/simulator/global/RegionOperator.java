@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
-/** Adds and removes replicas. Each method repeats its request until all regions show the result. */
+/** Adds and removes replicas. Each method retries its request until all regions show the result. */
 final class RegionOperator {
     /** No call arrives later than this. */
     private static final long LATE_CALL_NANOS = 25 * Script.SECOND;
@@ -113,7 +113,7 @@ final class RegionOperator {
                         () -> !hasReplicaIn(region, gone)));
     }
 
-    /** Has a replica leave in good order: the others must get all that it has acknowledged. */
+    /** Has a replica leave gracefully: the others must get all that it has acknowledged. */
     void leave(Region leaving, boolean deletes) {
         simulation.note(leaving.name + (deletes ? " is to be deleted" : " is to be disassociated"));
         release(leaving);

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
  * What a seed has drawn for its regions.
  *
  * @param homeLevel the feature level that the home region begins at
- * @param homeIndex the home region's place in the order in which the regions get the table
+ * @param homeIndex the home region's index in the order in which the regions get the table
  * @param hasHomeFaultsFirst whether the home region's faults come while replicas are added, and not
  *     during the incident
  */
@@ -38,18 +38,24 @@ public record RegionPlan(
         boolean isFirst = random.nextBoolean() || homeLevel < incident.level;
         List<Fault> kinds = new ArrayList<>(faults.kinds());
         if (incident == RegionIncident.CLOCK_JUMP || incident == RegionIncident.ONE_WAY_COPY) {
-            kinds.remove(Fault.JUMP); // Their checks go by the time.
+            kinds.remove(Fault.JUMP); // The checks of these incidents depend on wall clocks.
         }
         return new RegionPlan(
                 incident, regions, faults.of(kinds), homeLevel, homeIndex, isFirst, hasVectors);
     }
 
-    /** A node that is lost would keep the level from rising, and the last steps need it. */
+    /**
+     * Omits damage during an upgrade. A lost node would keep the level from rising, and the last
+     * steps need that level.
+     */
     public List<Fault> faultsAtHome() {
         return faultsWithoutDamageIf(homeLevel < FeatureLevel.HIGHEST);
     }
 
-    /** A copy does not know which of its disks are damaged. */
+    /**
+     * Omits damage if the incident copies disks, since a copy does not know which of them are
+     * damaged.
+     */
     FaultPlan faultsElsewhere() {
         return faults.of(faultsWithoutDamageIf(incident.copiesDisks()));
     }

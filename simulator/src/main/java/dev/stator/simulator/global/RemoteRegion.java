@@ -47,7 +47,7 @@ final class RemoteRegion extends Region {
 
     private long formerAheadMillisMax;
 
-    /** The disks of all nodes at one moment. */
+    /** The disks of all nodes at one time. */
     record RegionCopy(SimulatedCluster cluster, RegionLog log) {}
 
     RemoteRegion(
@@ -154,7 +154,7 @@ final class RemoteRegion extends Region {
         return new RegionCopy(cluster.copy(), replica.log().copy());
     }
 
-    /** Copies the disks for a second cluster, which no checker watches. */
+    /** Copies the disks for a second cluster, which no checker monitors. */
     SimulatedCluster copyForSecondCluster() {
         return cluster.copy(new Observer(true));
     }
@@ -185,7 +185,7 @@ final class RemoteRegion extends Region {
         return isRestored && !isRestoreKnown;
     }
 
-    /** The peers will know of the writes that the next restore loses. */
+    /** The other regions will know of the writes that the next restore loses. */
     void makeRestoreKnown() {
         isRestoreKnown = true;
     }

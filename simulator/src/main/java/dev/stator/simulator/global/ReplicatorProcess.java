@@ -15,7 +15,7 @@ import dev.stator.simulator.engine.Simulation;
 import dev.stator.simulator.plant.PlantedBug;
 import java.util.function.Consumer;
 
-/** The ports of one run of a replicator. Its warnings go into the trace. */
+/** The ports of one incarnation of a replicator. Its warnings go into the trace. */
 record ReplicatorProcess(ConsumerProcess process, Simulation simulation, PlantedBug bug)
         implements ConsumerPort, RequestPort {
     private static final long MEMORY_BYTES = 4 << 20;

@@ -11,7 +11,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Lets a history be written step by step: each method waits for its end. */
+/**
+ * Lets a history be written as sequential code. Each method blocks in simulated time until it is
+ * done.
+ */
 record Script(Simulation simulation, Coroutine steps, Violations violations) {
     static final long MILLIS = 1_000_000;
     static final long SECOND = 1_000 * MILLIS;
@@ -28,10 +31,13 @@ record Script(Simulation simulation, Coroutine steps, Violations violations) {
         untilNone(() ->
                 holds.getAsBoolean()
                         ? Optional.empty()
-                        : Optional.of("waited in vain until " + what));
+                        : Optional.of("timed out waiting until " + what));
     }
 
-    /** Waits until nothing is in the way. What still is after a bounded time is a violation. */
+    /**
+     * Waits until the supplier reports no problem. A problem that outlasts the timeout is a
+     * violation.
+     */
     void untilNone(Supplier<Optional<String>> problem) {
         long endNanos = simulation.nowNanos() + WAIT_NANOS_MAX;
         for (Optional<String> found = problem.get(); found.isPresent(); found = problem.get()) {
@@ -42,7 +48,7 @@ record Script(Simulation simulation, Coroutine steps, Violations violations) {
         }
     }
 
-    /** Repeats a call until it gives a result; it gives none if it fails, or stays silent. */
+    /** Retries a call until it gives a result. A call that fails or times out gives none. */
     <T> T result(String what, Consumer<Consumer<Optional<T>>> call) {
         List<T> results = new ArrayList<>();
         until(

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 
 /**
  * Carries the calls between regions, and their answers, through the link's codec. It is cut in one
- * direction or in both, and it delays, loses and repeats, or loses only large calls. Some writes
- * are repeated only when the history is over, and their tombstones are purged.
+ * direction or in both, and it delays, loses and duplicates calls, or loses only large calls. Some
+ * writes are replayed only when the history is over, and their tombstones are purged.
  */
 final class SimulatedLink {
     private static final long TIMEOUT_NANOS = 5 * Script.SECOND;
@@ -38,7 +38,7 @@ final class SimulatedLink {
     private static final long LATE_MICROS_MAX = 10_000_000;
     private static final int HELD_ONE_IN = 25;
 
-    /** The other losses look like a connection that is reset. */
+    /** One in this many losses ends in a timeout. The others look like a connection reset. */
     private static final int SILENT_ONE_IN = 4;
 
     private final Simulation simulation;
@@ -63,7 +63,7 @@ final class SimulatedLink {
 
     private record Direction(String from, String to) {}
 
-    /** Sees what the regions tell each other. */
+    /** Intercepts the calls and answers between regions. */
     interface Tap {
         /** Returns what the region gets in place of the call. */
         RemoteCall<?> arriving(Region region, RemoteCall<?> call);

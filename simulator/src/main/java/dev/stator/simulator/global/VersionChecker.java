@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Holds the logs of all regions against each other, and against what clients have sent.
+ * Checks the logs of all regions against each other, and against what clients have sent.
  *
  * <ul>
  *   <li>A key's version never falls in a region. After a purge only a new write with a wrong clock
@@ -32,7 +32,7 @@ import java.util.function.BooleanSupplier;
  *       Else a region has kept its item, unchanged, against such an expiry.
  *   <li>An acknowledged write has a version above all that its region had when it was sent.
  *   <li>No tombstone is purged while a member has an item that it deletes.
- *   <li>A write has arrived if its region says so, or the one that gets it.
+ *   <li>A write has arrived if the sending or the receiving region reports that.
  * </ul>
  *
  * The hashed collections are never iterated.
@@ -66,7 +66,7 @@ final class VersionChecker {
 
     /**
      * @param seen the version that its key had when it was sent, if the region was a member
-     * @param createdBefore how many versions the region had made by then
+     * @param createdBefore how many versions the region had created by then
      */
     record SentWrite(
             ClientWrite write,
@@ -146,13 +146,13 @@ final class VersionChecker {
         /** How many versions each write may still get. */
         private final Map<ClientWrite, Integer> open = new HashMap<>();
 
-        /** How many versions had been made when each key was last forgotten. */
+        /** How many versions had been created when each key was last forgotten. */
         private final Map<PlacementKey, Integer> forgotten = new HashMap<>();
 
         /** The highest version that each key has had. */
         private final Map<PlacementKey, Version> reached = new HashMap<>();
 
-        /** By the id of a peer's replica, how many acknowledged writes are known to be there. */
+        /** By the id of a remote replica, how many acknowledged writes are known to be there. */
         private final Map<String, Integer> arrived = new HashMap<>();
 
         private RegionLog log;
@@ -168,7 +168,9 @@ final class VersionChecker {
             return log;
         }
 
-        /** Returns whether the table is global and complete, and nobody has asked to end that. */
+        /**
+         * Returns whether the table is global and complete, and no operator has asked to end that.
+         */
         boolean isMember() {
             return isMember;
         }
@@ -248,7 +250,8 @@ final class VersionChecker {
             reached.merge(
                     row.key(), row.version(), (one, other) -> other.isAbove(one) ? other : one);
             if (!known.add(row) || expiries.contains(row)) {
-                // A former replica of this region may have made the same version, and told nobody.
+                // A former replica of this region may have created the same version, and never sent
+                // it.
                 if (row.version().region().equals(region)
                         && before != null
                         && row.version().isAbove(before.version())
@@ -274,7 +277,7 @@ final class VersionChecker {
                     || !row.version().region().equals(region)) {
                 violations.add(
                         Property.VERSIONS,
-                        "%s has %s, which nobody has made".formatted(region, row));
+                        "%s has %s, which no client has written".formatted(region, row));
             }
         }
 
@@ -325,7 +328,7 @@ final class VersionChecker {
             }
         }
 
-        /** Returns the place of a write's version among those that this region has made. */
+        /** Returns the index of a write's version among those that this region has created. */
         private OptionalInt indexOf(SentWrite sent) {
             for (int index = sent.createdBefore(); index < created.size(); index++) {
                 Row row = created.get(index);
@@ -338,7 +341,7 @@ final class VersionChecker {
             return OptionalInt.empty();
         }
 
-        /** Checks the acknowledged writes, once no transaction is under way. */
+        /** Checks the acknowledged writes, once no transaction is in flight. */
         void checkAcknowledged() {
             for (AcknowledgedWrite each : acknowledged) {
                 if (indexOf(each.sent()).isEmpty()) {
@@ -360,7 +363,10 @@ final class VersionChecker {
             }
         }
 
-        /** Checks that a peer has the writes that were acknowledged here before a true time. */
+        /**
+         * Checks that a remote region has the writes that were acknowledged here before a true
+         * time.
+         */
         void checkArrived(RegionReplica remote, String remoteId, long beforeMillis) {
             int done = arrived.getOrDefault(remoteId, 0);
             for (;

@@ -19,14 +19,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** The mistakes that are planted at the ports of the spool, the archivist and the loader. */
+/** The bugs that are planted at the ports of the spool, the archiver and the loader. */
 public final class ArchiveBugs {
     private ArchiveBugs() {}
 
     /**
      * Returns the spool as a shard with this bug uses it.
      *
-     * @param laggedMicros the node's clock less the settle lag
+     * @param laggedMicros the node's clock less the lag of the closed timestamp
      */
     public static SpoolSink plant(PlantedBug bug, SpoolSink spool, LongSupplier laggedMicros) {
         return bug.needs().contains(Feature.ARCHIVE)
@@ -39,12 +39,12 @@ public final class ArchiveBugs {
         return bug == PlantedBug.LOAD_SKIPS_ITEM && rows.size() > 1 ? butLast(rows) : rows;
     }
 
-    /** Returns the store as an archivist with this bug uses it. */
+    /** Returns the store as an archiver with this bug uses it. */
     public static ObjectStore plant(PlantedBug bug, ObjectStore store) {
         return bug == PlantedBug.DELETE_DOUBTED_OBJECT ? new DeletesMissing(store) : store;
     }
 
-    /** Returns what an archivist with this bug tells. */
+    /** Returns the status that an archiver with this bug reports. */
     public static ArchiveStatus plant(PlantedBug bug, ArchiveStatus status) {
         boolean hidesBackups = bug == PlantedBug.HIDE_LOST_BACKUPS;
         if (!hidesBackups && bug != PlantedBug.HIDE_LOST_WINDOWS) {

@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Change logs that know nothing, and take that for "nothing is missing". */
+/** Planted bugs in which a change log without information assumes that no record is missing. */
 final class ChangeLogBugs {
     private ChangeLogBugs() {}
 
-    /** Checkpoints do not say how far the change log reaches. */
+    /** Checkpoints do not record how far the change log reaches. */
     static final class TrustsShortLog implements ShardInterceptor {
         @Override
         public byte[] written(GroupId group, byte[] record) {
@@ -30,11 +30,11 @@ final class ChangeLogBugs {
         }
     }
 
-    /** A page that vouches for nothing reads to the end of its closed shard. */
+    /** A page that covers no entries claims to reach the end of its closed shard. */
     static final class EndsUnknownShard implements ShardInterceptor {
         private record CallKey(Address router, long id) {}
 
-        /** Never iterated. */
+        /** The unanswered reads of closed shards. The map is never iterated. */
         private final Map<CallKey, ReadChanges> reads = new HashMap<>();
 
         @Override

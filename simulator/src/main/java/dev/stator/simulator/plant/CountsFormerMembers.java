@@ -19,19 +19,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A leader counts its lease in the configuration that it has replaced: a member that has left
- * grants it in the place of the one that came.
+ * A leader counts its lease in the previous configuration: a member that has left grants the lease
+ * in its successor's name.
  */
 final class CountsFormerMembers implements ShardInterceptor {
-    /** Of the answers that are made here; real ones begin with one. */
+    /** The number of forged answers. Real ones are numbered from one. */
     private static final long FORGED_NUMBER = 0;
 
     private final ShardAccess shardAccess;
 
-    /** Who came, with the one that left for it. */
+    /** For each new member, the member that it replaced. */
     private final TreeMap<NodeId, NodeId> formerBySuccessor = new TreeMap<>();
 
-    /** The last heartbeat to each node, and the run that was last heard of it. */
+    /** The last heartbeat to each node, and the node's last known incarnation. */
     private final TreeMap<NodeId, Long> lastSequence = new TreeMap<>();
 
     private final TreeMap<NodeId, Long> lastIncarnation = new TreeMap<>();

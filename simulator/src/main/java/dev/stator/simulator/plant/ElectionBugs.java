@@ -16,7 +16,7 @@ final class ElectionBugs {
 
     /** Each heartbeat seems to have seen the latest answer. */
     static final class GrantsOverOneWayLink implements ShardInterceptor {
-        /** Never iterated. */
+        /** The number of the last answer to each node. The map is never iterated. */
         private final Map<NodeId, Long> lastAnswers = new HashMap<>();
 
         @Override
@@ -42,7 +42,10 @@ final class ElectionBugs {
         }
     }
 
-    /** So a member that alone cannot hear the leader promises a higher ballot. */
+    /**
+     * Every pre-vote answer denies that the leader is reachable. So a member that alone cannot
+     * reach the leader promises a higher ballot.
+     */
     static final class DeniesReachableLeader implements ShardInterceptor {
         @Override
         public Envelope leaving(Envelope envelope) {

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A partition that has ended a shard tells auto-admin that the next one begins some entries before
- * its place in the log.
+ * A partition that has ended a stream shard reports too early an LSN for the next one to
+ * auto-admin.
  */
 final class EndsShardsEarly implements ShardInterceptor {
     private static final int ENTRIES = 10;

@@ -15,18 +15,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write that comes while another one to its key is in flight is evaluated on the image that the
- * other one was evaluated on: it is held back until that one is answered and applied, and then
- * reads what the store held when it came.
+ * Evaluates two concurrent writes to one key on the same image. The second is held back until the
+ * first is answered and applied. It then reads what the store held when it arrived.
  */
 final class EvaluatesOnOldImage implements ShardInterceptor {
-    /** From the answer until the store has it, mostly. */
+    /** The store usually has a write this long after its answer. */
     private static final long APPLIED_AFTER_NANOS = 20_000_000;
 
     private final ShardAccess shardAccess;
     private final Map<GroupKey, InFlight> inFlight = new HashMap<>();
 
-    /** Whose write the shard was given last; it may read its item now. */
+    /** The write that the shard was given last, which may read its item now. */
     private @Nullable InFlight reader;
 
     private record GroupKey(GroupId group, PlacementKey key) {}
@@ -35,7 +34,7 @@ final class EvaluatesOnOldImage implements ShardInterceptor {
 
     private record HeldWrite(Envelope envelope, CallKey caller, byte @Nullable [] image) {}
 
-    /** The write to a key that is under way, and those behind it. */
+    /** The write to a key that is in flight, and those behind it. */
     private static final class InFlight {
         private final GroupKey groupKey;
         private CallKey caller;

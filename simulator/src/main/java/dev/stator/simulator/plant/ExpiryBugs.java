@@ -12,15 +12,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Planted bugs of time to live. Every replica makes them alike, as if the leader had. */
+/**
+ * Planted bugs of time to live. All replicas apply them alike, as if the leader had logged them.
+ */
 final class ExpiryBugs {
     private ExpiryBugs() {}
 
-    /** Where the leader finds that an item was renewed, and removes its old time, the item goes. */
+    /** Deletes a renewed item when the leader removes its old expiry time. */
     static final class DeletesRenewed implements ShardInterceptor {
         private final ShardAccess shardAccess;
 
-        /** The table of each group that has written an item in this run. */
+        /** The table of each group that has written an item in this incarnation. */
         private final Map<Long, Long> tables = new HashMap<>();
 
         DeletesRenewed(ShardAccess shardAccess) {

@@ -6,7 +6,7 @@ import dev.stator.api.shapes.StreamDescription;
 import java.util.List;
 import java.util.Optional;
 
-/** Hides from a stream consumer which shard each shard goes on from. */
+/** Hides each stream shard's parent from a consumer. */
 public final class ForgetsParents {
     private ForgetsParents() {}
 

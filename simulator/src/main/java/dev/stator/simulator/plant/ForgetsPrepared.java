@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What one transaction has prepared does not keep another one away: it is given up as soon as the
- * other one comes.
+ * A transaction's intent does not block another transaction. It is aborted as soon as the other one
+ * arrives.
  */
 final class ForgetsPrepared implements ShardInterceptor {
     private static final long AFTERWARDS_NANOS = 1_000_000;
@@ -20,7 +20,7 @@ final class ForgetsPrepared implements ShardInterceptor {
     private final ShardAccess shardAccess;
     private final Map<GroupKey, TransactionId> prepared = new HashMap<>();
 
-    /** Of calls that nobody waits for. */
+    /** The id of the next forged call, whose answer no router awaits. */
     private long callId = Long.MAX_VALUE;
 
     private record GroupKey(GroupId group, PlacementKey key) {}

@@ -5,9 +5,8 @@ import dev.stator.simulator.feature.Feature;
 import java.util.List;
 
 /**
- * A mistake that the simulated cluster makes on purpose, to show that the checkers would catch it.
- * Each is made at the ports of the real code: what is written, sent, read or told the time is not
- * what the code meant.
+ * A deliberate bug, which shows that the checkers would catch it. Each is planted at the ports of
+ * the real code, and changes what the code writes, sends or reads, or the time that it sees.
  */
 public enum PlantedBug {
     NONE("no mistake"),
@@ -17,9 +16,9 @@ public enum PlantedBug {
     TRUST_EXPIRED_LEASE("one node relies on a lease for four times as long as it was granted"),
     WIPED_DISK_VOTES("a machine that crashed comes back with an empty disk and its old name"),
     RESTORED_DISK_VOTES(
-            "a machine whose disk was put back to an older copy is let in by its peers"),
+            "a machine whose disk was restored from an older copy is let in by its peers"),
     HIDE_GENESIS_FROM_STRANGERS(
-            "a member tells a founder that has lost its disk that no cluster has formed"),
+            "a member tells an initial node that has lost its disk that no cluster has formed"),
     TELL_NO_GROUPS("a member tells a node with a new disk of the system group alone"),
     FORGET_PROMISES(
             "promises are not written to the log: after a restart a node votes again in a ballot"),
@@ -44,7 +43,8 @@ public enum PlantedBug {
             "after a crash or a snapshot the change log does not know what it has lost"),
     FORGET_CHANGES_OF_OTHERS(
             "a node that is no member of a group any more does not tell what it has kept of it"),
-    SKIP_HEALED_RECORD("the stream records that a node sends to heal another lack their first one"),
+    SKIP_HEALED_RECORD(
+            "the stream records that a node sends to repair another lack their first one"),
     TRUST_SHORT_CHANGE_LOG("a replica takes a change log that has lost its end for a whole one"),
     END_UNKNOWN_SHARD(
             "a node that knows nothing of a deleted table says that no record is missing"),
@@ -73,14 +73,13 @@ public enum PlantedBug {
     RUN_AHEAD_OF_LEVEL("upgraded shards use the newest feature level before it is in force"),
     SEND_TO_OLDER_NODE("the transport sends every message, whatever the receiver's version"),
     RAISE_LEVEL_ALONE("auto-admin raises the feature level as soon as its own node is upgraded"),
-    SETTLE_ABOVE_PREPARED("a mark settles the timestamps of writes and transactions under way"),
-    BASE_SKIPS_ITEM("each page of a base lacks its last item"),
+    SETTLE_ABOVE_PREPARED("a watermark closes the timestamps of writes and transactions in flight"),
+    BASE_SKIPS_ITEM("each page of a full copy lacks its last item"),
     LOAD_SKIPS_ITEM("each batch of a restore lacks its last item"),
     DELETE_DOUBTED_OBJECT(
-            "the archivist deletes an object that has once been answered with NoSuchKey"),
-    HIDE_LOST_BACKUPS(
-            "the archivist calls the moment of a backup whole, whatever its check has found"),
-    HIDE_LOST_WINDOWS("the archivist does not tell of the moments that damage takes from a window"),
+            "the archiver deletes an object that has once been answered with NoSuchKey"),
+    HIDE_LOST_BACKUPS("the archiver calls a backup intact, whatever its check has found"),
+    HIDE_LOST_WINDOWS("the archiver does not report the times that damage takes from a window"),
 
     KEEP_FIRST_POLICY("a router keeps the first policy that it has compiled for a table or stream"),
     COMMIT_DENIED_TRANSACTION("a router answers that a transaction is denied, and commits it"),
@@ -109,12 +108,12 @@ public enum PlantedBug {
         return description;
     }
 
-    /** Whether items are to be read from the store even where they could be remembered. */
+    /** Whether items are to be read from the store even where they could be cached. */
     public boolean readsTheStore() {
         return this == EVALUATE_ON_OLD_IMAGE;
     }
 
-    /** Returns the features without which the mistake does not show. */
+    /** Returns the features without which the bug does not show. */
     public List<Feature> needs() {
         return switch (this) {
             case FORGET_PREPARED, READ_IN_ONE_ROUND -> List.of(Feature.TRANSACTIONS);
@@ -159,14 +158,14 @@ public enum PlantedBug {
         };
     }
 
-    /** Whether the mistake shows only where shards of streams end while clients write. */
+    /** Whether the bug shows only where shards of streams end while clients write. */
     public boolean needsRollOver() {
         return this == END_SHARDS_EARLY
                 || this == REPEAT_RECORDS_AT_SPLIT
                 || this == FORGET_SHARD_PARENTS;
     }
 
-    /** What sits at the ports of a shard that makes this mistake. */
+    /** Returns the interceptor that plants this bug at a shard's ports. */
     public ShardInterceptor interceptor(ShardAccess shardAccess) {
         return switch (this) {
             case READ_WITHOUT_LEASE -> new StatelessBugs.ReadsWithoutLease();
@@ -203,13 +202,13 @@ public enum PlantedBug {
         };
     }
 
-    /** Whether peers let a node in whatever they have heard of its runs. */
+    /** Returns whether peers admit a node regardless of its incarnations. */
     public boolean admitsAnyIncarnation() {
         return this == WIPED_DISK_VOTES || this == RESTORED_DISK_VOTES;
     }
 
     /**
-     * The times that a node goes by.
+     * Returns the timing that a node uses with this bug.
      *
      * @param first whether it is the first node of the cluster
      */

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The versions of items that are read for a transaction are all told to be the same, so that the
+ * The versions of items that are read for a transaction are all reported as equal, so that the
  * second round of reads finds no change. Some reads take long, so that there are changes to find.
  */
 final class ReadsInOneRound implements ShardInterceptor {
@@ -19,7 +19,7 @@ final class ReadsInOneRound implements ShardInterceptor {
 
     private final ShardAccess shardAccess;
 
-    /** Never iterated. */
+    /** The calls that were already delayed. The set is never iterated. */
     private final Set<CallKey> delayed = new HashSet<>();
 
     private long delayNanos;

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The logs of a shard's replicas, as their records tell them. */
+/** The logs of a shard's replicas, rebuilt from their WAL records. */
 final class ReplicaLogs {
     private final Map<GroupId, Log> logs = new HashMap<>();
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A transfer that goes on from an earlier one sends the rest of its own, newer rows, and nothing of
- * what has changed in those of the earlier one.
+ * A resumed snapshot sends the rest of its own, newer rows, but not the changes to the rows that
+ * the earlier snapshot has sent.
  */
 final class ResumesAnotherSnapshot implements ShardInterceptor {
     private final Set<Long> resumed = new HashSet<>();

@@ -4,18 +4,18 @@ import dev.stator.protocol.messages.Envelope;
 import dev.stator.replication.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** What a planted bug may do of its own accord. */
+/** Lets a planted bug send its own messages, and read the store. */
 public interface ShardAccess {
     NodeId self();
 
     /** Gives the shard a message, soon. */
     void deliver(Envelope envelope);
 
-    /** Gives the shard a message, so much later. */
+    /** Gives the shard a message after a delay. */
     void deliverAfter(long nanos, Envelope envelope);
 
     void send(Envelope envelope);
 
-    /** What the store holds now. */
+    /** Returns the store's present value. */
     byte @Nullable [] read(byte[] storeKey);
 }

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What sits between one shard and its ports, for as long as its process runs. By itself it passes
- * everything on; a planted bug changes something on its way.
+ * Intercepts the traffic between one shard and its ports, during one incarnation. The defaults pass
+ * everything on unchanged. A planted bug overrides some of them.
  */
 public interface ShardInterceptor {
     /** Changes nothing. */
@@ -20,21 +20,17 @@ public interface ShardInterceptor {
     /** A record of the log was read back at the start. */
     default void recovered(GroupId group, byte[] record) {}
 
-    /**
-     * A message comes.
-     *
-     * @return what the shard gets in its place; empty where that is nothing, or later
-     */
+    /** Returns the message that the shard gets instead; empty if it is dropped or delayed. */
     default Optional<Envelope> arriving(Envelope envelope) {
         return Optional.of(envelope);
     }
 
-    /** A message leaves; what is sent in its place. */
+    /** Returns the message to send instead. */
     default Envelope leaving(Envelope envelope) {
         return envelope;
     }
 
-    /** A record is to be written; what is written in its place. */
+    /** Returns the record to write instead. */
     default byte[] written(GroupId group, byte[] record) {
         return record;
     }
@@ -42,17 +38,17 @@ public interface ShardInterceptor {
     /** An entry is committed, and goes to the store. */
     default void applied(GroupId group, long lsn) {}
 
-    /** A batch goes to the store; what goes in its place. */
+    /** Returns the batch to store instead. */
     default StoreBatch stored(StoreBatch batch) {
         return batch;
     }
 
-    /** Entries are kept for members that lag; what is kept in their place. */
+    /** Returns the entries to put into the backlog instead. */
     default List<LogEntry> kept(List<LogEntry> entries) {
         return entries;
     }
 
-    /** An item is to be read; what is read in its place, or null to read the store. */
+    /** Returns the value to read instead, or null to read the store. */
     default @Nullable Supplier<byte @Nullable []> reading(byte[] storeKey) {
         return null;
     }

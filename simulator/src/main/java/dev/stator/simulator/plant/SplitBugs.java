@@ -23,7 +23,7 @@ import java.util.TreeMap;
 
 /** Planted bugs of splits. */
 final class SplitBugs {
-    /** By how many a split is misplaced. */
+    /** The number of entries by which a split is misplaced. */
     private static final int ENTRIES = 10;
 
     private SplitBugs() {}
@@ -114,7 +114,7 @@ final class SplitBugs {
         }
     }
 
-    /** A child tells of its records only from some entries after its split on. */
+    /** A child omits the stream records of the first entries after its split. */
     static final class SkipsRecords implements ShardInterceptor {
         private final Map<Long, Long> firstLsns = new HashMap<>();
 
@@ -153,7 +153,7 @@ final class SplitBugs {
         }
     }
 
-    /** Auto-admin is told an earlier place of a split than it has in the log. */
+    /** A parent reports too early an LSN for its split to auto-admin. */
     static final class RepeatsRecords implements ShardInterceptor {
         @Override
         public Envelope leaving(Envelope envelope) {

@@ -8,7 +8,7 @@ import dev.stator.bootstrap.formation.StartCheckMessage;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 
-/** The mistakes in what a member tells a node that starts. */
+/** Planted bugs in a member's messages to a starting node. */
 public final class StartBugs {
     private StartBugs() {}
 
@@ -47,7 +47,7 @@ public final class StartBugs {
                 handshake.shards());
     }
 
-    /** Returns what is sent in the place of the answer to an inquiry. */
+    /** Returns what is sent in the place of the answer to a start check request. */
     public static StartCheckMessage answer(PlantedBug bug, StartCheckMessage original) {
         return bug == PlantedBug.HIDE_GENESIS_FROM_STRANGERS || bug.admitsAnyIncarnation()
                 ? new StartCheckMessage.InNoCluster()

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Planted bugs that need no memory: one message or record is another one. */
+/** Planted bugs without state. Each rewrites one kind of message or record. */
 final class StatelessBugs {
     private StatelessBugs() {}
 
@@ -43,7 +43,7 @@ final class StatelessBugs {
         }
     }
 
-    /** Answers to heartbeats renew every lease, and name none that was given away. */
+    /** Answers to heartbeats renew every lease, and name none that was withdrawn. */
     static final class RenewsAllLeases implements ShardInterceptor {
         @Override
         public Envelope leaving(Envelope envelope) {
@@ -63,7 +63,7 @@ final class StatelessBugs {
         }
     }
 
-    /** A promise is not written; an empty run of entries keeps the count of records right. */
+    /** A promise is not written; an empty list of entries keeps the count of records right. */
     static final class ForgetsPromises implements ShardInterceptor {
         @Override
         public byte[] written(GroupId group, byte[] record) {
@@ -77,7 +77,7 @@ final class StatelessBugs {
         }
     }
 
-    /** A consistent read asks nobody for a lease. */
+    /** A consistent read is served without checking the lease. */
     static final class ReadsWithoutLease implements ShardInterceptor {
         @Override
         public Optional<Envelope> arriving(Envelope envelope) {
@@ -100,7 +100,7 @@ final class StatelessBugs {
         }
     }
 
-    /** The last entry of each cut is kept as one that does nothing. */
+    /** The last entry of each truncation goes into the backlog as a no-op. */
     static final class EmptiesKeptEntries implements ShardInterceptor {
         @Override
         public List<LogEntry> kept(List<LogEntry> entries) {
@@ -132,7 +132,7 @@ final class StatelessBugs {
         }
     }
 
-    /** Each piece for an index lacks its last change. */
+    /** Each chunk for an index lacks its last change. */
     static final class SkipsIndexChanges implements ShardInterceptor {
         @Override
         public Envelope leaving(Envelope envelope) {
@@ -157,7 +157,7 @@ final class StatelessBugs {
         }
     }
 
-    /** A partition of an index says that it has no entries. */
+    /** A partition of an index reports that it has no entries. */
     static final class ListsNoEntries implements ShardInterceptor {
         @Override
         public Envelope leaving(Envelope envelope) {

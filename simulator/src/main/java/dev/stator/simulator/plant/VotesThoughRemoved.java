@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * A node whose replica was removed from its group, and has forgotten its log, goes on answering
- * candidates: it hears no leader, and promises.
+ * candidates: it reports no leader, and promises.
  */
 final class VotesThoughRemoved implements ShardInterceptor {
     private final ShardAccess shardAccess;

@@ -17,7 +17,7 @@ import java.util.Optional;
 final class VotesTwice implements ShardInterceptor {
     private final ReplicaLogs logs = new ReplicaLogs();
 
-    /** Up to where the leader of a ballot has been sent entries by, to confirm them. */
+    /** The last LSN that each ballot's leader has sent, which the forged answer confirms. */
     private final Map<Vote, Long> sentTo = new HashMap<>();
 
     private record Vote(GroupId group, NodeId candidate, Ballot ballot) {}

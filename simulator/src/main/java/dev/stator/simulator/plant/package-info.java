@@ -1,4 +1,7 @@
-/** Mistakes made on purpose, to see them caught: at the ports of the real code, not in it. */
+/**
+ * Deliberate bugs that the checkers must catch. They are planted at the ports of the real code, not
+ * in it.
+ */
 @NullMarked
 package dev.stator.simulator.plant;
 

@@ -24,8 +24,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records what the replicas of one group do, from the start of a history up to so many steps, or up
- * to the first snapshot: snapshots are not traced. Everything that it is told it passes on.
+ * Records the steps of one group's replicas from the start of a history, and forwards the cluster's
+ * events. It stops after a given number of steps, or at the first snapshot or change of members,
+ * which are not traced.
  */
 public final class ProtocolRecorder implements ClusterObserver {
     private final ClusterObserver next;
@@ -34,7 +35,10 @@ public final class ProtocolRecorder implements ClusterObserver {
     private final Runnable whenEnded;
     private final List<ProtocolStep> steps = new ArrayList<>();
 
-    /** Whether a replica that serves is to say so again: another one has promised something. */
+    /**
+     * Whether a serving replica's status must be recorded again, because some replica has promised
+     * since.
+     */
     private final Map<Integer, Boolean> recordsAgain = new HashMap<>();
 
     private List<NodeId> members = List.of();
@@ -55,7 +59,10 @@ public final class ProtocolRecorder implements ClusterObserver {
         return List.copyOf(steps);
     }
 
-    /** Who the replicas are that steps number; empty before the first node has started. */
+    /**
+     * Returns the members in the order in which steps number them; empty before the first node has
+     * started.
+     */
     public List<NodeId> members() {
         return members;
     }
@@ -85,7 +92,7 @@ public final class ProtocolRecorder implements ClusterObserver {
         return List.of(new Monitor(members.indexOf(node.id()) + 1));
     }
 
-    /** One run of one shard; of its records and messages those of the group count. */
+    /** Monitors one incarnation of one shard, for the group's records and messages. */
     private final class Monitor implements ShardMonitor {
         private final int replica;
         private Ballot promised = Ballot.NONE;
@@ -180,7 +187,7 @@ public final class ProtocolRecorder implements ClusterObserver {
             GroupRecord record = ofGroup(written, logged);
             if (record instanceof GroupRecord.Appended(var added)
                     && added.stream().anyMatch(ProtocolRecorder::changesMembers)) {
-                end(); // Whose members stay the specification explains.
+                end(); // The specification covers only groups whose members stay the same.
             } else if (record != null) {
                 lastWritten = recordsWritten;
                 List<Ballot> entries = take(record);
@@ -317,7 +324,7 @@ public final class ProtocolRecorder implements ClusterObserver {
         }
     }
 
-    // ---- What is passed on
+    // ---- Forwarded events
 
     @Override
     public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {

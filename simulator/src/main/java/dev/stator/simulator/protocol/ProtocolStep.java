@@ -4,8 +4,8 @@ import dev.stator.replication.Ballot;
 import java.util.List;
 
 /**
- * Something that one replica of a group does, or that is done to it, as far as it can be seen at
- * the ports of its shard. Replicas are named by their place in the group, from 1 on.
+ * One step of a replica, as seen at its shard's ports. Replicas are numbered from 1 by their
+ * position in the group.
  */
 public sealed interface ProtocolStep {
     int replica();
@@ -13,7 +13,7 @@ public sealed interface ProtocolStep {
     /**
      * A record is handed to the log.
      *
-     * @param number of the record in this run of the shard
+     * @param number of the record in this incarnation of the shard
      * @param promised by all records up to this one
      * @param lastLsn the end of the log, by all records up to this one
      * @param entries the ballots of the log's last entries: those of this record
@@ -28,11 +28,11 @@ public sealed interface ProtocolStep {
     /** The records up to this number are on the disk. */
     record Synced(int replica, long number) implements ProtocolStep {}
 
-    /** A crash, and the replica starts again from its disk. */
+    /** The replica has crashed, and restarts from its disk. */
     record Restarted(int replica, Ballot promised, long lastLsn, long committedLsn)
             implements ProtocolStep {}
 
-    /** The store has on the disk what the log says up to this LSN. */
+    /** The store has flushed the entries up to this LSN. */
     record Flushed(int replica, long lsn) implements ProtocolStep {}
 
     /** A Prepare leaves. */
@@ -43,7 +43,7 @@ public sealed interface ProtocolStep {
             int replica, Ballot ballot, long lastLsn, Ballot lastBallot, long truncatedLsn)
             implements ProtocolStep {}
 
-    /** An Accept leaves; of its entries the ballots. */
+    /** An Accept leaves. Only the ballots of its entries are recorded. */
     record SentAccept(int replica, Accept accept, Ballot previousBallot, List<Ballot> entries)
             implements ProtocolStep {
         public SentAccept {
@@ -54,14 +54,14 @@ public sealed interface ProtocolStep {
     /** An Accept arrives. */
     record Received(int replica, Accept accept, int count) implements ProtocolStep {}
 
-    /** What an Accept says besides its entries. */
+    /** The fields of an Accept besides its entries. */
     record Accept(Ballot ballot, long previousLsn, long committedLsn, long truncateLsn) {}
 
     /** An Accepted leaves. */
     record SentAccepted(int replica, Ballot ballot, long lsn) implements ProtocolStep {}
 
     /**
-     * Where the replica stands after an event.
+     * The replica's state after an event.
      *
      * @param leads the ballot in which it leads, or NONE
      * @param serves whether it would answer consistent reads

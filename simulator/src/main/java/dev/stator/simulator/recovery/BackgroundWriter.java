@@ -76,7 +76,7 @@ final class BackgroundWriter {
                 });
     }
 
-    /** Writes so often to each table, a hundred times a second. */
+    /** Writes this many times to each table, a hundred times a second. */
     void burst(int writes) {
         for (int i = 0; i < writes; i++) {
             tables.forEach(this::write);

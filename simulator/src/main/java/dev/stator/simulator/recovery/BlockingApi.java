@@ -49,7 +49,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A client of one cluster. But for {@link #send}, each call runs the simulation until its answer.
+ * A client of one cluster. Except for {@link #send}, each call runs the simulation until its
+ * answer.
  */
 final class BlockingApi {
     private static final Duration STEP = Duration.ofMillis(5);
@@ -58,7 +59,7 @@ final class BlockingApi {
     private static final Duration WAIT_MAX = Duration.ofMinutes(5);
     private static final int PAGE_MAX = 100;
 
-    /** How a request has ended; without either member, its router has died. */
+    /** The outcome of a request. If both components are empty, its router has crashed. */
     record Answer(Optional<ApiResponse> response, Optional<ApiError> error) {
         <T> Optional<T> as(Class<T> kind) {
             return response.map(kind::cast);
@@ -126,7 +127,7 @@ final class BlockingApi {
                 .orElseThrow(() ->
                         new ViolationException(
                                 Property.PROGRESS,
-                                "waited in vain for %s; the last answer: %s"
+                                "timed out waiting for %s; the last answer: %s"
                                         .formatted(
                                                 what,
                                                 Descriptions.list(
@@ -278,7 +279,7 @@ final class BlockingApi {
                 .jobs();
     }
 
-    /** Returns what makes health fail, raises the alarm, and is counted by the metrics. */
+    /** Returns the losses that fail the health check, raise the alarm, and count in the metrics. */
     List<Loss> losses() {
         AdminRequest request = new AdminRequest.ForwardedRead(new ListLosses(ListLosses.LIMIT_MAX));
         Losses listing =

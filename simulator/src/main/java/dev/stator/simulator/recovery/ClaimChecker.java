@@ -22,8 +22,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Has the cluster check its objects, and then holds all that it says against restores. The objects
- * stay as they are meanwhile, so nothing excuses a false claim.
+ * Checks a cluster's claims about its backups and recovery windows by restoring them.
+ *
+ * <p>Whatever the cluster calls restorable must be restored. Whatever was restorable and now fails
+ * must be reported as lost. The cluster first checks its objects, and these do not change
+ * meanwhile, so nothing excuses a false claim.
  */
 final class ClaimChecker {
     /** Auto-admin takes this long to bring the result of a check into its records. */
@@ -68,7 +71,8 @@ final class ClaimChecker {
     }
 
     /**
-     * No object is damaged, so all that was promised must be restored, and no loss may be reported.
+     * Requires that every backup and point in time is restored, and no loss is reported. No object
+     * may be damaged.
      */
     void checkIntact() {
         List<String> lost = check();
@@ -95,7 +99,10 @@ final class ClaimChecker {
         }
     }
 
-    /** Checks all claims, and returns the promises that the cluster rightly reports as lost. */
+    /**
+     * Checks all claims, and returns the backups and points in time that the cluster rightly
+     * reports as lost.
+     */
     List<String> check() {
         checkObjects();
         expected.expire(api.nowMillis());
@@ -128,7 +135,7 @@ final class ClaimChecker {
         for (PointInTime point : List.copyOf(expected.points)) {
             Optional<String> failure = restores.failureOf(point);
             if (failure.isPresent() && !termOf(api.archive()).equals(termOf(listing))) {
-                // A new tenure withholds a damaged earlier epoch until its own check has ended.
+                // A new term withholds a damaged earlier epoch until its own check has ended.
                 listing = api.archive();
                 losses = api.losses();
                 failure = restores.failureOf(point);
@@ -158,7 +165,8 @@ final class ClaimChecker {
     }
 
     /**
-     * Gives up the promise of a moment that is refused for a wrong clock, which must be reported.
+     * Stops expecting a point in time that is refused for a wrong clock. The cluster must report
+     * that loss.
      */
     boolean releaseIfClockRefuses(PointInTime point, Optional<String> failure) {
         if (failure.filter(why -> why.contains(RestorableSpans.WRONG_CLOCK)).isEmpty()) {
@@ -208,8 +216,8 @@ final class ClaimChecker {
     }
 
     /**
-     * Restores the latest moment, and another that is likely to lie at an edge. Two equal times
-     * show an empty window.
+     * Restores the latest point in time, and another that is likely to lie at an edge. Two equal
+     * times show an empty window.
      */
     private void checkWindow(RecoverableTable table, ArchiveListing listing) {
         requireRestored(
@@ -239,11 +247,11 @@ final class ClaimChecker {
         }
     }
 
-    /** Restores a moment. That may fail only if the window lacks it. */
+    /** Restores a point in time. That may fail only if the window lacks it. */
     void check(PointInTime point) {
         boolean isClaimed = isInWindow(point, api.archive());
         Optional<String> failure = restores.failureOf(point);
-        // A leader may tell of its clock's jump only after the moment was offered.
+        // A leader may report its clock's jump only after the point in time was offered.
         boolean isTakenBack =
                 failure.filter(why -> why.contains(RestorableSpans.WRONG_CLOCK)).isPresent()
                         && isClaimed
@@ -253,7 +261,7 @@ final class ClaimChecker {
         }
     }
 
-    /** Demands a new moment and a new backup, which the cluster owes from now on. */
+    /** Waits for a new point in time and a new backup, which must stay restorable from now on. */
     void addPointAndBackup() {
         if (site.random.nextBoolean()) {
             addPoint();

@@ -39,7 +39,7 @@ final class ClockIncidents {
     /** A gap begins at the last watermark, which is no older than this. */
     private static final Duration MARGIN = Duration.ofMinutes(1);
 
-    /** Each node keeps the time of the others until it has heard that they have jumped too. */
+    /** Each node keeps the time of the others until it has learned that they have jumped too. */
     private static final long NOTICED_MILLIS = 2 * ClockComparison.SEND_EVERY_MILLIS;
 
     private final Site site;
@@ -132,7 +132,7 @@ final class ClockIncidents {
     /** All clocks are behind from a start on. */
     void runBehind() {
         if (random.nextInt(3) == 0) {
-            // Downtime leaves the time of retention behind.
+            // After downtime, the clock of retention lags behind.
             site.stop();
             api.sleep(Duration.ofMinutes(20));
             site.start();
@@ -184,7 +184,7 @@ final class ClockIncidents {
         }
     }
 
-    /** All clocks are ahead during one run, and right in the next. */
+    /** All clocks are ahead during one incarnation, and right in the next. */
     void runAhead() {
         Duration error = site.any(RUN_AHEAD_ERRORS);
         long beganMillis = api.nowMillis();
@@ -259,12 +259,18 @@ final class ClockIncidents {
         }
     }
 
-    /** Clocks that are set back into an earlier gap take all the time from there on. */
+    /**
+     * Returns the time that may be lost. Clocks that are set back into an earlier gap lose all
+     * times from there on.
+     */
     private Duration lostByLongSetBack(Duration error, Duration otherwise) {
         return site.mayHaveClockGap ? error : otherwise;
     }
 
-    /** The moments from one on may be refused for the clock, if health tells of that. */
+    /**
+     * Allows the points from this time on to be refused for a wrong clock, if the cluster reports
+     * that.
+     */
     private void release(long fromMillis) {
         site.mayHaveClockGap = true;
         for (PointInTime point : List.copyOf(site.expected.points)) {

@@ -21,12 +21,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A cluster that has lost every disk. New ones get the requests of {@code restore-cluster}. */
+/**
+ * Destroys every disk of a cluster, and restores it into new clusters with the requests of {@code
+ * restore-cluster}.
+ */
 final class Disaster {
     private final Site lost;
     private final long epoch;
 
-    /** All windows have shown this moment. */
+    /** All recovery windows have included this time. */
     private final long restorableMillis;
 
     private final boolean wasCopied;
@@ -163,7 +166,7 @@ final class Disaster {
     }
 
     private static String describe(Page plan) {
-        return "restores the moment %d. Its entries: %s. Its damage: %s"
+        return "restores the time %d. Its entries: %s. Its damage: %s"
                 .formatted(
                         plan.summary().atMillis(),
                         Descriptions.list(plan.entries(), Disaster::describe),

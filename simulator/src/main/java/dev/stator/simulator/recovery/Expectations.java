@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** What a cluster owes its client. */
+/** The backups and points in time that a cluster must be able to restore. */
 final class Expectations {
     /** A table with point-in-time recovery. */
     record RecoverableTable(String name, int periodDays, WriteLog writes) {}
 
-    /** A moment of a table. */
+    /** A point in time of a table. */
     record PointInTime(RecoverableTable table, long millis) {
         @Override
         public String toString() {
@@ -53,19 +53,19 @@ final class Expectations {
         }
     }
 
-    /** What expires within this time is not asked for any more. */
+    /** Anything that expires within this time is no longer checked. */
     private static final long MARGIN_MILLIS = TimeUnit.HOURS.toMillis(2);
 
     final List<RecoverableTable> tables = new ArrayList<>();
     final List<ExpectedBackup> backups = new ArrayList<>();
 
-    /** Moments that a window has shown. */
+    /** The points in time that a recovery window has included. */
     final List<PointInTime> points = new ArrayList<>();
 
     /** What the first restore of each backup gave, by ARN. */
     final Map<String, Map<String, Item>> restored = new TreeMap<>();
 
-    /** Returns the earliest moment that a table's period surely covers. */
+    /** Returns the earliest time that a table's period surely covers. */
     static long earliestMillis(RecoverableTable table, long nowMillis) {
         return nowMillis - TimeUnit.DAYS.toMillis(table.periodDays()) + MARGIN_MILLIS;
     }

@@ -28,19 +28,19 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** Brings incidents upon one cluster. After each, all objects are back and all clocks are right. */
+/** Runs incidents on one cluster. After each, all objects are restored and all clocks are right. */
 final class IncidentRunner {
     private static final int DAMAGED_MAX = 3;
 
     private static final int SLEEP_HOURS_MIN = 12;
 
-    /** An original must run again within seven days, or a copy may take from it. */
+    /** An original must run again within seven days, or a copy may delete objects that it needs. */
     private static final int SLEEP_HOURS_MAX = 6 * 24;
 
     /** So many of the longest sleeps outlast every window and every system backup. */
     private static final int SLEEPS_MAX = 8;
 
-    /** The archivist takes an object for damaged after five minutes. */
+    /** The archiver takes an object for damaged after five minutes. */
     private static final Duration FAILING = Duration.ofMinutes(6);
 
     private final Site site;
@@ -61,8 +61,7 @@ final class IncidentRunner {
     }
 
     /**
-     * Runs an incident and the check after it, and returns the incidents of the cluster that goes
-     * on.
+     * Runs an incident and the check after it, and returns the runner for the surviving cluster.
      */
     IncidentRunner run(RecoveryIncident incident) {
         site.writer.burst(BackgroundWriter.BURST);
@@ -302,7 +301,7 @@ final class IncidentRunner {
         }
     }
 
-    /** A bound may take any moment, and no backup. */
+    /** A size bound may remove any point in time, but no backup. */
     private void sizeBound() {
         StorageOptions usual = site.archive().storage();
         long storedBytes =
@@ -323,7 +322,7 @@ final class IncidentRunner {
         site.restart(usual);
     }
 
-    // ---- Copies and places
+    // ---- Copies and locations
 
     /** Returns a copy that runs beside the original, and has deleted its backups. */
     private Site copy(boolean startsFirst) {
@@ -353,7 +352,7 @@ final class IncidentRunner {
         ofCopy.addPointAndBackup();
         ofCopy.check();
         api.until(
-                "the original to tell of its copy",
+                "the original to report its copy",
                 () ->
                         api.archive().status().stream()
                                 .flatMap(status -> status.findings().stream())
@@ -371,7 +370,7 @@ final class IncidentRunner {
         String name = site.newName("place");
         boolean isMissing = random.nextInt(3) == 0;
         site.archive().store().location(name).setMissing(isMissing);
-        // A volume that is not mounted is an empty place of the right name.
+        // A volume that is not mounted is an empty location of the right name.
         boolean isUnmounted = random.nextBoolean();
         site.simulation.happened(RareEvent.WRONG_PLACE);
         site.stop();

@@ -13,7 +13,7 @@ import dev.stator.router.operations.context.OperationContext;
 
 /**
  * Sends the messages of an operator's call through a router, and answers with auto-admin's own
- * records. The checkers need what the call's answer omits, such as the archivist's tenure.
+ * records. The checkers need what the call's answer omits, such as the archiver's term.
  */
 record RawAdminRequest(Operation operation, AdminRequest message) implements ApiRequest {
     record Response(AdminResponse response) implements ApiResponse {}

@@ -1,8 +1,8 @@
 package dev.stator.simulator.recovery;
 
-/** What happens to a cluster between two checks of all its promises. */
+/** What happens to a cluster between two checks of all its backups and points in time. */
 public enum RecoveryIncident {
-    /** Single answers about sound objects are wrong. */
+    /** Single answers about intact objects are wrong. */
     WRONG_ANSWERS,
     /** Objects are lost, altered or always answered wrongly, and come back. */
     DAMAGE,
@@ -10,16 +10,16 @@ public enum RecoveryIncident {
     FAILING_OBJECT,
     /** Objects are lost for good, and the operator accepts that. */
     ACCEPTED_LOSS,
-    /** The store is away, and a table is deleted meanwhile. */
+    /** The object store is unreachable, and a table is deleted meanwhile. */
     OUTAGE,
     CLOCK_AHEAD,
     CLOCK_BEHIND,
     /** A copy of the cluster starts before the original, and deletes what it can. */
     COPY_FIRST,
     COPY_SECOND,
-    /** One start has an empty or missing place. */
+    /** One start has an empty or missing archive location. */
     WRONG_PLACE,
-    /** The archive moves to another place, and the former one is damaged for a while. */
+    /** The archive moves to another location, and the former one is damaged for a while. */
     MOVE,
     /** Days or weeks pass. */
     RETENTION,
@@ -30,7 +30,10 @@ public enum RecoveryIncident {
     DISASTER,
     /** Every disk is lost, and a copy goes on. */
     DISASTER_BESIDE_COPY,
-    /** All clocks are behind from a start on, often with a wrong place, and a table is created. */
+    /**
+     * All clocks are behind from a start on, often with a wrong archive location, and a table is
+     * created.
+     */
     RUN_BEHIND,
     /**
      * All clocks are ahead from a start on, and are right at a start after that time has passed.

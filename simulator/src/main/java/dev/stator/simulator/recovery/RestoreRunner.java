@@ -35,7 +35,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Restores, exports and imports. Whatever succeeds must have the right items, under any fault. */
+/**
+ * Runs restores, exports and imports. Whatever succeeds must have the right items, under any fault.
+ */
 final class RestoreRunner {
     /**
      * A job of a few items that has not ended after this time counts as failed, and is cancelled.
@@ -78,7 +80,7 @@ final class RestoreRunner {
                 });
     }
 
-    /** Returns why the moment was not restored. */
+    /** Returns why the point in time was not restored. */
     Optional<String> failureOf(PointInTime point) {
         String target = site.newName("restored");
         long calledMillis = api.nowMillis();
@@ -105,7 +107,7 @@ final class RestoreRunner {
         PointInTime point = new PointInTime(table, reply.latestRestorableMillis());
         String target = site.newName("restored");
         long calledMillis = api.nowMillis();
-        // The API cannot show an empty window but by two equal times.
+        // The API shows an empty window as two equal times.
         return runJob(
                         point,
                         new RestoreTableToPointInTimeRequest(
@@ -120,7 +122,7 @@ final class RestoreRunner {
                                 && !site.isLostToSizeBound(point));
     }
 
-    /** Returns why an export of the moment, or the import of that export, has failed. */
+    /** Returns why an export of the point in time, or the import of that export, has failed. */
     Optional<String> failureOfExportImport(PointInTime point) {
         String target = site.newName("imported");
         long calledMillis = api.nowMillis();
@@ -194,7 +196,7 @@ final class RestoreRunner {
         return new BucketPath("bucket", Optional.empty(), Optional.of(prefix));
     }
 
-    /** A moment in the future of its call must have the writes before that call. */
+    /** A restore to a time after its own call must have the writes before that call. */
     static void verify(PointInTime point, Map<String, Item> items, long calledMillis) {
         verify(
                 point,

@@ -140,7 +140,7 @@ final class Site {
                 });
     }
 
-    /** Lets a long time pass at no cost: the processes stand still, and all clocks go on. */
+    /** Lets a long time pass at no cost: the processes are paused, and all clocks go on. */
     static void fastForward(Duration time, List<Site> running) {
         Site first = running.getFirst();
         running.forEach(site -> site.writer.stop());
@@ -230,7 +230,7 @@ final class Site {
         return true;
     }
 
-    /** A system backup refuses that, and stays. */
+    /** Deletes a backup. A system backup cannot be deleted, and stays. */
     void delete(ExpectedBackup backup) {
         BlockingApi.Answer answer = api.ask(new BackupRequest.Delete(backup.arn()));
         if (answer.response().isPresent() || answer.is(ApiError.BackupNotFound.class)) {
@@ -246,7 +246,7 @@ final class Site {
     }
 
     /**
-     * Waits for the system backup of a deleted table. It has all writes, unless it says that it is
+     * Waits for the system backup of a deleted table. It has all writes, unless it is reported as
      * short.
      */
     void awaitSystemBackup(RecoverableTable table, long deletedMillis) {
@@ -300,7 +300,8 @@ final class Site {
     }
 
     /**
-     * A bound of size shortens windows at any time, also before a restore has pinned its moment.
+     * A bound of size shortens windows at any time, also before a restore has pinned its point in
+     * time.
      */
     boolean isLostToSizeBound(Expectations.PointInTime point) {
         return archive.storage().sizeBoundBytes() > 0
@@ -309,7 +310,7 @@ final class Site {
                         .isEmpty();
     }
 
-    /** Waits until all windows have a common moment after this call, and returns it. */
+    /** Waits until all windows have a common point in time after this call, and returns it. */
     long awaitWindows() {
         List<Long> candidates = new ArrayList<>();
         return api.await(

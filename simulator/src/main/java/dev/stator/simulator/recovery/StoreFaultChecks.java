@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** What a client does and checks while the object store has a fault. */
 final class StoreFaultChecks {
-    /** It is longer than a deletion waits in an outage if the archive has its table. */
+    /** This is longer than a deletion waits in an outage if the archive has its table. */
     private static final Duration LONG_OUTAGE = Duration.ofSeconds(40);
 
     private final Site site;
@@ -39,7 +39,7 @@ final class StoreFaultChecks {
         location.repair();
     }
 
-    /** Restarts the cluster, which must take no latest restorable time back. */
+    /** Restarts the cluster, and checks that the latest restorable time does not go back. */
     void restart() {
         RecoverableTable table = site.any(site.expected.tables);
         Optional<Long> before = latestOf(table);

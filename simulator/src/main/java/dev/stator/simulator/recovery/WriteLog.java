@@ -45,7 +45,7 @@ final class WriteLog {
 
     private final SortedMap<String, List<LoggedWrite>> writes = new TreeMap<>();
 
-    /** The ends of the times in which all clocks were wrong unnoticed, by their beginnings. */
+    /** The intervals in which all clocks were wrong unnoticed, as a map from start to end. */
     private final NavigableMap<Long, Long> unnoticed = new TreeMap<>();
 
     /**
@@ -62,7 +62,7 @@ final class WriteLog {
         return copy;
     }
 
-    /** A copy as of a time in between may have any state of that time. */
+    /** Allows a copy of a time in this interval to have any state of the interval. */
     void excuse(long fromMillis, long toMillis) {
         unnoticed.merge(fromMillis, toMillis, Math::max);
     }
@@ -120,7 +120,9 @@ final class WriteLog {
         return Optional.empty();
     }
 
-    /** Likewise for a point in time, whose meaning depends on the clocks. */
+    /**
+     * Like {@link #difference}, but widens the times by the intervals in which clocks were wrong.
+     */
     Optional<String> differenceAt(Map<String, Item> copy, long fromMillis, long toMillis) {
         long from = fromMillis;
         long to = toMillis;

@@ -1,4 +1,4 @@
-/** Histories of weeks, in which every claim about a backup is held against its restore. */
+/** Histories of weeks, in which every claim about a backup is checked by restoring it. */
 @NullMarked
 package dev.stator.simulator.recovery;
 

@@ -11,10 +11,10 @@ import java.util.SplittableRandom;
 import java.util.stream.Gatherers;
 
 /**
- * The items that transactions are about: a few at a time, whose counts always add up to nothing.
- * Every write of one sets a value that no other write sets, so a value tells the version. After a
- * bounded number of calls all of them are replaced by new ones, so that the history of each stays
- * short enough to be checked.
+ * The items that transactions use: a few at a time, whose counts always add up to zero. Every write
+ * of one sets a value that no other write sets, so a value identifies the version. After a bounded
+ * number of calls all of them are replaced by new ones, so that the history of each stays short
+ * enough to be checked.
  */
 final class Accounts {
     static final String TABLE = "transfers";
@@ -31,15 +31,15 @@ final class Accounts {
     private int unknownOutcomes;
 
     /**
-     * An item as some client has last seen or made it.
+     * An item as some client has last seen or written it.
      *
-     * @param version the identifier of the write that made it
+     * @param version the identifier of the write that created it
      */
     record SeenVersion(Guard guard, long version) {}
 
     private static final SeenVersion NEVER = new SeenVersion(Guard.ABSENT, Transaction.ABSENT);
 
-    /** Those of now. */
+    /** Returns the current accounts, after replacing them if they are used up. */
     List<ItemKey> current() {
         if (current.isEmpty() || ++calls > CALLS_MAX || unknownOutcomes > UNKNOWN_OUTCOMES_MAX) {
             generation++;
@@ -55,7 +55,7 @@ final class Accounts {
         return current;
     }
 
-    /** So many of those of now, in any order. */
+    /** Returns this many of the current accounts, in random order. */
     List<ItemKey> some(int count, SplittableRandom random) {
         List<ItemKey> left = new ArrayList<>(current());
         List<ItemKey> chosen = new ArrayList<>();
@@ -65,7 +65,7 @@ final class Accounts {
         return chosen;
     }
 
-    /** All that there ever were. */
+    /** Returns the accounts of all generations. */
     List<ItemKey> used() {
         return used;
     }
@@ -79,7 +79,7 @@ final class Accounts {
         unknownOutcomes++;
     }
 
-    /** A client saw the item, or made it, with this value. */
+    /** Records that a client has read or written this value. */
     void saw(ItemKey key, long token, long version) {
         lastSeen.put(key, new SeenVersion(new Guard.TokenIs(token), version));
     }

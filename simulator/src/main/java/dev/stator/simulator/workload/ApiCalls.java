@@ -52,7 +52,7 @@ public final class ApiCalls {
                 ReturnConsumedCapacity.NONE);
     }
 
-    /** A write of an item that nobody has sent before. */
+    /** A write of an item, with its unique id. */
     public record Write(ItemKey key, ItemCall call, long id) {}
 
     /**
@@ -95,7 +95,7 @@ public final class ApiCalls {
         };
     }
 
-    /** Of puts and deletes without conditions. */
+    /** Returns a batch of unconditional puts and deletes. */
     public static BatchWriteItemRequest batch(List<Write> writes, ReturnConsumedCapacity capacity) {
         SequencedMap<String, List<WriteRequest>> tables = new LinkedHashMap<>();
         for (Write write : writes) {
@@ -116,7 +116,7 @@ public final class ApiCalls {
                 : new WriteRequest.Delete(WorkloadItems.keyItem(write.key()));
     }
 
-    /** What an item must be like, though nothing is done to it. */
+    /** A transaction's condition on an item that it does not change. */
     public record ItemCheck(ItemKey key, Guard guard) {}
 
     public static ApiRequest transaction(

@@ -9,9 +9,8 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /**
- * A client that writes large items now and then, many of them one after the other to one partition:
- * more than a leader keeps in its log for a member that is away, so that the member needs a
- * snapshot when it comes back.
+ * A client that writes bursts of large items to one partition. A burst exceeds the log that a
+ * leader keeps for a member that is down, so that member needs a snapshot when it returns.
  */
 final class BulkClient {
     static final String TABLE = "archive";
@@ -19,7 +18,7 @@ final class BulkClient {
     private static final long MILLIS = 1_000_000;
     private static final String PARTITION = "bulk";
 
-    /** Together more than one chunk of a snapshot. */
+    /** Together these items exceed one chunk of a snapshot. */
     private static final int ITEMS = 6;
 
     private static final int WRITES = 100;

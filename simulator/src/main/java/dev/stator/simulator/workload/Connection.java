@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** Sends one request at a time to a router, and another router where that one is down. */
+/** Sends one request at a time to a router, or to another if that one is down. */
 final class Connection {
-    /** Until a client that reached nobody tries again. */
+    /** The delay before a client that has reached no router tries again. */
     private static final long RETRY_NANOS = 50_000_000;
 
     private static final double MOVE_RATE = 0.1;
@@ -48,7 +48,7 @@ final class Connection {
         record Refused(ApiError error) implements Result {}
     }
 
-    /** For requests that nothing is wrong with, about tables that are always there. */
+    /** Creates a connection for valid requests on tables that always exist. */
     Connection(Workload workload, SplittableRandom random, int home) {
         this(workload, random, home, false);
     }
@@ -73,9 +73,7 @@ final class Connection {
         this.moveRate = moveRate;
     }
 
-    /**
-     * Uses any router for each request, as behind a load balancer, about tables that come and go.
-     */
+    /** Uses any router for each request, as behind a load balancer. The tables need not exist. */
     static Connection balanced(Workload workload, SplittableRandom random) {
         return new Connection(workload, random, 0, true, 1);
     }
@@ -86,7 +84,7 @@ final class Connection {
     }
 
     /**
-     * @param kind of the request, for the tally
+     * @param kind of the request, for the counts
      */
     void send(String kind, ApiRequest request, Consumer<Result> then) {
         send(kind, request, Optional.empty(), then);

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * A client that stays with one node and only reads, eventually consistently: what a replica that is
- * cut off still answers.
+ * A client that sends only eventually consistent reads, to one node. It tests what a replica
+ * answers while it is cut off.
  */
 final class EventualClient {
     private static final long THINK_NANOS_MAX = 200_000_000;

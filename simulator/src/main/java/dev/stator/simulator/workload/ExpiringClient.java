@@ -23,13 +23,13 @@ final class ExpiringClient {
     private static final int PAUSE_NANOS_MAX = 80_000_000;
     private static final int CONTENDED_ITEMS = 24;
 
-    /** The first of the contended ones. */
+    /** Transactions use the first of the contended items. */
     private static final int TRANSACTED_ITEMS = 6;
 
     private static final int COLLECTIONS = 12;
     private static final long SIX_YEARS_SECONDS = TimeUnit.DAYS.toSeconds(6 * 365);
 
-    /** More than a partition deletes at a time. */
+    /** This is more than a partition deletes at a time. */
     private static final int BURST_ITEMS = 150;
 
     private static final int BURST_ONE_IN = 1_000;

@@ -41,7 +41,7 @@ public final class ExpiringTable {
     private static final long CHANGE_AFTER_NANOS_MAX = 5 * SECOND;
     private static final long RETRY_NANOS = SECOND / 5;
 
-    /** An answer that comes sooner says that all partitions know the change. */
+    /** An answer that comes sooner means that all partitions know the change. */
     private static final long EARLY_ANSWER_NANOS = 2 * SECOND;
 
     /** Renewals add up: an item may have minutes to live. */
@@ -94,7 +94,8 @@ public final class ExpiringTable {
     /** The key of an item that is about to be used. */
     ItemKey key(int collection, String sort) {
         ItemKey key = new ItemKey(NAME, "p" + collection, sort);
-        if (used.add(key)) { // Whether its deletes are right is for the checker of expiries to say.
+        // The checker of expiries decides whether the item's deletes are right.
+        if (used.add(key)) {
             workload.checkers().prefix().calling(0, key, new ItemCall.Delete(Guard.NONE));
         }
         return key;
@@ -143,7 +144,7 @@ public final class ExpiringTable {
                 && error.message().startsWith(Messages.TIME_TO_LIVE_ALREADY);
     }
 
-    /** A request that came late may disable it once more, so it is asked for again and again. */
+    /** A late request may disable time to live again, so the client keeps enabling it. */
     private void enabled(int left, boolean wasDisabled) {
         if (wasDisabled) {
             checker.disabling();
@@ -169,7 +170,7 @@ public final class ExpiringTable {
 
     // ---- At rest
 
-    /** Runs the history until all is gone that expires in it, and checks what is left. */
+    /** Runs until all items that expire within the history are deleted, and checks the others. */
     public void awaitExpiries() {
         checker.released();
         simulation.runUntil(checker::areAllGone, EXPIRING_NANOS_MAX);

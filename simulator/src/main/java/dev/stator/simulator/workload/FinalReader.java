@@ -10,7 +10,10 @@ import dev.stator.model.history.ObservedItem;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Reads every item that clients contended for, and then every table, when all is quiet. */
+/**
+ * Reads every item that clients contended for, and then every table, after the clients have
+ * stopped.
+ */
 public final class FinalReader {
     private final Workload workload;
     private final Connection connection;
@@ -76,7 +79,7 @@ public final class FinalReader {
         }
     }
 
-    /** Whether everything was read; not so where a read failed. */
+    /** Returns whether everything was read. It stays false if a read has failed. */
     public boolean done() {
         return done;
     }

@@ -8,10 +8,9 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 
 /**
- * A client that adds to a counter many times at once, so that a leader which loses its leadership
- * has many entries under way, each evaluated on the one before. Only sums are checked of these
- * counters, and that each entry was evaluated on its prefix: too much is concurrent to look for an
- * order.
+ * A client that sends many concurrent additions to one counter. So a deposed leader has many
+ * entries in flight, each evaluated on the one before. The calls are too concurrent to check for
+ * linearizability. Only their sums are checked, and that each entry was evaluated on its prefix.
  */
 final class FloodClient {
     static final String TABLE = "tallies";

@@ -40,12 +40,12 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * A client that reads the secondary indexes of a table to which the others write, local and global
- * ones, makes one more global index and drops it again, and walks them all when everything is
- * quiet.
+ * A client that reads the local and global indexes of a table to which other clients write. It
+ * repeatedly creates and drops one more global index. At the end it compares each index with the
+ * table.
  *
- * <p>Each put moves an item in the index by value, most updates move it in the index by count, and
- * in both are only those items that have the attribute.
+ * <p>Each put moves an item in the index by value, and most updates move it in the index by count.
+ * Both indexes are sparse.
  */
 public final class IndexClient {
     static final String TABLE = "labels";
@@ -56,7 +56,7 @@ public final class IndexClient {
     private static final String LOCAL_BY_VALUE = "local-by-value";
     private static final String LOCAL_BY_COUNT = "local-by-count";
 
-    /** Is made and dropped while the table is in use. */
+    /** This index is created and dropped while the table is in use. */
     public static final String BY_SORT_KEY = "by-sort-key";
 
     private static final long MILLIS = 1_000_000;
@@ -77,7 +77,7 @@ public final class IndexClient {
     private boolean busy;
     private boolean done;
 
-    /** A request to drop the index is somewhere, and may yet drop the next one. */
+    /** Whether a request to drop the index may still be in flight, and so drop the next one. */
     private boolean mayDropLate;
 
     IndexClient(Workload workload) {
@@ -179,7 +179,7 @@ public final class IndexClient {
         }
         Optional<TableDescriptor> table = table();
         if (table.isEmpty()) {
-            start(); // No MemDS node can tell now.
+            start(); // Some MemDS node does not know the table now.
             return;
         }
         busy = true;
@@ -218,7 +218,7 @@ public final class IndexClient {
                 });
     }
 
-    /** Asks any router until one says that the new index is ACTIVE, and then another one for it. */
+    /** Polls any router until the new index is ACTIVE, and then reads it through any router. */
     private void awaitActive(int pollsLeft) {
         if (pollsLeft == 0 || !workload.isRunning()) {
             start();
@@ -248,7 +248,7 @@ public final class IndexClient {
                                 && index.indexStatus() == IndexStatus.ACTIVE);
     }
 
-    /** An index that was said to be ACTIVE takes requests, wherever one asks. */
+    /** Checks that every router serves an index that was reported as ACTIVE. */
     private void useNewIndex() {
         long nowNanos = workload.cluster().simulation().nowNanos();
         boolean known = !mayDropLate && workload.checkers().guarantees().tablesAreKnown(nowNanos);
@@ -301,7 +301,7 @@ public final class IndexClient {
 
     // ---- At the end
 
-    /** Walks every index until it agrees with the table, or for too long. */
+    /** Scans every index until it agrees with the table, or the timeout passes. */
     void walkAll() {
         long untilNanos = workload.cluster().simulation().nowNanos() + SETTLE_NANOS_MAX;
         awaitSettled(untilNanos);
@@ -442,7 +442,7 @@ public final class IndexClient {
             }
         }
 
-        /** Whole items, read by a local index: as good as read from the table. */
+        /** Checks complete items from a local index as if they were read from the table. */
         private void sawItems(List<Item> page, long calledNanos) {
             for (Item item : page) {
                 ItemKey key = WorkloadItems.key(TABLE, item);

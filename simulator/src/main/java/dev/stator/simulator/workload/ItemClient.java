@@ -25,7 +25,7 @@ import java.util.SequencedMap;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** One client: does one thing after the other, with a pause in between. */
+/** A client that sends random reads and writes, one at a time and with pauses. */
 final class ItemClient {
     private static final long THINK_NANOS_MAX = 40_000_000;
     private static final int DELTA_MAX = 1_000;
@@ -191,7 +191,7 @@ final class ItemClient {
         };
     }
 
-    /** Empty where nothing was done. */
+    /** Returns empty if the write has certainly not taken effect. */
     private Optional<ItemOutcome> outcome(
             ApiCalls.Write write, Connection.Result result, ReturnValue returned) {
         return switch (result) {
@@ -315,7 +315,10 @@ final class ItemClient {
                 });
     }
 
-    /** Reads an item and writes it only if it is still so, again and again: none may get lost. */
+    /**
+     * Repeatedly reads an item, and writes it on condition that it is unchanged. No update may be
+     * lost.
+     */
     private void readModifyWrite(ItemKey key, int rounds) {
         if (rounds == 0) {
             start();
@@ -343,7 +346,7 @@ final class ItemClient {
         read(key, _ -> start());
     }
 
-    /** Goes on where the read is served, else begins something else. */
+    /** Runs the callback if the read is served, and otherwise starts the next action. */
     private void read(ItemKey key, Consumer<ItemImage> then) {
         long number = workload.newNumber();
         long calledNanos = now();

@@ -26,7 +26,7 @@ final class KeyChooser {
 
     private final SplittableRandom random;
 
-    /** One place in the choice, whose item changes. */
+    /** A slot for one contended item, which is replaced in each generation. */
     private static final class Slot {
         private int generation;
         private int calls;
@@ -43,12 +43,12 @@ final class KeyChooser {
         this.random = random;
     }
 
-    /** An item that anything is done to. */
+    /** Returns an item for any kind of call. */
     ItemKey hot(SimulatedTable table) {
         return slot(table, "hot" + random.nextInt(HOT_ITEMS));
     }
 
-    /** The item that is contended for in some place now; empty where none has been yet. */
+    /** Returns the current item of a random slot; empty if that slot is unused. */
     Optional<ItemKey> lastWritten(SimulatedTable table) {
         String name = "hot" + random.nextInt(HOT_ITEMS);
         String collection = collection();
@@ -92,7 +92,7 @@ final class KeyChooser {
         return "c" + random.nextInt(COLLECTIONS);
     }
 
-    /** An item that nobody has used and nobody will use again. */
+    /** Returns a key that is used only once. */
     ItemKey fresh(SimulatedTable table) {
         String last = "once." + ++inserts;
         return table.sorted()

@@ -57,7 +57,7 @@ final class LateStreams {
                 });
     }
 
-    /** An earlier request of unknown outcome may have enabled the stream, or still be at work. */
+    /** An earlier request of unknown outcome may have enabled the stream, or still be in flight. */
     private void refused(ApiError error) {
         if (error.equals(FeatureLevel.NO_STREAMS_YET)) {
             simulation.happened(RareEvent.FEATURE_REFUSED);

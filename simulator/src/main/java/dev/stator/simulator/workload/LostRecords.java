@@ -48,10 +48,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * The last part of a history with triggers, in a calm cluster. A table is written while its mapping
- * is disabled, and most often deleted. Then the change logs of some or all nodes are trimmed or
- * damaged, and the mapping is enabled. Every record must be delivered or counted, and a plain
- * reader must get every record or an error. While a replica has them, none may be lost.
+ * The last part of a history with triggers, after the other faults. A table is written while its
+ * mapping is disabled, and most often deleted. Then the change logs of some or all nodes are
+ * trimmed or damaged, and the mapping is enabled. Every record must be delivered or counted, and a
+ * plain reader must get every record or an error. While a replica has them, none may be lost.
  */
 public final class LostRecords {
     private static final String TABLE = "letters";
@@ -106,7 +106,7 @@ public final class LostRecords {
 
     private void play() {
         workload.createOwn(TABLE, TableCreation.request(TABLE, false, true));
-        await(workload::tablesReady, "the table does not come into being");
+        await(workload::tablesReady, "the table is not created");
         TableDescriptor table = cluster.findTable(TABLE).orElseThrow();
         checker.monitor(TABLE, table.id());
         checker.requireFromNow(TABLE);

@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 public final class ManyPartitions {
     private static final String PREFIX = "many";
 
-    /** Tables that are being created, and items that are being written, at a time. */
+    /** The limits on concurrent table creations and on concurrent writes. */
     private static final int CREATIONS_MAX = 16;
 
     private static final int WRITES_MAX = 256;

@@ -13,14 +13,11 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/**
- * An operator who takes nodes out of the cluster's use and puts them back, adds some and takes some
- * out for good, while clients go on.
- */
+/** An operator who drains, undrains, adds and removes nodes while clients run. */
 final class OperatorClient {
     private static final long THINK_NANOS_MAX = 6_000_000_000L;
 
-    /** As many as a group has members, in zones of their own. */
+    /** A group needs this many nodes, each in its own zone. */
     private static final int NODES_MIN = 3;
 
     private final Workload workload;
@@ -76,7 +73,7 @@ final class OperatorClient {
                 _ -> workload.cluster().simulation().happened(RareEvent.NODE_DRAINED));
     }
 
-    /** Whoever is asked may be down; then nothing comes of it. */
+    /** Sends the request through a random node. It is lost if that node is down. */
     private void ask(AdminRequest request, Consumer<AdminResponse> then) {
         List<SimulatedNode> nodes = workload.cluster().nodes();
         nodes.get(random.nextInt(nodes.size())).administer(request, then);

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /**
  * Puts, replaces, deletes and reads the policy of one table or stream.
  *
- * <p>It repeats a change until it knows that the change is stored. Each attempt names the revision
+ * <p>It retries a change until it knows that the change is stored. Each attempt names the revision
  * that it replaces, so one that comes late changes nothing. Only the revision NO_POLICY can return:
  * after an attempt on it whose outcome is unknown, the owner deletes the policy no more.
  */
@@ -46,7 +46,7 @@ final class PolicyOwner {
     private final String arn;
     private final BooleanSupplier isReleased;
 
-    /** Of the policy that was confirmed last. */
+    /** The revision of the last confirmed policy. */
     private String revision = NO_POLICY;
 
     private boolean mayDelete = true;
@@ -206,7 +206,7 @@ final class PolicyOwner {
                     });
         }
 
-        /** No two documents are equal, but an old answer may tell of an earlier deletion. */
+        /** No two documents are equal, but an old answer may show an earlier deletion. */
         private void resolve(ReadPolicy answer) {
             if (answer.document().equals(policy.json())
                     && (answer.isCurrent() || answer.document().isPresent())) {

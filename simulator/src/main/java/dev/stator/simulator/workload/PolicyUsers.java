@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 
 /** The users of a history with policies, and the resource policies that their owner draws. */
 final class PolicyUsers {
-    /** It has all rights, and no policy denies it anything. */
+    /** The owner has all permissions, and no policy denies it anything. */
     static final User OWNER = new User("owner", Optional.empty());
 
     private static final List<String> ALL = List.of("*");
@@ -29,7 +29,7 @@ final class PolicyUsers {
     private static final int RULES_MAX = 4;
     private static final int LOCKED_ONE_IN = 5;
 
-    /** Routers take a shorter way for a key without policies, such as that of the first user. */
+    /** Routers take a fast path for a key without policies, such as that of the first user. */
     static final List<User> USERS =
             List.of(
                     new User("app", Optional.empty()),

@@ -21,8 +21,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * A Query or Scan with all its pages. To the checkers a consistent one is a read of every item
- * there is in its range, those included that it did not see.
+ * Reads all pages of a Query or Scan. The checkers treat a consistent one as a read of every item
+ * in its range, including those that it did not return.
  */
 final class RangeReader {
     private static final int PAGE_ITEMS_MAX = 60;

@@ -4,7 +4,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** How often each kind of request ended in which way. */
+/** Counts the results of each kind of request. */
 public final class RequestCounts {
     /** The ways a request can end. */
     public enum ResultKind {

@@ -52,8 +52,8 @@ import java.util.stream.Stream;
 
 /**
  * A client that enables point-in-time recovery of tables that are in use, and restores them to
- * moments of their windows, one at a time. It gives each restored table to the checker, waits until
- * its global indexes match it, and deletes it.
+ * times in their recovery windows, one at a time. It gives each restored table to the checker,
+ * waits until its global indexes match it, and deletes it.
  *
  * <p>In between it creates, restores and deletes backups, also of tables that are not archived yet.
  * Some restored tables are deleted with point-in-time recovery, and leave system backups.
@@ -93,8 +93,8 @@ public final class RestoreClient {
     private int targets;
 
     /**
-     * @param mayFail whether windows may get gaps, so that a moment or a new backup fails
-     * @param hasDamage whether objects were lost or altered. Nothing else may take a backup
+     * @param mayFail whether windows may get gaps, so that a point in time or a new backup fails
+     * @param hasDamage whether objects were lost or altered. Nothing else may destroy a backup
      */
     public RestoreClient(Workload workload, BooleanSupplier mayFail, BooleanSupplier hasDamage) {
         this.workload = workload;
@@ -117,7 +117,7 @@ public final class RestoreClient {
     /**
      * Called when the other clients have stopped.
      *
-     * @param restoresAll whether each source is to be restored to a later moment
+     * @param restoresAll whether each source is to be restored to a later point in time
      */
     public void finish(boolean restoresAll) {
         stoppedMillis = WallClock.trueMillis(simulation);
@@ -148,7 +148,7 @@ public final class RestoreClient {
         return Stream.concat(sources.stream(), workload.globalTable().stream()).toList();
     }
 
-    /** The clients of a global table set limits, which may be above the quota of the moment. */
+    /** The clients of a global table set limits, which may be above the current quota. */
     private RestoreOverrides overridesOf(SimulatedTable source) {
         if (sources.contains(source)) {
             return RestoreOverrides.NONE;

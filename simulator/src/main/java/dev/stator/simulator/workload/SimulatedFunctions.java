@@ -55,10 +55,13 @@ final class SimulatedFunctions implements ConsumerProcess.Wiring {
     private static final String HEARTBEATS = "process/";
     private static final long OUTAGE_NANOS_MAX = 8_000_000_000L;
 
-    /** One call in so many of those that go wrong begins an outage of its function. */
+    /** One in this many refused calls begins an outage of its function. */
     private static final int OUTAGE_ONE_IN = 12;
 
-    /** After the last fault: until a node is back, its heartbeat has expired, and that is seen. */
+    /**
+     * The time after the last fault for a node to return, and for its expired heartbeat to be
+     * noticed.
+     */
     private static final long EXPIRY_GRACE_NANOS = 2 * ProgressChecker.RECOVERY_NANOS;
 
     private final Workload workload;
@@ -71,7 +74,7 @@ final class SimulatedFunctions implements ConsumerProcess.Wiring {
     /** One call in so many goes wrong. */
     private final int failingOneIn;
 
-    /** The latest run on each node. */
+    /** The latest consumer on each node. */
     private final SortedMap<String, Incarnation> incarnations = new TreeMap<>();
 
     private final boolean hasCutOffRouter;
@@ -127,7 +130,7 @@ final class SimulatedFunctions implements ConsumerProcess.Wiring {
                 .flatMap(node -> Optional.ofNullable(incarnations.get(node.name())).stream());
     }
 
-    /** The ports of one run of a consumer. */
+    /** The ports of one incarnation of a consumer. */
     private final class Incarnation implements FunctionPort, RequestPort {
         private final ConsumerProcess process;
         private final String id;
@@ -136,7 +139,10 @@ final class SimulatedFunctions implements ConsumerProcess.Wiring {
         private final boolean isCutOff;
         private final TriggerConsumer consumer;
 
-        /** A run takes a new key if its first heartbeat gets no answer, and leaves the old one. */
+        /**
+         * An incarnation takes a new key if its first heartbeat gets no answer, and leaves the old
+         * one.
+         */
         private String heartbeatKey = "";
 
         Incarnation(ConsumerProcess process, String id) {

@@ -16,7 +16,7 @@ public record SimulatedTable(TableDescriptor descriptor) {
         return descriptor.key().sortKey() != null;
     }
 
-    /** Where an item lies in the stores. */
+    /** Returns an item's key in the stores. */
     public byte[] storeKey(ItemKey key) {
         return StoreKey.of(descriptor.id().value(), placementKey(key));
     }

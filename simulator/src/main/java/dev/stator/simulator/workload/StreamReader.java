@@ -31,19 +31,19 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Reads the streams of all tables from their beginnings, each shard after the one that it goes on
- * from: while clients write, or when all is quiet. A page of each shard is read in turn.
+ * Reads the streams of all tables from their beginnings, while clients write or afterwards. It
+ * reads a page of each shard in turn, and each shard after its parent.
  */
 public final class StreamReader {
     private static final int PAGE_RECORDS = 90;
 
     /**
-     * The last page before the end of an open shard is empty. So is one where a member lags, or
-     * where the changes of a former member end before anything was written.
+     * This many empty pages in a row count as the end of an open shard. A page can also be empty if
+     * a member lags, or if a former member's changes end before the first write.
      */
     private static final int EMPTY_PAGES = 10;
 
-    /** Until a shard is read again that had nothing new. */
+    /** The pause after a page without records. */
     private static final long PAUSE_NANOS = 20_000_000;
 
     private final Workload workload;
@@ -55,7 +55,10 @@ public final class StreamReader {
     /** Whether clients write no more. */
     private boolean finishing;
 
-    /** No shard rolls over, so none has empty pages until auto-admin has noted its end. */
+    /**
+     * Whether empty pages need no pause, because no shard rolls over and waits for auto-admin to
+     * record its end.
+     */
     private boolean skipsPauses;
 
     private boolean done;
@@ -66,7 +69,7 @@ public final class StreamReader {
         private final String arn;
         private final String id;
 
-        /** Where to begin, and later behind which record to go on. */
+        /** With the sequence number, this gives the position at which a new iterator starts. */
         private ShardIteratorType iteratorType;
 
         private Optional<String> sequenceNumber;
@@ -99,20 +102,23 @@ public final class StreamReader {
         return done;
     }
 
-    /** Clients write no more: what is there now is all that there will be. */
+    /** Reads without pauses. Clients must have stopped writing. */
     void skipPauses() {
         skipsPauses = true;
         finishing = true;
     }
 
-    /** The same; all streams are disabled, so that each of their shards comes to its end. */
+    /** Disables all streams, so that each shard ends. Clients must have stopped writing. */
     public void finish() {
         finishing = true;
         disable(TableClient.TABLE);
         workload.allTables().forEach(table -> disable(table.name()));
     }
 
-    /** Any other refusal says that there is nothing to do. */
+    /**
+     * Retries while the table is in use. Any other refusal means that there is no stream to
+     * disable.
+     */
     private void disable(String table) {
         ask(
                 TableCreation.withoutStream(table),
@@ -140,7 +146,7 @@ public final class StreamReader {
                                 .ifPresentOrElse(arn -> begin(table, arn), this::start));
     }
 
-    /** Asks until it is answered. */
+    /** Retries until the request is served. */
     private <R extends ApiResponse> void ask(ApiRequest request, Class<R> type, Consumer<R> then) {
         ask(
                 request,
@@ -169,7 +175,7 @@ public final class StreamReader {
                 });
     }
 
-    /** Begins with the shards that go on from no other. */
+    /** Begins with the shards that have no parent. */
     private void begin(SimulatedTable table, String arn) {
         streamed.add(table.name());
         ask(
@@ -186,7 +192,9 @@ public final class StreamReader {
                 });
     }
 
-    /** While nodes come and go, only an exact reader is told of everything. */
+    /**
+     * While nodes fail, only a reader that starts at a sequence number is sure to get every record.
+     */
     private ShardCursor first(SimulatedTable table, String arn, StreamDescription.Shard shard) {
         return finishing
                 ? new ShardCursor(
@@ -258,7 +266,8 @@ public final class StreamReader {
                     }
                 },
                 error -> {
-                    if (!(error instanceof ApiError.ExpiredIterator)) { // Clocks jump.
+                    // A clock jump can expire an iterator.
+                    if (!(error instanceof ApiError.ExpiredIterator)) {
                         workload.checkers().unexpectedAnswer("read stream", error);
                     }
                     shard.iterator = "";

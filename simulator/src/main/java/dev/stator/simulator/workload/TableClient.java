@@ -24,21 +24,21 @@ import java.util.SplittableRandom;
 
 /**
  * A client that creates a table, writes a few items and reads them, deletes the table, and begins
- * again under the same name. What it was told is written must be there as long as the table is, and
- * nothing of an earlier table may ever be seen in a later one.
+ * again under the same name. Acknowledged writes must stay as long as the table exists, and nothing
+ * of an earlier table may ever be seen in a later one.
  *
  * <pre>
  * CREATING ──ACTIVE──► WRITING ──all written──► SCANNING ──► DELETING ──not found──► CREATING
  * </pre>
  *
- * Each request goes by way of any router. An answer that comes soon says that the work is done:
- * then the client goes on at once, and nobody may know of anything older.
+ * Each request goes by way of any router. An answer that comes soon means that the work is done:
+ * then the client goes on at once, and no router may show an older state.
  */
 final class TableClient {
     static final String TABLE = "temporary";
     private static final long MILLIS = 1_000_000;
 
-    /** Auto-admin holds an answer back for twice as long before it may tell of unfinished work. */
+    /** Auto-admin holds an answer back for twice as long before it may report unfinished work. */
     private static final long SOON_NANOS = 1_500 * MILLIS;
 
     private static final int ITEMS_MAX = 8;
@@ -52,13 +52,15 @@ final class TableClient {
     private int toWrite;
     private boolean busy;
 
-    /** A request to delete the table is somewhere, and may yet delete the next one. */
+    /** Whether a request to delete the table may still be in flight, and so delete the next one. */
     private boolean mayDeleteLate;
 
-    /** The same of a request to create it. */
+    /** Whether a request to create the table may still be in flight. */
     private boolean mayCreateLate;
 
-    /** The last change was answered as done, and nothing is somewhere that may undo it. */
+    /**
+     * Whether the last change was acknowledged as complete, and no request in flight can undo it.
+     */
     private boolean done;
 
     private long tablesUsed;
@@ -137,7 +139,9 @@ final class TableClient {
         workload.cluster().simulation().happened(RareEvent.TABLE_CREATED);
     }
 
-    /** What was answered as done is seen by everybody. */
+    /**
+     * Reports an outdated answer if the change was complete. Every router must see such a change.
+     */
     private void checkDone(String request, String answer) {
         if (done) {
             workload.checkers().unexpectedAnswer(request, answer + ", though the change was done");
@@ -218,7 +222,7 @@ final class TableClient {
                 });
     }
 
-    /** A table that was ACTIVE is found wherever one asks, until somebody deletes it. */
+    /** Checks that every router finds a table that was ACTIVE, until it is deleted. */
     private void checkFound(String request, Connection.Result result) {
         if (!mayDeleteLate
                 && result instanceof Connection.Result.Refused(ApiError.ResourceNotFound _)

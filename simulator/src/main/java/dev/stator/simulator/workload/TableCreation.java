@@ -37,12 +37,15 @@ public final class TableCreation {
 
     private TableCreation() {}
 
-    /** A table that is made of so many partitions. */
+    /** Returns a request for a table with this many partitions. */
     public static ApiRequest wide(String name, int partitions, boolean streamed) {
         return provisioned(builder(name, true, streamed), partitions);
     }
 
-    /** The same without sort key and stream: its items spread over all partitions. */
+    /**
+     * Like {@link #wide}, but without a sort key or a stream, so that items spread over all
+     * partitions.
+     */
     public static CreateTableRequest spread(String name, int partitions) {
         return provisioned(builder(name, false, false), partitions);
     }

@@ -24,10 +24,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of transactions: moves amounts between {@link Accounts}, changes some only while others
- * are as they were seen, reads all of them at one moment, and writes and reads single ones
- * meanwhile. Where it does not learn what became of a transaction that has a token, it asks for it
- * again.
+ * A client of transactions. It moves amounts between {@link Accounts}, changes some on condition
+ * that others are unchanged, and reads all of them atomically. It also reads and writes single
+ * ones. It retries a transaction with an unknown outcome if that has a token.
  */
 final class TransactionClient {
     private static final long THINK_NANOS_MAX = 60_000_000;
@@ -200,7 +199,7 @@ final class TransactionClient {
         return workload.newWrite(key, new ItemCall.Update(token, added, guard));
     }
 
-    /** What is added to one item is taken from others. */
+    /** Moves amounts between accounts, so that their sum stays zero. */
     private void transfer() {
         List<ItemKey> keys = accounts.some(2 + random.nextInt(PARTS_MAX - 1), random);
         List<ApiCalls.Write> writes = new ArrayList<>();

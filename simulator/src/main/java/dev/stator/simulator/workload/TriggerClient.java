@@ -117,7 +117,7 @@ public final class TriggerClient {
         await(() -> all(owner -> owner.isGone) && functions.areIdle(), "the mappings stay");
     }
 
-    /** Plays {@link LostRecords}, which ends the history. */
+    /** Runs {@link LostRecords}, which ends the history. */
     public void loseRecords(BooleanSupplier isHealthy) {
         new LostRecords(workload, store, isHealthy).run();
     }
@@ -152,7 +152,7 @@ public final class TriggerClient {
         simulation.after(MILLIS, call::lost);
     }
 
-    /** Looks after the mapping of one table, which is named like it. */
+    /** Manages the mapping of one table. The mapping has the table's name. */
     private final class MappingOwner {
         private final String uuid;
         private final SimulatedTable source;
@@ -173,7 +173,10 @@ public final class TriggerClient {
             checker.monitor(uuid, of.descriptor().id());
         }
 
-        /** Its table has a stream since its creation, and may be deleted while it is read. */
+        /**
+         * Maps a table that has had a stream since its creation, and may be deleted while it is
+         * read.
+         */
         void mapFromItsStart() {
             start = StartingPosition.TRIM_HORIZON;
             checker.requireAll(uuid);

@@ -43,8 +43,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Draws the requests of users whom policies limit, each with the rights that it needs by the
- * Service Authorization Reference. Every write creates an item that nobody writes again.
+ * Draws the requests of users whom policies limit, each with the permissions that it needs by the
+ * Service Authorization Reference. Every write creates an item that is never written again.
  */
 final class UserRequests {
     private static final int PARTS_MAX = 3;
@@ -68,7 +68,10 @@ final class UserRequests {
     private final List<TargetTable> tables = new ArrayList<>();
     private final List<String> streams = new ArrayList<>();
 
-    /** The latest that any user was given, by stream. The maps are never iterated. */
+    /**
+     * The latest shard id and iterator that any user was given, by stream. The maps are never
+     * iterated.
+     */
     private final Map<String, String> shardIds = new HashMap<>();
 
     private final Map<String, String> iterators = new HashMap<>();
@@ -156,7 +159,7 @@ final class UserRequests {
                                 ItemKey::table, LinkedHashMap::new, Collectors.toList()));
     }
 
-    /** A batch needs one right for each table, with all its keys there. */
+    /** A batch needs one permission for each table, with all its keys there. */
     private List<Permission> ofBatch(String action, List<ItemKey> keys) {
         return byTable(keys).values().stream().map(each -> access(action, each)).toList();
     }

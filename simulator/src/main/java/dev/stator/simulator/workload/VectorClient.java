@@ -21,8 +21,8 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Writes and searches a table with vector indexes, and creates and deletes one more. When all is
- * quiet, it compares searches with brute force over the table.
+ * Writes and searches a table with vector indexes, and creates and deletes one more. At the end, it
+ * compares searches with brute force over the table.
  */
 public final class VectorClient {
     static final String TABLE = "documents";
@@ -31,7 +31,7 @@ public final class VectorClient {
     private static final long SETTLE_NANOS_MAX = 60_000 * MILLIS;
     private static final int KEPT_INDEXES = 2;
 
-    /** One search can return them all. */
+    /** One search can return this many items. */
     private static final int ITEMS = 90;
 
     private final Workload workload;
@@ -45,7 +45,7 @@ public final class VectorClient {
     private int inFlight;
     private Optional<String> difference = Optional.of("the table cannot be read");
 
-    /** Asks for its table. */
+    /** Requests the creation of the client's table. */
     public VectorClient(Workload workload) {
         this.workload = workload;
         this.simulation = workload.cluster().simulation();
@@ -154,7 +154,7 @@ public final class VectorClient {
                 });
     }
 
-    /** Runs the simulation until searches agree with the table, or for too long. */
+    /** Runs the simulation until searches agree with the table, or the timeout passes. */
     public void checkAtRest() {
         scan();
         simulation.runUntil(() -> difference.isEmpty(), SETTLE_NANOS_MAX);
@@ -182,7 +182,7 @@ public final class VectorClient {
         error.ifPresent(_ -> simulation.after(100 * MILLIS, this::scan));
     }
 
-    /** Searches all indexes of a table with these items, and gives the first flaw. */
+    /** Searches all indexes of a table with these items, and gives the first error. */
     void compare(String table, List<Item> items, Consumer<Optional<String>> then) {
         workload.cluster()
                 .findTable(table)

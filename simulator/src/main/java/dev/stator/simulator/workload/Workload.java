@@ -28,8 +28,12 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Clients that write and read at random, through the API: items under contention, counters, items
- * that are written once, and reads of ranges meanwhile.
+ * The clients of one history, and their tables. They use the API at random, on contended items,
+ * counters, items that are written once, and ranges.
+ *
+ * <p>Tables are requested first, and clients start once all are ready. Each write gets a unique id,
+ * and is registered with the checkers before it is sent. So every item that is read or committed
+ * can be traced to its call.
  */
 public final class Workload {
     private static final int MANY_PARTITIONS = 20;
@@ -42,7 +46,7 @@ public final class Workload {
     private final List<SimulatedTable> tables = new ArrayList<>();
     private final List<String> wanted = new ArrayList<>();
 
-    /** Those of them that DescribeTable has called ACTIVE. */
+    /** The requested tables that DescribeTable has reported as ACTIVE. */
     private final Set<String> active = new HashSet<>();
 
     private final KeyChooser keys;
@@ -61,7 +65,7 @@ public final class Workload {
     /** Tables that one kind of clients has for itself. */
     private final List<SimulatedTable> ownTables = new ArrayList<>();
 
-    /** Those of {@link ManyPartitions}. */
+    /** The tables of {@link ManyPartitions}. */
     private final List<SimulatedTable> manyTables = new ArrayList<>();
 
     private final Map<String, SimulatedTable> byName = new HashMap<>();
@@ -99,7 +103,7 @@ public final class Workload {
         streamed = true;
     }
 
-    /** The same where the feature level has no streams yet: they are enabled once it has risen. */
+    /** Enables streams on new tables once the feature level allows them. */
     public void addStreamsAfterUpgrade() {
         lateStreams = Optional.of(new LateStreams(this));
     }
@@ -114,7 +118,7 @@ public final class Workload {
         return streamed || lateStreams.filter(LateStreams::areEnabled).isPresent();
     }
 
-    /** Reads all streams, now that all is quiet. */
+    /** Reads all streams, after the clients have stopped. */
     public StreamReader readStreams() {
         StreamReader reader = new StreamReader(this);
         reader.skipPauses();
@@ -122,7 +126,7 @@ public final class Workload {
         return reader;
     }
 
-    /** Reads all streams while clients write, until that is to be finished. */
+    /** Reads all streams while clients write, until the reader is finished. */
     public StreamReader followStreams() {
         StreamReader reader = new StreamReader(this);
         lateStreams.ifPresentOrElse(late -> late.whenEnabled(reader::start), reader::start);
@@ -132,7 +136,8 @@ public final class Workload {
     /** Lets a client write large items, to a table of its own. */
     public void addBulk() {
         bulkClients.add(new BulkClient(this));
-        // Without a stream: the simulated disks would have to hold all that was ever written.
+        // The table has no stream, since the simulated disks would have to hold all that was ever
+        // written.
         create(BulkClient.TABLE, TableCreation.request(BulkClient.TABLE, true, false));
     }
 
@@ -144,7 +149,7 @@ public final class Workload {
         createTable(Accounts.TABLE, false);
     }
 
-    /** Gives the checker all that transactions have made, now that all is quiet. */
+    /** Checks the transactions against the committed versions, after the clients have stopped. */
     public void checkTransactions() {
         for (ItemKey key : accounts.used()) {
             checkers.versionsOf(key, tableOf(key).storeKey(key));
@@ -184,13 +189,13 @@ public final class Workload {
         return expiring;
     }
 
-    /** The cluster has a replica of a global table, whose clients are not these. */
+    /** Registers the cluster's replica of a global table, which other clients write. */
     public void shareGlobalTable(TableDescriptor table) {
         global = Optional.of(new SimulatedTable(table));
         byName.put(table.name(), global.get());
     }
 
-    /** That replica may be deleted from now on. */
+    /** Records that the global table's replica may be deleted from now on. */
     public void releaseGlobalTable() {
         global = Optional.empty();
     }
@@ -199,7 +204,7 @@ public final class Workload {
         return global;
     }
 
-    /** Walks all indexes, now that all is quiet. */
+    /** Compares all indexes with their table, after the clients have stopped. */
     public List<IndexClient> walkIndexes() {
         indexClients.forEach(IndexClient::walkAll);
         return indexClients;
@@ -216,8 +221,8 @@ public final class Workload {
     }
 
     /**
-     * MemDS knows a table a moment before it is ACTIVE, and may be told otherwise by another leader
-     * in that moment; only from then on must nobody be told that there is none.
+     * Polls until the table is ACTIVE. MemDS knows a table slightly earlier, but another leader's
+     * push may still remove it then. Only an ACTIVE table must be found by every router.
      */
     private void awaitActive(Connection connection, String name, Runnable whenActive) {
         connection.send(
@@ -274,7 +279,7 @@ public final class Workload {
                 || table.name().equals(Accounts.TABLE);
     }
 
-    /** Lets so many clients begin. */
+    /** Starts this many item clients, and all the special clients. */
     public void start(int count) {
         running = true;
         for (int i = 0; i < count; i++) {
@@ -299,7 +304,9 @@ public final class Workload {
         eventualClients.forEach(EventualClient::start);
     }
 
-    /** Floods are costly, and without faults few leaders are lost under one. */
+    /**
+     * Makes floods rarer. They are costly, and without faults they seldom meet a change of leader.
+     */
     public void slowFloods() {
         floodClients.forEach(FloodClient::slowDown);
     }
@@ -322,8 +329,8 @@ public final class Workload {
     }
 
     /**
-     * Reads all that was ever written, consistently, for the checkers to compare with what clients
-     * were told.
+     * Reads all that was ever written, consistently, for the checkers to compare with the clients'
+     * answers.
      */
     public FinalReader readEverything() {
         FinalReader reader = new FinalReader(this);
@@ -331,7 +338,7 @@ public final class Workload {
         return reader;
     }
 
-    /** Tables that were created, used and deleted meanwhile. */
+    /** Returns the number of tables that were created, used and deleted. */
     public long tablesUsed() {
         return tableClient.tablesUsed();
     }
@@ -374,12 +381,12 @@ public final class Workload {
         return ownTables.stream().filter(table -> table.name().equals(BulkClient.TABLE)).toList();
     }
 
-    /** The item is one that many writes at once are made to. */
+    /** Registers an item that gets many concurrent writes. */
     void addFlooded(ItemKey key) {
         flooded.add(key);
     }
 
-    /** The items that transactions were about. */
+    /** Returns the items that transactions have used. */
     List<ItemKey> transacted() {
         return accounts.used();
     }
@@ -404,7 +411,10 @@ public final class Workload {
         return table;
     }
 
-    /** Where there are many, the few get half of the requests: their items stay contended for. */
+    /**
+     * In a large cluster the usual tables get half of the requests, so that their items stay
+     * contended.
+     */
     SimulatedTable anyTable(SplittableRandom random) {
         List<SimulatedTable> among =
                 !manyTables.isEmpty() && random.nextBoolean() ? manyTables : tables;
@@ -424,7 +434,7 @@ public final class Workload {
         return ++lastNumber;
     }
 
-    /** A write that is to be sent now. */
+    /** Creates a write that is about to be sent, and registers it with the checkers. */
     ApiCalls.Write newWrite(ItemKey key, ItemCall call) {
         ApiCalls.Write write = new ApiCalls.Write(key, call, newNumber());
         checkers.prefix().calling(write.id(), key, call);
@@ -435,7 +445,7 @@ public final class Workload {
         return write;
     }
 
-    /** A client was told that the write was done. */
+    /** Records that a write was acknowledged. */
     void written(ApiCalls.Write write) {
         if (!(write.call() instanceof ItemCall.Delete)) {
             checkers.leaseReads()
@@ -465,7 +475,9 @@ public final class Workload {
                                 calledNanos, cluster.simulation().nowNanos()));
     }
 
-    /** Whether consistent reads ask for consistency: unless that mistake is planted. */
+    /**
+     * Returns whether consistent reads ask for consistency. They do, except under one planted bug.
+     */
     boolean consistencyAsked() {
         return cluster.setup().bug() != PlantedBug.READ_FROM_ANY_REPLICA;
     }
@@ -477,7 +489,10 @@ public final class Workload {
                 .anyMatch(node -> node.wallClock().latestMillis() > farMillis);
     }
 
-    /** Whether tokens are sure to count: a router that starts cannot know of a clock's jump. */
+    /**
+     * Returns whether client request tokens are sure to be honoured. A router that starts cannot
+     * know of a clock's jump.
+     */
     boolean tokensHold() {
         return cluster.nodes().stream().noneMatch(node -> node.wallClock().wasWrong());
     }

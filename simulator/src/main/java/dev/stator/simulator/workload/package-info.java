@@ -1,4 +1,4 @@
-/** Clients that use the cluster through the API, and what they use it for. */
+/** The clients that use the cluster through the API, and their tables. */
 @NullMarked
 package dev.stator.simulator.workload;
 

@@ -23,7 +23,7 @@ enum Audience {
      */
     REPLICATORS("StatorPeer_1."),
 
-    /** The operators of the cluster. The service has no such API. */
+    /** The operators of the cluster. DynamoDB has no such API. */
     OPERATORS("StatorAdmin_20261221.");
 
     private final String targetPrefix;
@@ -32,7 +32,7 @@ enum Audience {
         this.targetPrefix = targetPrefix;
     }
 
-    /** What precedes the operation's name in X-Amz-Target. */
+    /** Returns the text that precedes the operation's name in X-Amz-Target. */
     String targetPrefix() {
         return targetPrefix;
     }

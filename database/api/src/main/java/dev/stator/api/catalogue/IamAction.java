@@ -33,8 +33,8 @@ public record IamAction(String name, boolean needsAllow) {
     public static final IamAction SEND_MESSAGE = new IamAction("sqs:SendMessage");
 
     /**
-     * What a restore needs on its target, and a new replica in its region (developer guide, "Using
-     * IAM with backup and restore" and "Global tables security").
+     * The actions that a restore needs on its target, and that a new replica needs in its region
+     * (developer guide, "Using IAM with backup and restore" and "Global tables security").
      */
     public static final List<IamAction> TO_FILL_TABLE =
             Stream.of(
@@ -51,7 +51,7 @@ public record IamAction(String name, boolean needsAllow) {
     public static final IamAction DESCRIBE_THROTTLING = stator("DescribeThrottling");
     public static final IamAction START_SCRUB = stator("StartScrub");
 
-    /** Those of these constants that the Service Authorization Reference lacks. */
+    /** The actions above that the Service Authorization Reference does not list. */
     public static final List<IamAction> BEYOND_AWS =
             List.of(DISASSOCIATE_TABLE_REPLICA, DESCRIBE_THROTTLING, START_SCRUB);
 

@@ -351,7 +351,7 @@ public enum Operation {
     private final String wireName;
     private final Audience audience;
 
-    @SuppressWarnings("ImmutableEnumChecker") // A record of one string.
+    @SuppressWarnings("ImmutableEnumChecker") // IamAction is an immutable record.
     private final IamAction action;
 
     private final Access access;
@@ -399,17 +399,17 @@ public enum Operation {
         return audience == OPERATORS;
     }
 
-    /** Whether it is of Lambda's API, and so has a route in place of a target. */
+    /** Returns whether it belongs to Lambda's API, where an HTTP route replaces X-Amz-Target. */
     public boolean isOfLambda() {
         return audience == LAMBDA_CLIENTS;
     }
 
-    /** Whether it is of the replication between regions, and so has no JSON and no client. */
+    /** Returns whether only the replicators of global tables call it. It then has no JSON form. */
     public boolean isForReplicators() {
         return audience == REPLICATORS;
     }
 
-    /** Whether it is of STS's API, and so has no JSON and reaches no router. */
+    /** Returns whether it belongs to STS's API, which uses no JSON and reaches no router. */
     public boolean isOfSts() {
         return audience == STS_CLIENTS;
     }
@@ -418,7 +418,7 @@ public enum Operation {
         return action;
     }
 
-    /** Whether no request of it changes anything. The operations of PartiQL may write. */
+    /** Returns whether the operation never changes anything. PartiQL operations count as writes. */
     public boolean isReadOnly() {
         return access == READ;
     }

@@ -20,7 +20,7 @@ public enum Trait {
      */
     QUEUED_BY_TABLE,
 
-    /** A large request is parsed beside the event loops, which it would hold for too long. */
+    /** A large request is parsed off the event loops, because it would block them for too long. */
     SLOW_TO_PARSE,
 
     /** Policies see the operation's name in the condition key dynamodb:EnclosingOperation. */

@@ -12,14 +12,14 @@ public final class Arns {
     }
 
     /**
-     * The beginning of an ARN. Regions of China and those of the government of the USA are
-     * partitions of their own (AWS General Reference, "Amazon Resource Names").
+     * Returns an ARN up to and including its region. China and GovCloud have their own ARN
+     * partitions (AWS General Reference, "Amazon Resource Names").
      */
     public static String arn(String service, String region) {
         return arnPrefix(service, region) + region;
     }
 
-    /** What precedes the region in an ARN. */
+    /** Returns the part of an ARN that precedes the region. */
     public static String arnPrefix(String service, String region) {
         return "arn:" + IamNames.partitionOf(region) + ":" + service + ":";
     }

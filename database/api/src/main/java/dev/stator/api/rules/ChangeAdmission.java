@@ -14,17 +14,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which change a table admits in the state that it is in, in the words of the service (observed
- * there, October 2026). While something changes about a table:
+ * Decides whether a table accepts a change while an earlier one is in progress. Rules and messages
+ * are DynamoDB's (observed in October 2026).
  *
  * <pre>
- * protection, tags             always
- * throughput of indexes        while an index is made or dropped, but not of that index before it is
- *                              backfilling, nor of one whose throughput changes already
- * encryption                   always, but for another key while one is changed for another
- * another index                never while one is made or dropped
- * the index that is made       can be dropped again when it is backfilling
- * all else                     not before the table is ACTIVE, as it is while an index is backfilling
+ * change                  is accepted
+ * protection, tags        always
+ * throughput of indexes   also while an index is created or dropped; but not for a new index
+ *                         before it backfills, nor for one whose throughput is changing
+ * encryption              unless a change to a different key is in progress
+ * another index           never while an index is created or dropped
+ * dropping a new index    once it is backfilling
+ * all else                once the table is ACTIVE, as it is while an index backfills
  * </pre>
  */
 public final class ChangeAdmission {
@@ -69,7 +70,9 @@ public final class ChangeAdmission {
         }
     }
 
-    /** One index at a time is made or dropped; a new one may be dropped once it is backfilling. */
+    /**
+     * One index at a time is created or dropped; a new one may be dropped once it is backfilling.
+     */
     private void checkOnlineIndexes(String indexName, boolean drops) {
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
             boolean same = index.name().equals(indexName);
@@ -163,7 +166,7 @@ public final class ChangeAdmission {
         }
     }
 
-    /** Where only indexes change, nothing is asked of the others. */
+    /** Checks a change that concerns only the named indexes. Other indexes do not block it. */
     private void checkIndexes(Set<String> names) {
         checkNamed(names);
         boolean hasPendingIndex =
@@ -200,7 +203,9 @@ public final class ChangeAdmission {
     }
 
     /**
-     * @param message what to say if throughput changes, as far as can be told
+     * Refuses the change if the table is UPDATING.
+     *
+     * @param message replaces the general message, where a change of throughput is the likely cause
      */
     private void checkNotUpdating(Optional<String> message) {
         if (table.status() == TableStatus.UPDATING) {
@@ -210,7 +215,7 @@ public final class ChangeAdmission {
         }
     }
 
-    /** The indexes of a status, but for one that is backfilling: nothing has to wait for that. */
+    /** Returns the indexes with a status. It omits a backfilling index, which blocks no change. */
     private List<String> notBackfilling(IndexStatus status) {
         List<String> names = new ArrayList<>();
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {

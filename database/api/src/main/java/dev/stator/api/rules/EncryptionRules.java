@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What a request may ask of encryption at rest (API reference, SSESpecification), and which key it
- * means. There is no key service to ask: a key is what its name says, and an alias stands for a key
- * that is always the same.
+ * Validates a request's encryption settings and resolves its key (API reference, SSESpecification).
+ * Stator has no key service: every key name is accepted, and an alias always resolves to the same
+ * key.
  */
 public final class EncryptionRules {
-    /** The key that an account has without having made one. */
+    /** The AWS managed key, which every account has by default. */
     public static final String MANAGED_KEY = "alias/aws/dynamodb";
 
     private static final String ALIAS = "alias/";
@@ -40,7 +40,7 @@ public final class EncryptionRules {
         }
     }
 
-    /** The key that is asked for; empty for the service's own. */
+    /** Returns the ARN of the requested key; empty for the default, AWS owned key. */
     public static Optional<String> keyArn(SseSpecification requested, RequestContext context) {
         return requested.enabled().orElse(requested.sseType().isPresent())
                 ? Optional.of(
@@ -75,7 +75,10 @@ public final class EncryptionRules {
                 keyArn, keyArn.isPresent() && keyArn.equals(requested.kmsMasterKeyId()));
     }
 
-    /** Another key takes the place of the present one after a while. The same may be given anew. */
+    /**
+     * Starts a change of the key, which takes effect later. A request may name the current key
+     * again, but not by its ARN.
+     */
     static TableDescriptor changed(TableDescriptor table, TableChange.EncryptionKey change) {
         Encryption encryption = table.settings().storage().encryption();
         Optional<String> present = Optional.ofNullable(encryption.keyArn());

@@ -26,9 +26,8 @@ import java.util.SequencedSet;
 import java.util.Set;
 
 /**
- * What a write may give to attributes that are keys of secondary indexes: nothing, or a value of
- * the right type and length. Where several indexes are concerned, the errors name the first one by
- * name.
+ * Validates writes to the key attributes of secondary indexes. Each must be absent, or have a valid
+ * type and length. If several indexes are violated, the error names the alphabetically first.
  */
 public final class IndexKeyRules {
     private IndexKeyRules() {}
@@ -52,8 +51,8 @@ public final class IndexKeyRules {
     }
 
     /**
-     * Checks the types in the ExclusiveStartKey of a scan. The service tells of a key of the table,
-     * too, as if it were one of the index that is read, or else of the first one.
+     * Checks the types in the ExclusiveStartKey of a scan. DynamoDB reports a bad table key as a
+     * key of the scanned index, or else of the first index.
      */
     public static void checkStartKey(
             TableDescriptor table, Optional<SecondaryIndex> read, Item startKey) {
@@ -111,7 +110,10 @@ public final class IndexKeyRules {
         }
     }
 
-    /** The keys of indexes that an update writes; it is checked again where the item is. */
+    /**
+     * Returns the index keys that an update writes. The partition checks them again on the updated
+     * item.
+     */
     public static List<IndexKey> written(TableDescriptor table, UpdateExpression update) {
         Set<String> targets = new HashSet<>();
         for (DocumentPath target : update.targets()) {
@@ -129,7 +131,7 @@ public final class IndexKeyRules {
         return List.copyOf(written);
     }
 
-    /** Refuses an update that sets a key of an index to an empty value that it was given. */
+    /** Refuses an update that sets an index key to an empty constant. */
     public static void refuseEmpty(TableDescriptor table, UpdateExpression update) {
         for (SecondaryIndex index : byName(table)) {
             for (KeyAttribute attribute : index.keySchema().attributes()) {
@@ -157,7 +159,7 @@ public final class IndexKeyRules {
         }
     }
 
-    /** Checks what can be told of an update without the item. */
+    /** Runs those checks of an update that do not need the item. */
     public static void checkUpdate(TableDescriptor table, UpdateExpression update) {
         for (SecondaryIndex index : byName(table)) {
             if (index.vector().isPresent()) {

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the secondary indexes of a new table must look like (API reference, CreateTable:
- * LocalSecondaryIndexes, GlobalSecondaryIndexes). The rules are checked in the order in which the
- * service reports them.
+ * Validates the secondary indexes of a new table (API reference, CreateTable:
+ * LocalSecondaryIndexes, GlobalSecondaryIndexes). The rules are checked in the order in which
+ * DynamoDB reports them.
  */
 public final class IndexRules {
     static final int MAX_LOCAL_INDEXES = 5;

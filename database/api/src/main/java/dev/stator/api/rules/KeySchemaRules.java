@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.SequencedSet;
 
 /**
- * What key schemas must look like (API reference, CreateTable: KeySchema, AttributeDefinitions).
- * The rules are checked in the order in which the service reports them.
+ * Validates key schemas (API reference, CreateTable: KeySchema, AttributeDefinitions). The rules
+ * are checked in the order in which DynamoDB reports them.
  */
 public final class KeySchemaRules {
     private final SequencedSet<String> defined = new LinkedHashSet<>();
@@ -77,7 +77,7 @@ public final class KeySchemaRules {
         used.add(attribute);
     }
 
-    /** Checks that no attribute is defined in vain, after all schemas have been checked. */
+    /** Checks that every defined attribute is used. Call it after all schemas have been checked. */
     public void checkAllUsed(boolean hasIndexes) {
         if (used.containsAll(defined)) {
             return;

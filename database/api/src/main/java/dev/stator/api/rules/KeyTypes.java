@@ -10,7 +10,7 @@ import dev.stator.model.table.TableSchema;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An attribute that is a key has one type, whatever it is a key of. */
+/** Checks that a key attribute has the same type in the table and in all its indexes. */
 final class KeyTypes {
     private KeyTypes() {}
 

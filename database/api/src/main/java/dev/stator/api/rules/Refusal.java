@@ -8,23 +8,23 @@ import java.util.Optional;
 
 /** The errors that several operations answer with. */
 public final class Refusal {
-    /** Somebody writes an item that a transaction has prepared. */
+    /** The error for a write to an item that a transaction has prepared. */
     public static final ApiError TRANSACTION_CONFLICT =
             new ApiError.TransactionConflict("Transaction is ongoing for the item");
 
     private Refusal() {}
 
-    /** A ValidationException that begins as most of them do. */
+    /** Returns a ValidationException with DynamoDB's usual prefix for invalid parameters. */
     public static ApiException invalid(String message) {
         return ApiException.validation(Messages.INVALID_PARAMETERS + message);
     }
 
-    /** A member that is understood and that this server can not do. */
+    /** Returns the error for a valid request member that Stator does not support. */
     public static ApiException unsupported(String member) {
         return invalid(member + " is not supported by this server");
     }
 
-    /** There is no such table for requests that read and write items. */
+    /** Returns the error that item operations give for a missing table. */
     public static ApiException noSuchTable() {
         return new ApiException(new ApiError.ResourceNotFound(Messages.RESOURCE_NOT_FOUND));
     }

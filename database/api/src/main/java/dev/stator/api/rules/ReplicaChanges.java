@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a {@link ReplicaChange} makes of a table. Three rules keep a region with an old state from
- * harming another:
+ * Applies a {@link ReplicaChange} to a table's descriptor. Three rules keep a region with stale
+ * state from harming another:
  *
  * <ul>
  *   <li>Only the first replica adds replicas and changes shared settings. The others follow a
@@ -36,9 +36,11 @@ public final class ReplicaChanges {
     private ReplicaChanges() {}
 
     /**
-     * @param replicaId that of the table; empty if it is regional
+     * Returns the table after the change.
+     *
+     * @param replicaId the id of the local replica; empty if the table is regional
      * @param level the feature level in force
-     * @throws ApiException if the table cannot be changed so
+     * @throws ApiException if the change is refused
      */
     public static TableDescriptor apply(
             TableDescriptor table,
@@ -143,7 +145,10 @@ public final class ReplicaChanges {
         return Objects.requireNonNullElse(global.intent(), GlobalTable.Intent.NONE).number();
     }
 
-    /** Of the replicas that delete each other, the one with the highest intent stays. */
+    /**
+     * Starts deleting the local replica on another region's request. If replicas try to delete each
+     * other, the one with the highest intent number survives.
+     */
     private static TableDescriptor deletedFor(
             TableDescriptor table, ReplicaChange.DeleteFor delete) {
         GlobalTable global = globalOf(table);
@@ -154,7 +159,7 @@ public final class ReplicaChanges {
         return leaving(table, Status.DELETING);
     }
 
-    /** The table is UPDATING until all routers know the status. */
+    /** Marks the local replica as leaving. The table is UPDATING until all routers know that. */
     private static TableDescriptor leaving(TableDescriptor table, Status status) {
         GlobalTable global = globalOf(table);
         if (status == Status.DISASSOCIATING) {
@@ -270,7 +275,10 @@ public final class ReplicaChanges {
         return with(table, global.withReplicas(replicas));
     }
 
-    /** The table gets the peer's generation with the last step. The round is never copied. */
+    /**
+     * Takes one step towards a remote replica's shared settings. The last step adopts its
+     * generation. The round is never copied.
+     */
     private static TableDescriptor followed(
             TableDescriptor before, TableDescriptor remote, long nowMillis) {
         TableDescriptor table = learned(before, remote, nowMillis);
@@ -292,7 +300,7 @@ public final class ReplicaChanges {
             // A vector index needs on-demand capacity, so that becomes the latest change.
             return with(table, own.withCapacityMillis(theirs.capacityMillis() + 1));
         }
-        // A region below the feature level of failback does not date its decisions.
+        // A region below the feature level of failback does not timestamp its decisions.
         boolean lacksTimestamp = theirs.intent() == null && theirs.generation() > own.generation();
         SharedSettings.Source source =
                 new SharedSettings.Source(
@@ -315,7 +323,7 @@ public final class ReplicaChanges {
                 : next;
     }
 
-    /** Returns the replicas with the order and the overrides that a peer knows. */
+    /** Returns the replicas with the order and the overrides that a remote region knows. */
     private static GlobalTable arrangedAs(
             GlobalTable own, GlobalTable theirs, GlobalTable ofCapacity) {
         List<String> order = theirs.replicas().stream().map(Replica::id).toList();

@@ -21,8 +21,8 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /**
- * What the first replica makes of a client's change. Its descriptor holds the shared settings, and
- * each decision raises the generation.
+ * Applies a client's change at the first replica of a global table. That replica's descriptor holds
+ * the shared settings, and each decision raises the generation.
  */
 public final class ReplicaDecisions {
     private ReplicaDecisions() {}
@@ -41,7 +41,7 @@ public final class ReplicaDecisions {
         if (decided.equals(table)) {
             return table;
         }
-        SharedTables.checked(decided); // The other replicas would not follow otherwise.
+        SharedTables.checked(decided); // The other replicas would refuse an invalid table.
         boolean isOfCapacity =
                 switch (decide.decision()) {
                     case ReplicaChange.Create _ -> false;
@@ -72,8 +72,8 @@ public final class ReplicaDecisions {
     }
 
     /**
-     * Changes the capacity in any replica, and leaves the generation as it is. A peer that joins or
-     * leaves holds nothing up, since it may be the one that is away.
+     * Changes the capacity at any replica, without raising the generation. A remote replica that is
+     * joining or leaving does not block this, since it may be the one that is down.
      */
     static TableDescriptor changedAlone(
             TableDescriptor table, ReplicaChange.Decision decision, long nowMillis) {
@@ -162,7 +162,10 @@ public final class ReplicaDecisions {
                 .withStatus(TableStatus.UPDATING);
     }
 
-    /** The former replicas make the id new also where the clock stands still. */
+    /**
+     * Derives the id of a new replica. Hashing in the former ids keeps it unique even if the clock
+     * stands still.
+     */
     private static String newId(TableDescriptor table, String region, long nowMillis) {
         String unique =
                 String.join(
@@ -176,7 +179,10 @@ public final class ReplicaDecisions {
         return HexFormat.of().toHexDigits(hash.getLeastSignificantBits());
     }
 
-    /** Refuses as for a change of the stream, and while a replica is added or leaves. */
+    /**
+     * Refuses a change if the table would refuse a change of its stream, or while a replica joins
+     * or leaves.
+     */
     public static void checkNotUpdating(TableDescriptor table) {
         ChangeAdmission.check(
                 table.withStatus(table.effectiveStatus()),

@@ -12,11 +12,17 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.globaltables.ReplicaChange;
 import java.util.List;
 
-/** What a table remembers when an operator has removed one of its regions, on either side. */
+/**
+ * Records in a table's descriptor that an operator has removed one of its regions. The remaining
+ * regions and the removed one all keep such a record.
+ */
 final class ReplicaRemovals {
     private ReplicaRemovals() {}
 
-    /** A deletion was meant for one replica, so the last one stays. */
+    /**
+     * Removes a lost replica. If only the local replica remains, its pending deletion is cancelled,
+     * because that was not meant to delete the last copy.
+     */
     static TableDescriptor ofLost(
             TableDescriptor table, ReplicaChange.RemoveLost lost, long nowMillis) {
         GlobalTable global = globalOf(table);
@@ -43,7 +49,8 @@ final class ReplicaRemovals {
     }
 
     /**
-     * A removed replica that was being deleted stays, since it may have writes that no other has.
+     * Applies a removal that another region reports. If that makes the table regional, its pending
+     * deletion is cancelled, because it may have writes that no other replica has.
      */
     static TableDescriptor followed(
             TableDescriptor table, ReplicaChange.FollowRemoval removal, long nowMillis) {
@@ -78,7 +85,10 @@ final class ReplicaRemovals {
                                         .toList()));
     }
 
-    /** Notes the removal of a replica, unless the peer that tells of its end has seen it leave. */
+    /**
+     * Copies a remote region's record of a removal. A replica that left in an orderly way has no
+     * such record.
+     */
     static TableDescriptor learned(
             TableDescriptor table, Replica gone, TableDescriptor remote, long nowMillis) {
         return remote.settings()
@@ -94,7 +104,10 @@ final class ReplicaRemovals {
                 .orElse(table);
     }
 
-    /** A region that has a new replica has deleted the removed one, so nothing is left to fetch. */
+    /**
+     * Stops keeping versions for a removed replica. If its region has a new replica, the record is
+     * dropped too: the old table has been deleted there, so nothing is left to fetch.
+     */
     static TableDescriptor released(TableDescriptor table, String id) {
         GlobalTable global = table.settings().global();
         FormerReplicas former = table.settings().former();
@@ -109,7 +122,10 @@ final class ReplicaRemovals {
                 .orElse(table);
     }
 
-    /** An opened table is UPDATING until all routers serve it. */
+    /**
+     * Records that an operator has accepted the removal. If that opens an incomplete table, it is
+     * UPDATING until all routers serve it.
+     */
     static TableDescriptor accepted(TableDescriptor table, boolean opens, long nowMillis) {
         FormerReplicas former = table.settings().former().withEndedBy("");
         if (!former.isIncomplete() || table.status() == TableStatus.DELETING) {

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for the replicas of a global table. The errors are in the words of the service where
- * those are known (observed there, October 2026).
+ * The rules for the replicas of a global table. The errors are worded as in DynamoDB where those
+ * are known (observed there, October 2026).
  */
 public final class ReplicaRules {
     public static final int KEY_ID_LENGTH_MAX = 2048;

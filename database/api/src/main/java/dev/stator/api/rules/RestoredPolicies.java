@@ -36,7 +36,10 @@ public final class RestoredPolicies {
     }
 
     /**
-     * @param region of the new cluster; empty if it has none, since a Deny then holds in all
+     * Returns the policy with its ARNs rewritten.
+     *
+     * @param region the new cluster's region; empty if it has none, since a Deny then applies in
+     *     all regions
      */
     public static String moved(String document, Name from, Name to, Optional<String> region) {
         String renamed =
@@ -66,7 +69,10 @@ public final class RestoredPolicies {
         return Matcher.quoteReplacement(isOfOldOnly ? after : pattern.group());
     }
 
-    /** Takes as many steps as the product of the lengths, which a regular expression may exceed. */
+    /**
+     * Matches a wildcard pattern. The time is bounded by the product of the two lengths, which a
+     * regular expression would not guarantee.
+     */
     private static boolean matches(String pattern, String label) {
         boolean[] reaches = new boolean[label.length() + 1];
         reaches[0] = true;
@@ -109,7 +115,10 @@ public final class RestoredPolicies {
         return moved.append(document, copied, document.length()).toString();
     }
 
-    /** A list that names this region was written for it, and its other regions are meant. */
+    /**
+     * Moves a list of ARNs to the region. A list that already names the region stays unchanged,
+     * because its other regions are intentional.
+     */
     private static String resourcesIn(String arns, String region) {
         if (REGION.matcher(arns).results().anyMatch(it -> it.group("region").equals(region))) {
             return arns;

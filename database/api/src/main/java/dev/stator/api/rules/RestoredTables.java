@@ -89,7 +89,7 @@ public final class RestoredTables {
 
     /**
      * Returns the table for a new cluster, with all its settings, but regional. Its stream is a new
-     * one, so that no reader takes a position of the old stream for one of this.
+     * one, so that no reader mistakes a position in the old stream for one in the new.
      */
     public static TableDescriptor withAllSettings(TableDescriptor source, long nowMillis) {
         TableSettings old = source.settings();
@@ -151,10 +151,7 @@ public final class RestoredTables {
                 mode, withDefaults(requested, source.settings().billing().throughput()));
     }
 
-    /**
-     * Adds the source's settings where the request has none and the billing mode has a place for
-     * them.
-     */
+    /** Adds the source's settings where the request has none and the billing mode allows them. */
     private ThroughputSettings withDefaults(ThroughputSettings requested, Throughput kept) {
         Optional<ProvisionedThroughput> units =
                 Optional.of(kept.provisioned())

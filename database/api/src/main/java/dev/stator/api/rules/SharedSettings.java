@@ -38,6 +38,8 @@ public final class SharedSettings {
     private final long nowMillis;
 
     /**
+     * The replicas whose settings are copied.
+     *
      * @param capacity the replica with the latest change of billing mode and throughput
      */
     record Source(TableDescriptor settings, TableDescriptor capacity) {}
@@ -70,7 +72,7 @@ public final class SharedSettings {
         return new SharedSettings(table, new Source(source, source), nowMillis).copied();
     }
 
-    /** Returns the table as each replica will have it whose overrides a change has set. */
+    /** Returns the resulting table of each replica whose overrides a change has set. */
     public static Stream<TableDescriptor> overridden(
             TableDescriptor before, TableDescriptor after, long nowMillis) {
         GlobalTable earlier = before.settings().global();
@@ -120,7 +122,10 @@ public final class SharedSettings {
                 : table;
     }
 
-    /** Warm throughput also rises with the traffic, which must not make a replica UPDATING. */
+    /**
+     * Returns whether the change makes the replica UPDATING. Warm throughput does not count,
+     * because traffic raises it too.
+     */
     private boolean takesTime(TableDescriptor copied) {
         TableSettings before = table.settings();
         TableSettings after = copied.settings();
@@ -218,7 +223,10 @@ public final class SharedSettings {
                         throughput(index.name(), index.throughput(), sharedOf(index, table)));
     }
 
-    /** An index that was added beside a switch of the billing mode gets the table's throughput. */
+    /**
+     * Returns an index's shared throughput. An index that was added concurrently with a switch of
+     * the billing mode gets the table's.
+     */
     private Throughput sharedOf(SecondaryIndex.Global index, TableDescriptor owner) {
         return sameIn(indexesOf(capacity), index)
                 .map(SecondaryIndex.Global::throughput)

@@ -105,7 +105,7 @@ public final class SharedTables {
                 throughput.warm());
     }
 
-    /** Returns the table without what a feature level does not have. */
+    /** Returns the table without the fields that the feature level does not support. */
     public static TableDescriptor atLevel(TableDescriptor table, int level) {
         if (level >= FeatureLevel.FAILBACK) {
             return table;

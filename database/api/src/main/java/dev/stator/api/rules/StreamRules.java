@@ -11,7 +11,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Optional;
 
-/** When the stream of a table may be enabled or disabled, and what it is called. */
+/** Enables and disables a table's stream, and chooses its label. */
 public final class StreamRules {
     private static final DateTimeFormatter LABEL =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS", Locale.ROOT)
@@ -19,17 +19,17 @@ public final class StreamRules {
 
     private StreamRules() {}
 
-    /** A stream that begins now; its label is the last part of its ARN. */
+    /** Returns a stream that begins now; its label is the last part of its ARN. */
     public static TableSettings.Stream enabled(StreamViewType viewType, long nowMillis) {
         return new TableSettings.Stream(
                 true, viewType, LABEL.format(Instant.ofEpochMilli(nowMillis)));
     }
 
     /**
-     * The stream of a table after a change.
+     * Returns a table's stream after a change.
      *
-     * @param viewType empty to disable it
-     * @throws ApiException if it is like that already
+     * @param viewType empty to disable the stream
+     * @throws ApiException if it is already in the requested state
      */
     static TableSettings.Stream changed(
             TableDescriptor table, Optional<StreamViewType> viewType, long nowMillis) {
@@ -51,7 +51,10 @@ public final class StreamRules {
         return new TableSettings.Stream(false, present.viewType(), present.label());
     }
 
-    /** No two streams of a table have one label, whatever the clock does. */
+    /**
+     * Returns a time after the earlier stream's label, so that labels are unique even if the clock
+     * goes back.
+     */
     private static long after(TableSettings.Stream earlier, long nowMillis) {
         long millis = LABEL.parse(earlier.label(), Instant::from).toEpochMilli();
         return Math.max(nowMillis, millis + 1);

@@ -29,11 +29,11 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a change makes of a table, or why it is refused (API reference, UpdateTable). Auto-admin
- * calls it where the table is; it decides nothing about how the cluster follows.
+ * Applies a change to a table's descriptor, or refuses it (API reference, UpdateTable). Auto-admin
+ * calls it on the stored table. It does not decide how the cluster carries the change out.
  */
 public final class TableChanges {
-    /** Asks for a limit of on-demand throughput to be taken away. */
+    /** The value that removes a limit of on-demand throughput. */
     public static final long NO_LIMIT = -1;
 
     private static final DateTimeFormatter DECREASE_TIME =
@@ -51,9 +51,10 @@ public final class TableChanges {
     }
 
     /**
+     * Returns the desired table, with its status unchanged.
+     *
      * @param nowMillis the wall clock, milliseconds since 1970
-     * @return the table as it is wanted, its status unchanged
-     * @throws ApiException if the table cannot be changed so
+     * @throws ApiException if the change is refused
      */
     public static TableDescriptor apply(TableDescriptor table, TableChange change, long nowMillis) {
         return new TableChanges(table, nowMillis).apply(change);
@@ -108,10 +109,7 @@ public final class TableChanges {
         };
     }
 
-    /**
-     * What has become of a table when a change of its throughput, class or encryption has taken
-     * effect.
-     */
+    /** Returns the table after a change of its throughput, class or encryption has taken effect. */
     public static TableDescriptor withUpdateDone(TableDescriptor table) {
         List<SecondaryIndex.Global> indexes = new ArrayList<>();
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
@@ -124,7 +122,7 @@ public final class TableChanges {
                 table.withSchema(table.schema().withGlobalIndexes(indexes)));
     }
 
-    /** The table when the index that was to be made is there, or the one that was to go is gone. */
+    /** Returns the table after the pending creation or deletion of an index has completed. */
     public static TableDescriptor withIndexChangeDone(TableDescriptor table) {
         List<SecondaryIndex.Global> indexes = new ArrayList<>();
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
@@ -137,7 +135,10 @@ public final class TableChanges {
         return table.withSchema(pruned(table.schema(), indexes));
     }
 
-    /** A table as it was, with the states that it and its indexes have since, and when it rose. */
+    /**
+     * Returns the earlier table with the later one's status, index states and time of the last
+     * throughput increase.
+     */
     public static TableDescriptor withStatesOf(TableDescriptor before, TableDescriptor after) {
         List<SecondaryIndex.Global> indexes = new ArrayList<>();
         for (SecondaryIndex.Global index : before.schema().globalIndexes()) {
@@ -329,7 +330,7 @@ public final class TableChanges {
         return reprovisioned(current, wanted);
     }
 
-    /** An index whose throughput changes is UPDATING, unless it is not even there yet. */
+    /** Marks an index whose throughput changes as UPDATING, if it is ACTIVE. */
     private static SecondaryIndex.Global updating(SecondaryIndex.Global index) {
         return index.state().equals(SecondaryIndex.State.ACTIVE)
                 ? index.withState(new SecondaryIndex.State(IndexStatus.UPDATING, false))
@@ -370,8 +371,10 @@ public final class TableChanges {
     }
 
     /**
-     * @param what the table or index, as the message first calls it
-     * @param of the same as the message calls it afterwards
+     * Refuses a change that leaves the throughput as it is.
+     *
+     * @param what names the table or index in the message's first sentence
+     * @param of names it in the later sentences
      */
     private static void checkDifferent(
             ProvisionedThroughput current, ProvisionedThroughput wanted, String what, String of) {
@@ -435,14 +438,16 @@ public final class TableChanges {
                 ProvisionedThroughput.NONE, current.changes(), current.limits(), warm);
     }
 
-    /** The limits do not outlive the mode that they were given in. */
+    /** Removes the on-demand limits, which do not survive a change of the billing mode. */
     private static Throughput unlimited(Throughput current) {
         return new Throughput(
                 current.provisioned(), current.changes(), ThroughputLimits.NONE, current.warm());
     }
 
     /**
-     * @param of the index that they are of, as the message goes on; empty for the table
+     * Applies the requested on-demand limits.
+     *
+     * @param of names the index in the error message; empty for the table
      */
     private static Throughput withLimits(
             Throughput current, BillingMode mode, ThroughputLimits requested, String of) {
@@ -467,7 +472,10 @@ public final class TableChanges {
         return requested == NO_LIMIT ? null : requested;
     }
 
-    /** Definitions are a delta: an attribute that has a type keeps it, and no index may differ. */
+    /**
+     * Adds an index and its attribute definitions. An attribute that is already defined keeps its
+     * type, and the index must agree with it.
+     */
     private TableSchema withIndex(
             SecondaryIndex.Global index, SequencedMap<String, ScalarType> added) {
         TableSchema schema = table.schema();

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 
-/** Makes the tables of the cluster of what requests say, after the rules have been checked. */
+/** Converts the members of a validated request into the model's types for tables. */
 public final class TableConversion {
     private TableConversion() {}
 

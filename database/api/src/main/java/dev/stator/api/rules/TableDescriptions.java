@@ -46,10 +46,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells of tables as the API does (API reference, TableDescription).
+ * Converts table descriptors into the API's descriptions (API reference, TableDescription).
  *
  * @param region the region of the ARNs
- * @param nowMillis the time at which it is asked, for what depends on the day
+ * @param nowMillis the time of the request, for values that depend on the day
  * @param sourceRegion the region in the ARNs of a restore's source
  */
 public record TableDescriptions(String region, long nowMillis, String sourceRegion) {
@@ -81,9 +81,10 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
     }
 
     /**
-     * What UpdateTable answers when more is to be warm: what was so far, and that it changes.
+     * Describes a table whose warm throughput UpdateTable raises. It shows the old values, as
+     * UPDATING.
      *
-     * @param table as it was
+     * @param table the table before the change
      */
     public TableDescription describeWarming(
             TableDescriptor table, TableContents contents, TableChange.WarmCapacity change) {
@@ -95,11 +96,11 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
     }
 
     /**
-     * What CreateTable answers, and DescribeTable as long as the table is not there: only what was
-     * asked for is told of the warm throughput.
+     * Describes a table that is being created, for CreateTable and DescribeTable. Warm throughput
+     * is shown only where it was requested.
      *
-     * @param warm what the request asked for, for the table
-     * @param warmIndexes the same for its indexes, by name
+     * @param warm the requested values for the table
+     * @param warmIndexes the requested values for its indexes, by name
      */
     public TableDescription describeNew(
             TableDescriptor table, WarmThroughput warm, Map<String, WarmThroughput> warmIndexes) {
@@ -150,7 +151,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
         return description;
     }
 
-    /** Nothing is told of the service's own key. */
+    /** Returns empty for the default, AWS owned key. */
     private static Optional<SseDescription> encryption(Encryption encryption) {
         if (encryption.equals(Encryption.NONE)) {
             return Optional.empty();
@@ -165,7 +166,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
                         keyArn));
     }
 
-    /** What DeleteTable answers: no keys, no indexes, nor when the table was created. */
+    /** Describes a table for DeleteTable, which omits keys, indexes and the creation time. */
     public TableDescription describeDeleted(TableDescriptor table, TableContents contents) {
         TableDescription.Builder description = builder(table, contents.table());
         billingModeSummary(table, true).ifPresent(description::billingModeSummary);
@@ -184,8 +185,8 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
     }
 
     /**
-     * Only tables that are or were on-demand have one. Those that were created so have been it
-     * since then, not since the request came.
+     * Returns empty unless the table is or was on-demand. A table that was created on-demand shows
+     * its creation time, not the arrival of the request.
      */
     private static Optional<BillingModeSummary> billingModeSummary(
             TableDescriptor table, boolean since) {
@@ -208,7 +209,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
         return Arns.arn(region, table.accountId(), table.name());
     }
 
-    /** By name, whatever the order of the request was. */
+    /** Returns the attribute definitions, sorted by name. */
     static List<AttributeDefinition> definitions(TableDescriptor table) {
         List<AttributeDefinition> definitions = new ArrayList<>();
         new TreeMap<>(table.schema().attributeDefinitions())
@@ -322,7 +323,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
                 projection(index));
     }
 
-    /** An index that is made with its table is ready when the table is. */
+    /** An index that is created with its table is ready when the table is. */
     private static IndexStatus status(TableDescriptor table, SecondaryIndex.Global index) {
         return table.status() == TableStatus.CREATING
                 ? IndexStatus.CREATING
@@ -353,7 +354,7 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
         return warm(table.settings().billing().throughput(), changes);
     }
 
-    /** Of a table or index that is being made: what more is warm than without being asked for. */
+    /** Returns the warm throughput of a new table or index, where it differs from the default. */
     private static WarmThroughput nonDefaultWarm(Throughput throughput) {
         ProvisionedThroughput warm = throughput.warm();
         ProvisionedThroughput defaults = throughput.defaultWarm();
@@ -376,7 +377,9 @@ public record TableDescriptions(String region, long nowMillis, String sourceRegi
                                 TableStatus.UPDATING));
     }
 
-    /** It changes with nothing else that changes, but is not there before what it is of. */
+    /**
+     * Describes warm throughput. Its status is independent of other changes to the table or index.
+     */
     private static WarmThroughputDescription warm(Throughput throughput, boolean changes) {
         return new WarmThroughputDescription(
                 throughput.warm().readUnits(),

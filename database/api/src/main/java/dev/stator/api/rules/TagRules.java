@@ -8,10 +8,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What tags must look like (API reference, Tag). A request that breaks a rule for one tag changes
- * none.
- */
+/** Validates tags (API reference, Tag). A request that breaks a rule for one tag changes none. */
 public final class TagRules {
     static final int MAX_TAGS = 50;
     private static final int MAX_KEY_CHARS = 128;
@@ -21,7 +18,7 @@ public final class TagRules {
 
     private TagRules() {}
 
-    /** Tags by key, as a request gives them. */
+    /** Validates a request's tags, and returns them by key. */
     public static SequencedMap<String, String> newTags(List<Tag> tags) {
         SequencedMap<String, String> byKey = new LinkedHashMap<>();
         for (Tag tag : tags) {
@@ -44,7 +41,7 @@ public final class TagRules {
         return byKey;
     }
 
-    /** Checks keys of tags that are to be taken away. */
+    /** Checks the keys of tags that are to be removed. */
     public static void checkKeys(List<String> keys) {
         keys.forEach(TagRules::checkKey);
         checkCount(keys.size());
@@ -60,7 +57,7 @@ public final class TagRules {
         return key;
     }
 
-    /** Letters, digits and spaces of any script, and a few marks. */
+    /** Accepts letters, digits and spaces of any script, and some punctuation. */
     private static boolean isTagText(String text) {
         return text.codePoints()
                 .allMatch(c ->

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which throughput settings go with which billing mode, and in which bounds (API reference,
+ * Validates throughput settings against the billing mode and their bounds (API reference,
  * CreateTable: ProvisionedThroughput, OnDemandThroughput, WarmThroughput).
  */
 public final class ThroughputRules {
@@ -26,7 +26,7 @@ public final class ThroughputRules {
 
     private ThroughputRules() {}
 
-    /** Checks what is asked for a new table, and makes its throughput. */
+    /** Validates and returns the requested throughput of a new table. */
     public static Throughput ofNewTable(BillingMode mode, ThroughputSettings settings) {
         if (mode == BillingMode.PAY_PER_REQUEST && settings.provisioned().isPresent()) {
             throw capacityUnitsOnDemand();
@@ -40,7 +40,7 @@ public final class ThroughputRules {
         return throughput(mode, settings, OF_TABLE);
     }
 
-    /** Checks what is asked for a global secondary index, and makes its throughput. */
+    /** Validates and returns the requested throughput of a global secondary index. */
     public static Throughput ofNewIndex(
             BillingMode mode, String indexName, ThroughputSettings settings) {
         settings.provisioned()
@@ -58,8 +58,8 @@ public final class ThroughputRules {
     }
 
     /**
-     * What is asked for an index of a table that there is. The mode of the table is not known here:
-     * what does not go with it is refused where it is.
+     * Returns the requested throughput of an index that is added to an existing table. Auto-admin
+     * later checks it against the table's billing mode, which is not known here.
      */
     public static Throughput ofAddedIndex(String indexName, ThroughputSettings settings) {
         BillingMode mode =
@@ -88,7 +88,9 @@ public final class ThroughputRules {
     }
 
     /**
-     * @param of what the throughput is of, as the message ends; empty for the table
+     * Refuses units above the maximum.
+     *
+     * @param of names the index at the end of the error message; empty for the table
      */
     public static void checkBounds(ProvisionedThroughput throughput, String of) {
         checkBound(throughput.readUnits(), "ReadCapacityUnits", of);
@@ -183,9 +185,9 @@ public final class ThroughputRules {
     }
 
     /**
-     * What was warm is not made colder.
+     * Returns the error for a decrease of warm throughput.
      *
-     * @param what units, and of what
+     * @param what the member and its owner, such as "ReadUnitsPerSecond for table"
      */
     public static ApiException warmDecreased(String what) {
         int end = what.indexOf(' ');

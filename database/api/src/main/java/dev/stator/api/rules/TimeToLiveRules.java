@@ -7,18 +7,19 @@ import dev.stator.protocol.tables.TableChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the time to live of a table may be changed.
+ * Validates changes of a table's time to live.
  *
- * <p>The service refuses a second change within the hour that the first one may take there. Here a
- * change is in effect once it is answered, so nothing has to wait for another one.
+ * <p>In DynamoDB a change may take an hour, and a second change is refused during that time. Here a
+ * change is in effect once it is answered, so no such wait applies.
  */
 final class TimeToLiveRules {
     private TimeToLiveRules() {}
 
     /**
-     * The setting after a change.
+     * Returns the setting after a change.
      *
-     * @throws ApiException if it is like that already, or items expire by another attribute
+     * @throws ApiException if it is already in the requested state, or items expire by another
+     *     attribute
      */
     static TableSettings.TimeToLive changed(
             TableSettings.@Nullable TimeToLive present,

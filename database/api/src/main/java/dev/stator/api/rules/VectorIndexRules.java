@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/**
- * What the vector indexes of a table must look like (API reference, CreateTable: VectorIndexes).
- */
+/** Validates the vector indexes of a table (API reference, CreateTable: VectorIndexes). */
 public final class VectorIndexRules {
     static final int INDEXES_MAX = 5;
     private static final int INLINE_FILTERS_MAX = 18;

@@ -5,7 +5,7 @@ import dev.stator.protocol.archive.Backup;
 /**
  * Describes a backup.
  *
- * @param table as the backup has it
+ * @param table the table as recorded in the backup
  */
 public record BackupResponse(Backup backup, String arn, Status status, TableDescription table)
         implements ApiResponse {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What came of each statement, in the order of the statements. */
+/** The result of each statement, in request order. */
 public record BatchExecuteStatementResponse(
         List<StatementResponse> responses, List<ConsumedCapacity> consumedCapacity)
         implements ApiResponse {
@@ -17,7 +17,7 @@ public record BatchExecuteStatementResponse(
         consumedCapacity = List.copyOf(consumedCapacity);
     }
 
-    /** Returns whether no statement has come to an item. */
+    /** Returns whether every statement was refused as denied, invalid or without a table. */
     public boolean isAllRefused() {
         return responses.stream()
                 .allMatch(
@@ -25,9 +25,9 @@ public record BatchExecuteStatementResponse(
     }
 
     /**
-     * What came of one statement.
+     * The result of one statement.
      *
-     * @param tableName absent where it was refused before it came to its table
+     * @param tableName absent if the statement was refused before its table was resolved
      */
     public record StatementResponse(
             Optional<Failure> error, Optional<String> tableName, Optional<Item> item) {}

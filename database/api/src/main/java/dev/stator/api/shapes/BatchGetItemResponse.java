@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SequencedMap;
 
-/** The answer to a BatchGetItem. Tables stand by the name or ARN that the request used. */
+/** The answer to a BatchGetItem. Tables are keyed by the name or ARN that the request used. */
 public record BatchGetItemResponse(
         SequencedMap<String, List<Item>> responses,
         SequencedMap<String, KeysAndAttributes> unprocessedKeys,

@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SequencedMap;
 
-/** The answer to a BatchWriteItem. Tables stand by the name or ARN that the request used. */
+/** The answer to a BatchWriteItem. Tables are keyed by the name or ARN that the request used. */
 public record BatchWriteItemResponse(
         SequencedMap<String, List<WriteRequest>> unprocessedItems,
         SequencedMap<String, List<ItemCollectionMetrics>> itemCollectionMetrics,

@@ -3,6 +3,6 @@ package dev.stator.api.shapes;
 import dev.stator.model.table.BillingMode;
 import java.util.OptionalLong;
 
-/** Present once a table has been on-demand. */
+/** A table's billing mode. It is present only if the table is or was on-demand. */
 public record BillingModeSummary(
         BillingMode billingMode, OptionalLong lastUpdateToPayPerRequestMillis) {}

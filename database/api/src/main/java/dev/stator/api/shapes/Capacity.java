@@ -3,8 +3,8 @@ package dev.stator.api.shapes;
 import java.util.OptionalDouble;
 
 /**
- * Capacity units that a table or one index consumed; read and write units are told apart for
- * transactions only.
+ * Capacity units that a table or one index consumed; read and write units are reported separately
+ * for transactions only.
  */
 public record Capacity(
         double capacityUnits, OptionalDouble readCapacityUnits, OptionalDouble writeCapacityUnits) {

@@ -8,7 +8,7 @@ import java.util.Optional;
  * The answer of DescribeContributorInsights and UpdateContributorInsights.
  *
  * @param mode empty where it is disabled
- * @param details only in the description of what is enabled
+ * @param details present only if DescribeContributorInsights finds it enabled
  */
 public record ContributorInsightsResponse(
         String tableName,
@@ -25,8 +25,6 @@ public record ContributorInsightsResponse(
         DISABLED
     }
 
-    /**
-     * The names that the service would give its CloudWatch rules, and the time of the last change.
-     */
+    /** The names that DynamoDB would give its CloudWatch rules, and the time of the last change. */
     public record Details(List<String> rules, long lastUpdateMillis) {}
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The answer to a DeleteItem.
  *
- * @param attributes absent unless asked for and there
+ * @param attributes absent unless they were requested and exist
  */
 public record DeleteItemResponse(
         Optional<Item> attributes,

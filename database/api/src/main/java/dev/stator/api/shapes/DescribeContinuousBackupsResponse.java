@@ -3,10 +3,10 @@ package dev.stator.api.shapes;
 import java.util.Optional;
 
 /**
- * The continuous backups of a table, which the API calls enabled for each one; what can be switched
- * on and off is point-in-time recovery.
+ * The continuous backups of a table. The API always shows them as enabled; only point-in-time
+ * recovery can be switched off.
  *
- * @param pointInTimeRecovery absent where it is disabled
+ * @param pointInTimeRecovery absent if it is disabled
  */
 public record DescribeContinuousBackupsResponse(Optional<PointInTimeRecovery> pointInTimeRecovery)
         implements ApiResponse {

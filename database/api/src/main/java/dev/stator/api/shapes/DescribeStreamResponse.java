@@ -1,4 +1,4 @@
 package dev.stator.api.shapes;
 
-/** A stream. */
+/** The answer to a DescribeStream. */
 public record DescribeStreamResponse(StreamDescription streamDescription) implements ApiResponse {}

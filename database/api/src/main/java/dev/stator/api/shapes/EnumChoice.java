@@ -3,18 +3,18 @@ package dev.stator.api.shapes;
 import dev.stator.model.error.ApiException;
 
 /**
- * What a request says where one of the names of an enumeration belongs. The service looks at some
- * of these members late, after much else that may be wrong with the request, so an unknown name is
- * for the operation to refuse.
+ * The value of an enum member of a request, which may be invalid. DynamoDB checks some of these
+ * members after many others. To give the same error, the operation refuses an unknown name, and the
+ * parser does not.
  */
 public sealed interface EnumChoice<E extends Enum<E>> {
-    /** One of the names. */
+    /** A valid name. */
     record Known<E extends Enum<E>>(E value) implements EnumChoice<E> {}
 
     /**
-     * Something else.
+     * An invalid name.
      *
-     * @param refusal what the service says of it
+     * @param refusal DynamoDB's error message for it
      */
     record Unknown<E extends Enum<E>>(String refusal) implements EnumChoice<E> {}
 
@@ -23,9 +23,9 @@ public sealed interface EnumChoice<E extends Enum<E>> {
     }
 
     /**
-     * The value that was named.
+     * Returns the value.
      *
-     * @throws ApiException (validation) if there is none
+     * @throws ApiException (validation) if the name is unknown
      */
     default E orRefuse() {
         return switch (this) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * What a statement read, or what a write was asked to return.
  *
- * @param nextToken goes on where this page ended; absent where nothing is left
+ * @param nextToken continues where this page ended; absent where nothing is left
  * @param lastEvaluatedKey of the item that the page ended with
  */
 public record ExecuteStatementResponse(

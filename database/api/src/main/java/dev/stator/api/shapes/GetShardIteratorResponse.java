@@ -1,4 +1,4 @@
 package dev.stator.api.shapes;
 
-/** A place in a shard. */
+/** A position in a shard. */
 public record GetShardIteratorResponse(String shardIterator) implements ApiResponse {}

@@ -2,7 +2,7 @@ package dev.stator.api.shapes;
 
 import java.util.List;
 
-/** A global secondary index as asked for. */
+/** A global secondary index as a request specifies it. */
 public record GlobalSecondaryIndex(
         String indexName,
         List<KeySchemaElement> keySchema,

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A global secondary index as it is.
+ * Describes an existing global secondary index.
  *
  * @param backfilling present while it is being created
  */

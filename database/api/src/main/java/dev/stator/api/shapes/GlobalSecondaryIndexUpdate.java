@@ -3,8 +3,8 @@ package dev.stator.api.shapes;
 import java.util.Optional;
 
 /**
- * One change of the global secondary indexes of a table. That exactly one is given is for the
- * operation to check.
+ * One change of the global secondary indexes of a table. The operation checks that exactly one
+ * action is given.
  */
 public record GlobalSecondaryIndexUpdate(
         Optional<GlobalSecondaryIndex> create, Optional<Update> update, Optional<String> delete) {

@@ -5,7 +5,7 @@ import dev.stator.protocol.importexport.ImportExport;
 /**
  * Describes an export or an import.
  *
- * @param table as the transfer has it
+ * @param table the table as recorded in the export or import
  */
 public record ImportExportResponse(ImportExport importExport, String arn, TableDescription table)
         implements ApiResponse {}

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a BatchGetItem asks of one table. {@code expressionAttributes} has no values.
+ * The part of a BatchGetItem for one table. {@code expressionAttributes} has no values.
  *
- * @param numerals how the numbers of each key are written; the same key written in two ways may be
- *     asked for twice; it comes once
+ * @param numerals how the request spells the numbers of each key. A key may appear in two
+ *     spellings, and its item is then returned once
  */
 public record KeysAndAttributes(
         List<Item> keys,
@@ -23,7 +23,7 @@ public record KeysAndAttributes(
         numerals = List.copyOf(numerals);
     }
 
-    /** Keys without numbers, or with numbers that are all written in one way. */
+    /** Creates one whose keys have no numbers, or spell each number in one way only. */
     public KeysAndAttributes(
             List<Item> keys,
             ReadProjection projection,
@@ -37,7 +37,7 @@ public record KeysAndAttributes(
                 expressionAttributes);
     }
 
-    /** Whether a key is there twice, written in the same way. */
+    /** Returns whether a key appears twice in the same spelling. */
     public boolean hasDuplicateKeys() {
         record WrittenKey(Item key, String numerals) {}
 

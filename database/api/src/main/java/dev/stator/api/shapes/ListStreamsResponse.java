@@ -14,6 +14,6 @@ public record ListStreamsResponse(List<Stream> streams, Optional<String> lastEva
         streams = List.copyOf(streams);
     }
 
-    /** A stream, of a table that there is or was. */
+    /** A stream of an existing or deleted table. */
     public record Stream(String streamArn, String tableName, String streamLabel) {}
 }

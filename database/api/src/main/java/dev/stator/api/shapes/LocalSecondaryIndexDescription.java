@@ -2,7 +2,7 @@ package dev.stator.api.shapes;
 
 import java.util.List;
 
-/** A local secondary index as it is. */
+/** Describes an existing local secondary index. */
 public record LocalSecondaryIndexDescription(
         String indexName,
         List<KeySchemaElement> keySchema,

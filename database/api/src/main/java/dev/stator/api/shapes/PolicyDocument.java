@@ -1,15 +1,15 @@
 package dev.stator.api.shapes;
 
 /**
- * A resource-based policy that was read and found in order.
+ * A resource-based policy that was parsed and validated.
  *
- * @param text as the service gives it back: without white space, members in a fixed order
+ * @param text as DynamoDB returns it: without white space, members in a fixed order
  * @param denies whether a statement has the effect Deny
  */
 public record PolicyDocument(String text, boolean denies) {
     /** Adds a statement that denies all to every other principal. */
     public PolicyDocument onlyFor(String principalArn) {
-        // Without credentials, a client chooses its name.
+        // Without configured credentials a client chooses its own name, so it must be sanitized.
         String arn = principalArn.replaceAll("[^\\w+=,.@:/-]", "?");
         String denial =
                 """

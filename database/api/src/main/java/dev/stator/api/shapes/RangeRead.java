@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What Query and Scan have in common.
+ * The members that Query and Scan share.
  *
- * @param limit evaluated items per page at most; absent for as many as fit
+ * @param limit the maximum number of items that a page evaluates; absent for as many as fit
  */
 public record RangeRead(
         Optional<String> indexName,
@@ -19,10 +19,10 @@ public record RangeRead(
         ReadFilter filter,
         ExpressionAttributes expressionAttributes,
         ReturnConsumedCapacity returnConsumedCapacity) {
-    /** Everything of a table, eventually consistent. */
+    /** An eventually consistent read of a whole table. */
     public static final RangeRead ALL = new Builder().build();
 
-    /** Whether it selects exactly that. */
+    /** Returns whether the request names this Select explicitly. */
     public boolean selects(Select which) {
         return select.equals(Optional.of(EnumChoice.of(which)));
     }

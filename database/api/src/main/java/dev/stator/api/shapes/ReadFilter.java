@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * What a Query or Scan lets pass: a FilterExpression, or the legacy QueryFilter or ScanFilter with
+ * The filter of a Query or Scan: a FilterExpression, or the legacy QueryFilter or ScanFilter with
  * its ConditionalOperator.
  */
 public record ReadFilter(

@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * The restore that is filling a table.
  *
- * @param restoreMillis the restored moment, in milliseconds since 1970
+ * @param restoreMillis the restored point in time, in milliseconds since 1970
  */
 public record RestoreSummary(
         Optional<String> sourceBackupArn, String sourceTableArn, long restoreMillis) {}

@@ -1,6 +1,6 @@
 package dev.stator.api.shapes;
 
-/** How much a response says of the capacity that was consumed. */
+/** How much detail a response gives about consumed capacity. */
 public enum ReturnConsumedCapacity {
     INDEXES,
     TOTAL,

@@ -1,6 +1,6 @@
 package dev.stator.api.shapes;
 
-/** Whether a response tells the size of the item collection. */
+/** Whether a response reports the size of the item collection. */
 public enum ReturnItemCollectionMetrics {
     SIZE,
     NONE

@@ -7,9 +7,9 @@ import java.util.OptionalLong;
 /**
  * The nearest items, the nearest first.
  *
- * @param vectorAttribute if an item has it, its value is the packed vector
+ * @param vectorAttribute if an item has it, its value is the encoded vector
  * @param dimensions those of that vector which the projection selects
- * @param sizeBytes at least that of all items
+ * @param sizeBytes an upper bound on the size of all items
  * @param searchedBytes absent unless the consumed capacity was asked for
  */
 public record SearchVectorsResponse(

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A statement of PartiQL as a request has it.
+ * An unparsed PartiQL statement with its parameters.
  *
- * @param badParameter what is wrong with the first parameter that is no value; it is for the
- *     operation to refuse it, for in a batch it only concerns this statement
+ * @param badParameter the error of the first invalid parameter. The operation raises it, because in
+ *     a batch it fails only this statement
  */
 public record StatementText(
         String statement,

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What DescribeStream tells of a stream.
+ * A stream as DescribeStream returns it.
  *
  * @param keySchema of the table
  * @param lastEvaluatedShardId present if more shards follow
@@ -30,7 +30,7 @@ public record StreamDescription(
     }
 
     /**
-     * How the stream was made, and what has become of it.
+     * The stream's status and settings.
      *
      * @param createdAtMillis since 1970
      */
@@ -39,7 +39,7 @@ public record StreamDescription(
     /**
      * A shard.
      *
-     * @param parentShardId the shard that this one goes on from; it may be there no more
+     * @param parentShardId the shard that this one continues; it may no longer exist
      * @param endingSequenceNumber absent as long as the shard is open
      */
     public record Shard(

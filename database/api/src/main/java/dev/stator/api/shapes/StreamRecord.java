@@ -5,7 +5,7 @@ import dev.stator.model.table.StreamViewType;
 import java.util.Optional;
 
 /**
- * What a stream tells of one change of one item.
+ * The stream record for one change of one item.
  *
  * @param awsRegion of the caller
  * @param byService whether the service deleted the item since its time to live had passed
@@ -13,7 +13,7 @@ import java.util.Optional;
 public record StreamRecord(
         String eventId, EventName eventName, String awsRegion, Change change, boolean byService) {
 
-    /** What became of the item. */
+    /** The kind of change. */
     public enum EventName {
         INSERT,
         MODIFY,
@@ -32,6 +32,6 @@ public record StreamRecord(
             StreamViewType viewType,
             Images images) {}
 
-    /** The item's key, and as much of the item as the view type says. */
+    /** The item's key, and the images that the view type selects. */
     public record Images(Item keys, Optional<Item> newImage, Optional<Item> oldImage) {}
 }

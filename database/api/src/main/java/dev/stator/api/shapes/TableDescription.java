@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A table as it is. Empty lists and absent members are left out of the response: DeleteTable, for
- * one, tells little.
+ * Describes an existing table. The response omits empty lists and absent members; DeleteTable, for
+ * example, sets few.
  *
  * @param creationMillis milliseconds since 1970
  */
@@ -159,7 +159,9 @@ public record TableDescription(
             return this;
         }
 
-        /** Gives the source of the members that are shown as they are stored. */
+        /**
+         * Sets the stored settings, from which some members of the response are copied unchanged.
+         */
         public Builder settings(TableSettings value) {
             settings = Optional.of(value);
             return this;

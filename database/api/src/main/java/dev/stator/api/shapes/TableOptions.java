@@ -8,9 +8,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Settings of a table that CreateTable and UpdateTable share. Absent: the default, or no change.
+ * Settings of a table that CreateTable and UpdateTable share. An absent one means the default, or
+ * no change.
  *
- * @param immediate by the name that a refusal gives to each
+ * @param immediate the settings that take effect at once, keyed by their names in error messages
  */
 public record TableOptions(
         Optional<StreamSpecification> stream,

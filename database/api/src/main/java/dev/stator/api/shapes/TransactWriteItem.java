@@ -6,8 +6,8 @@ import java.util.Optional;
  * One action of a TransactWriteItems.
  *
  * @param condition always an expression, if there is one
- * @param malformed what the service says of the first member that cannot be, if any. It tells what
- *     is wrong first in the order of the actions, so the request is not refused when it is read.
+ * @param malformed the error message for the first invalid member. DynamoDB reports errors in the
+ *     order of the actions, so the parser leaves this one to the operation
  */
 public record TransactWriteItem(
         String tableName,

@@ -4,7 +4,7 @@ import dev.stator.model.Item;
 
 /** What one action of a TransactWriteItems does to its item. */
 public sealed interface TransactedChange {
-    /** Nothing; but its condition must hold. */
+    /** Changes nothing, but its condition must hold. */
     record ConditionCheck(Item key) implements TransactedChange {}
 
     /** Creates an item or replaces it as a whole. */

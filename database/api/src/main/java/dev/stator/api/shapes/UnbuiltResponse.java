@@ -4,9 +4,9 @@ import dev.stator.api.catalogue.Operation;
 import java.util.Optional;
 
 /**
- * Tells that a feature is off, or that there is nothing of the kind.
+ * The answer of a stub operation: the feature is off, or the list is empty.
  *
- * @param tableName of the table that was asked about, if it was one
+ * @param tableName the table that the request named, if any
  */
 public record UnbuiltResponse(Operation operation, Optional<String> tableName)
         implements ApiResponse {}

@@ -5,7 +5,7 @@ import dev.stator.model.table.IndexStatus;
 import java.util.List;
 import java.util.Optional;
 
-/** A vector index as asked for. */
+/** A vector index as a request specifies it. */
 public record VectorIndex(
         String indexName,
         String attribute,
@@ -26,7 +26,7 @@ public record VectorIndex(
     public record Update(Optional<VectorIndex> create, Optional<String> delete) {}
 
     /**
-     * A vector index as it is.
+     * Describes an existing vector index.
      *
      * @param backfilling present while it is being created
      */

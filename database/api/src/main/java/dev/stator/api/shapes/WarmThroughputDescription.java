@@ -4,8 +4,8 @@ import dev.stator.model.table.TableStatus;
 import java.util.OptionalLong;
 
 /**
- * What a table or index can serve at once, in units per second; of what is being made, only what
- * was asked for is told.
+ * The throughput that a table or index can serve immediately, in units per second. During creation,
+ * only the requested values are shown.
  *
  * @param status that of the table or index
  */

@@ -7,7 +7,7 @@ import java.util.SequencedMap;
 
 /**
  * The condition of a single write: an expression, or the legacy Expected with its
- * ConditionalOperator. That only one of the forms is used is for the operation to check.
+ * ConditionalOperator. The operation checks that only one form is used.
  */
 public record WriteCondition(
         Optional<String> expression,

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Requests of one kind cost about the same, as far as a router can tell before it parses them.
  *
- * @param operation null for all that touches no items
+ * @param operation null for all requests that touch no items
  * @param sizeClass 0 for a body below 4 KiB, and one more for each factor of 16
  * @param tableClass keeps a scan or a load of one table from holding up the others
  */
@@ -17,7 +17,10 @@ public record RequestKind(@Nullable Operation operation, int sizeClass, int tabl
     private static final RequestKind OTHER = new RequestKind(null, 0, 0);
     private static final int TABLE_CLASSES = 8;
 
-    /** The first windows by size class. A cold process on a small machine serves them in time. */
+    /**
+     * The initial window sizes, by size class. A cold process on a small machine serves that many
+     * requests in time.
+     */
     private static final int[] OF_ONE_ITEM = {256, 32, 4, 1};
 
     private static final int[] OF_MANY_ITEMS = {8, 4, 2, 1};

@@ -4,43 +4,53 @@ import dev.stator.replication.Invariants;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many requests of one account and kind a router has in flight. The window keeps a backlog at
- * the router, where its waiting time is known and nothing is spent on it yet. It refuses nothing.
+ * An adaptive concurrency limit for the requests of one account and kind at one router. It keeps
+ * any backlog at the router, where the waiting time is known and no work has been spent yet. It
+ * refuses nothing itself.
  *
- * <p>A request that is slow by nature takes as long among many as among few. One that waits in the
- * cluster does not. So a full window is doubled, and two answers are compared. If their times have
- * followed the number in flight, the window falls below both numbers; otherwise it grows on. An
- * answer that a later request has overtaken says nothing: its delay was its own. While the
- * processors are saturated, more requests could only wait, and nothing is tried.
+ * <p>The problem is to tell inherently slow requests from requests that queue in the cluster. Only
+ * the latency of the latter depends on the <i>load</i>, the number in flight. So a full window is
+ * doubled, and two latency samples are compared. If the latency has followed the load, the window
+ * shrinks below both loads; otherwise it keeps growing. A request that a later one has overtaken is
+ * not sampled, because no shared queue delayed it.
+ *
+ * <p>While the processors are saturated, more requests could only wait, so the window does not
+ * probe.
  */
 final class RequestWindow {
     static final int MAX = 16_384;
 
-    /** A shorter time is not worth a smaller window. */
+    /** A latency below this never justifies a smaller window. */
     private static final long FAST_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** Without an idle processor, the window is what is served in this time. */
+    /** The target latency while the processors are saturated. */
     private static final long SATURATED_NANOS = TimeUnit.MILLISECONDS.toNanos(75);
 
-    /** With longer answers, doubling takes longer than a burst may wait. */
+    /**
+     * Above this latency the window may triple, because doubling would take longer than a burst may
+     * wait.
+     */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
 
-    /** If all windows double at this time, requests still meet their deadline. */
+    /** If all windows double at this latency, requests still meet their deadline. */
     private static final long INHERENT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2_400);
 
-    /** While nothing is answered, the window grows by its first size so often. */
+    /** While no request is answered, the window grows by its initial size at this interval. */
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** A window that was not filled for so long shrinks, or a sudden flood would find it open. */
+    /**
+     * A window that has not been full for this long shrinks, so that it does not admit a sudden
+     * flood.
+     */
     private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Numbers in flight that differ by less say nothing about a queue. */
+    /** Two loads must differ by at least this log ratio to reveal a queue. */
     private static final double LOG_STEP_MIN = Math.log(1.4);
 
-    /** No answer shrinks a window below this cost: 100 small writes, or two full pages. */
+    /** A window always admits requests of this total cost: 100 small writes, or two full pages. */
     private static final long FLOOR_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** A slow answer allows that cost for each of its seconds, up to so many. */
+    /** That minimum is multiplied by the latency in seconds, up to this factor. */
     private static final int FLOOR_SECONDS_MAX = 3;
 
     /** What a request costs besides its calls. */
@@ -51,7 +61,8 @@ final class RequestWindow {
     private final int initialSize;
 
     /**
-     * The part of a request's time that may be travel: to a leader, and from there to a follower.
+     * The latency that the network may add: the round trips to a leader, and from there to a
+     * follower.
      */
     private final long networkNanos;
 
@@ -64,16 +75,19 @@ final class RequestWindow {
     private long filledAtNanos;
     private long ceilingNanos;
 
-    /** A time that a smaller window has not shortened. It lifts the ceiling until a queue shows. */
+    /**
+     * A latency that a smaller window did not reduce. It raises the ceiling until queueing is
+     * detected.
+     */
     private long inherentNanos;
 
     private long lastProgressNanos;
     private boolean hasServed;
 
-    /** When the youngest of the served requests began. */
+    /** The latest start time among the served requests. */
     private long servedBegunAtNanos;
 
-    // The answer with which the next one is compared. There is none while lastLoad is zero.
+    // The sample with which the next one is compared. There is none while lastLoad is zero.
     private int lastLoad;
     private long lastBegunAtNanos;
     private long lastLatencyNanos;
@@ -96,7 +110,7 @@ final class RequestWindow {
         return inFlight < size;
     }
 
-    /** Returns how long a request has lately taken in a full window; zero if that is not known. */
+    /** Returns the most recent latency in a full window; zero if it is not known. */
     long latencyNanos() {
         return lastLatencyNanos;
     }
@@ -121,7 +135,10 @@ final class RequestWindow {
         return inFlight;
     }
 
-    /** A request has ended, or waits for something else than the cluster's work. */
+    /**
+     * Releases the slot of a request that has ended, or that waits for something other than the
+     * cluster's work.
+     */
     void leave() {
         Invariants.check(inFlight > 0, "a request leaves an empty window");
         inFlight--;
@@ -132,15 +149,16 @@ final class RequestWindow {
         costNanos = costNanos == 0 ? nanos : (3 * costNanos + nanos) / 4;
     }
 
-    /** Returns the part of a processor that its requests take, by their estimated cost. */
+    /** Estimates the fraction of a processor that the requests in flight use. */
     double usage(long latencyNanos) {
         return (double) inFlight * costNanos / Math.max(1, latencyNanos);
     }
 
     /**
-     * The cluster has served a request.
+     * Samples the latency of a served request, and resizes the window.
      *
-     * @param isSaturated whether the processors are saturated, and these requests have a part in it
+     * @param isSaturated whether the processors are saturated, and this window's requests
+     *     contribute to that
      */
     void served(int load, long begunAtNanos, long nowNanos, boolean isSaturated) {
         lastProgressNanos = nowNanos;
@@ -170,7 +188,9 @@ final class RequestWindow {
     }
 
     /**
-     * @param step the logarithm of the load over the last one; zero if they are alike
+     * Resizes the window by comparing this sample with the last.
+     *
+     * @param step the log ratio of the two loads; zero if they are similar
      */
     private void probe(int load, long latencyNanos, double step) {
         double delay = step == 0 ? 0 : Math.log((double) latencyNanos / lastLatencyNanos);
@@ -194,9 +214,10 @@ final class RequestWindow {
     }
 
     /**
-     * One of many windows hardly changes the queue that all make together. So none grows at a
-     * multiple of the shortest time, unless that has come suddenly, or stays although the window is
-     * at its least.
+     * Updates the latency above which the window shrinks. One of many windows hardly affects their
+     * shared queue, so probing would miss that queue. The ceiling is therefore a multiple of the
+     * lowest latency. It rises only if the latency jumps suddenly, or stays high at the minimum
+     * window size.
      */
     private void moveCeiling(int load, long latencyNanos) {
         long fittingNanos = CEILING_FACTOR * Math.max(FAST_NANOS + networkNanos, latencyNanos);
@@ -209,7 +230,10 @@ final class RequestWindow {
         }
     }
 
-    /** Cheap requests are not the cause of a queue, however long they take beside others. */
+    /**
+     * Returns the minimum size. Cheap requests get a larger one, because they do not cause a queue
+     * even if they wait in it.
+     */
     private int minSize() {
         double seconds = Math.clamp(lastLatencyNanos / 1e9, 1, FLOOR_SECONDS_MAX);
         return costNanos == 0
@@ -217,7 +241,10 @@ final class RequestWindow {
                 : (int) Math.ceil(seconds * FLOOR_COST_NANOS / costNanos);
     }
 
-    /** The cluster has failed a request, by its deadline or for lack of room. */
+    /**
+     * Shrinks the window after a timeout or an overload error, unless a later request has been
+     * served.
+     */
     void failed(int load, long begunAtNanos) {
         if (load > 0 && (!hasServed || begunAtNanos - servedBegunAtNanos > 0)) {
             resize(Math.min(size, load / 2));
@@ -225,7 +252,8 @@ final class RequestWindow {
     }
 
     /**
-     * Lets time pass while requests wait. Those in flight may be stuck at a leader that is gone.
+     * Grows a full window that gets no answers. The requests in flight may be stuck at a failed
+     * leader.
      */
     void onTick(long nowNanos, boolean isSaturated) {
         if (!hasCapacity()

@@ -14,7 +14,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import java.util.List;
 
-/** The errors with which the service throttles (developer guide, "Diagnosing throttling"). */
+/** The errors with which DynamoDB throttles (developer guide, "Diagnosing throttling"). */
 public final class ThrottlingErrors {
     private static final String ON_DEMAND_TABLE =
             "Throughput exceeds the current capacity of your table or index. DynamoDB is"
@@ -80,7 +80,9 @@ public final class ThrottlingErrors {
         };
     }
 
-    /** Returns how a cancelled transaction tells of an action that got this throttling error. */
+    /**
+     * Returns the cancellation reason for a transaction's action that got this throttling error.
+     */
     public static CancellationReason cancellation(ApiError throttled) {
         return CancellationReason.of(
                 throttled instanceof ApiError.ProvisionedThroughputExceeded

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The requests that one thread of a router has read, and has not parsed yet. A request is refused
  * for overload when it has waited here for too long.
  *
- * <p>Each account is a flow of a {@link FairQueue}, and is charged the time that the thread took to
- * begin its requests. It has a queue and a {@link RequestWindow} for each {@link RequestKind}, and
- * its queues take turns.
+ * <p>Each account is a sub-queue of a {@link FairQueue}, and is charged the time that the thread
+ * took to begin its requests. It has a queue and a {@link RequestWindow} for each {@link
+ * RequestKind}, and its queues take turns.
  *
  * @param <T> a request. The owner bounds their number and their memory
  */
@@ -33,13 +33,16 @@ public final class WaitingRequests<T> {
 
     public static final long WAIT_NANOS_MAX = 2 * WAIT_NANOS;
 
-    /** Queues whose requests together take this part of a processor are not what saturates it. */
+    /**
+     * Queues whose requests together use less than this fraction of a processor do not count as the
+     * cause of saturation.
+     */
     private static final double LIGHT_USAGE = 0.03;
 
     /** For how long a refusal, or a client that has given up, is remembered. */
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A request from its arrival until its work ends. */
+    /** A request's claim to a slot in its window, from its arrival until its work ends. */
     public final class Permit {
         private final T request;
         private final KindQueue kindQueue;
@@ -91,7 +94,7 @@ public final class WaitingRequests<T> {
             return kindQueue.account.fullTicks > fullTicksBefore;
         }
 
-        /** The thread took this time to begin the request. */
+        /** Charges the account for the time that the thread took to begin the request. */
         public void chargeStartTime(long nanos) {
             kindQueue.account.subQueue.charge(Math.max(0, nanos));
         }
@@ -118,9 +121,7 @@ public final class WaitingRequests<T> {
             refusals.accept(request);
         }
 
-        /**
-         * The request holds up no other from now on. Only a success or a failure tells of the load.
-         */
+        /** Releases the request's slot. Only a success or a server failure adjusts the window. */
         public void end(RequestOutcome outcome, long nowNanos) {
             if (isInWindow && outcome == RequestOutcome.SUCCESS) {
                 kindQueue.window.noteCost(costNanos);
@@ -156,7 +157,7 @@ public final class WaitingRequests<T> {
         final RequestWindow window;
         final SequencedSet<Permit> waiting = new LinkedHashSet<>();
 
-        /** After which time a client has last given up because of this queue. */
+        /** How long the last client that gave up because of this queue had waited. */
         long clientTimeoutNanos;
 
         long gaveUpAtNanos;
@@ -168,8 +169,9 @@ public final class WaitingRequests<T> {
         }
 
         /**
-         * The queue of a fixed number of clients does not grow. A slow operation's window needs
-         * time to.
+         * Returns how long a request may wait. The limit is higher if the queue is not growing, as
+         * with a fixed number of clients. It is also higher for a slow operation, whose window
+         * needs time to grow.
          */
         long waitNanosMax() {
             boolean grows =
@@ -189,8 +191,9 @@ public final class WaitingRequests<T> {
         }
 
         /**
-         * While clients give up, the oldest request is about to be given up too, so the newest goes
-         * first. One that has outlasted them has a patient client, and keeps its place.
+         * Dequeues the next request. While clients time out, the oldest request is likely to be
+         * abandoned too, so the order is LIFO. A request that has outlasted their timeout has a
+         * client that waits longer, and keeps its position.
          */
         Permit take(long nowNanos) {
             long ageNanos = nowNanos - waiting.getFirst().arrivedAtNanos;
@@ -219,7 +222,7 @@ public final class WaitingRequests<T> {
         final FairQueue<Account>.SubQueue subQueue = queue.newSubQueue(this, 1);
         final Map<RequestKind, KindQueue> kindQueues = new LinkedHashMap<>();
 
-        /** The lanes that can begin a request, in the order of their turns. */
+        /** The queues that can begin a request, in round-robin order. */
         final SequencedSet<KindQueue> ready = new LinkedHashSet<>();
 
         long fullTicks;
@@ -248,7 +251,7 @@ public final class WaitingRequests<T> {
         this(refusals, 0);
     }
 
-    /** The same in a cluster with this round trip between its zones. */
+    /** Creates the queues for a cluster with this round trip between its zones. */
     public WaitingRequests(Consumer<T> refusals, long roundTripNanos) {
         this.roundTripNanos = roundTripNanos;
         this.refusals = refusals;
@@ -306,7 +309,7 @@ public final class WaitingRequests<T> {
         return queue.mayHaveNext();
     }
 
-    /** Whether a request has lately waited for too long. */
+    /** Whether a request has recently waited for too long. */
     public boolean isOverloaded() {
         return hasRefused;
     }

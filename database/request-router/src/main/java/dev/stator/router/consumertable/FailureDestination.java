@@ -5,10 +5,10 @@ import java.util.regex.Pattern;
 
 /** Where a mapping reports the batches that it gives up. */
 public sealed interface FailureDestination {
-    /** Gets an object with the batch's records. */
+    /** A bucket, which receives an object with the batch's records. */
     record Bucket(String name) implements FailureDestination {}
 
-    /** Gets a message that says where in the stream the records are. */
+    /** A queue, which receives a message with the records' position in the stream. */
     record Queue(String arn) implements FailureDestination {
         private static final Pattern ARN =
                 Pattern.compile("arn:aws[a-z-]{0,16}:sqs:[a-z0-9-]{1,64}:[0-9]{12}:[\\w-]{1,80}");

@@ -3,7 +3,7 @@ package dev.stator.router.consumertable;
 import java.util.Optional;
 
 /**
- * What the consumer reports of a mapping. Nobody else writes it.
+ * A mapping's progress, which only its consumer writes.
  *
  * @param appliedRevision the newest revision of the mapping that the consumer follows
  * @param lastResult the API's LastProcessingResult

@@ -15,13 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a mapping takes of its account: a pair of stream and function, and characters of filters.
+ * A mapping's share of its account's quotas: a unique pair of stream and function, and the
+ * characters of its filters.
  *
- * @param cancellation present while a change has only asked for it; makes that change fail
+ * @param cancellation present while the reservation is pending; this write makes its change fail
  */
 record MappingReservation(ItemKey key, String pair, long chars, Optional<RowWrite> cancellation) {
 
-    /** Returns the attribute {@code reserved} for a change, or empty if it takes nothing more. */
+    /** Returns the attribute {@code reserved} for a change, or empty if it needs no more quota. */
     static Optional<AttributeValue> neededFor(Optional<Mapping> before, Mapping after) {
         long moreChars =
                 filterChars(after) - before.map(MappingReservation::filterChars).orElse(0L);
@@ -35,7 +36,7 @@ record MappingReservation(ItemKey key, String pair, long chars, Optional<RowWrit
         return Optional.of(map.toMap());
     }
 
-    /** Returns those of an item's mapping, and of its next version. */
+    /** Returns the reservations of an item's stored mapping and of its pending change. */
     static List<MappingReservation> in(Item item) {
         ItemKey key = ItemKey.of(item);
         List<MappingReservation> found = new ArrayList<>();

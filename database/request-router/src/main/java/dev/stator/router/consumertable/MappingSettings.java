@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * @param retriesMax or {@link #UNLIMITED}
  * @param filterPatterns a record passes if any matches, or if there is none
  * @param failureDestination gets the batches that are given up
- * @param asksForMetrics is only shown again, since every mapping has metrics
+ * @param asksForMetrics is only echoed to clients, since every mapping has metrics
  */
 public record MappingSettings(
         String functionName,
@@ -28,7 +28,10 @@ public record MappingSettings(
         boolean asksForMetrics) {
     public static final int UNLIMITED = -1;
 
-    /** What a batch is left of its maximum age, to get its turn at the function. */
+    /**
+     * A batch closes this long before its records reach their maximum age, which leaves time to
+     * invoke the function.
+     */
     private static final int AGE_MARGIN_SECONDS = 5;
 
     public MappingSettings {

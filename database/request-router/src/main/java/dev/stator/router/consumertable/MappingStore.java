@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The mappings in the {@link ConsumerTable}. Without that table there are none.
+ * Stores the event source mappings in the {@link ConsumerTable}. A missing table counts as empty.
  *
  * <pre>
  * partition key   sort key       holds
@@ -24,10 +24,11 @@ import java.util.function.Consumer;
  * changes         changes        a count that rises before and after each change of a mapping
  * </pre>
  *
- * A change that takes more of its account first writes a {@link MappingReservation} into the
- * mapping's item. Then it reads the account's items, and writes the mapping unless the reservation
- * has been cancelled. Of two changes at least one sees the other, so the bounds hold, and a stream
- * and a function have one mapping.
+ * <p>Routers change mappings concurrently. Yet an account must stay within its quotas, and have at
+ * most one mapping for a stream and a function. So a change that could break either rule first
+ * writes a {@link MappingReservation} into the mapping's item. Then it reads all of the account's
+ * items, and writes the mapping unless the reservation has been cancelled. Of two concurrent
+ * changes, at least one sees the other.
  */
 public final class MappingStore {
     public static final int MAPPINGS_PER_ACCOUNT_MAX = 500;
@@ -40,7 +41,7 @@ public final class MappingStore {
 
     private final ConsumerTable table;
 
-    /** What came of a client's write. */
+    /** The result of a client's write. */
     public sealed interface SaveResult {
         record Saved() implements SaveResult {}
 
@@ -197,7 +198,10 @@ public final class MappingStore {
                 failed);
     }
 
-    /** Changes that are in the way are cancelled, since their routers may have died. */
+    /**
+     * Admits a change if it fits beside all reservations. Otherwise it cancels pending
+     * reservations, since their routers may have died.
+     */
     private void admit(
             Mapping mapping,
             List<MappingReservation> all,
@@ -218,7 +222,10 @@ public final class MappingStore {
                 () -> refused.accept(refusal.orElse(new SaveResult.Contended())));
     }
 
-    /** A reservation that stays is cancelled by the next change that it is in the way of. */
+    /**
+     * Cancels reservations until a write fails. The next conflicting change cancels those that
+     * remain.
+     */
     private void cancel(Iterator<RowWrite> writes, Runnable done) {
         if (writes.hasNext()) {
             table.write(writes.next(), () -> cancel(writes, done), _ -> done.run());
@@ -246,8 +253,8 @@ public final class MappingStore {
     }
 
     /**
-     * Removes a mapping that {@linkplain StoredMapping#isDeleting is being deleted}. It is done,
-     * too, if the mapping is gone already.
+     * Removes a mapping that {@linkplain StoredMapping#isDeleting is being deleted}. It also
+     * succeeds if the mapping is gone already.
      */
     public void remove(Mapping mapping, Runnable done, Consumer<ApiError> failed) {
         change(

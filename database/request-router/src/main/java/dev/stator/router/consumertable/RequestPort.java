@@ -7,7 +7,10 @@ import java.util.function.Consumer;
 
 /** Runs requests on the local router, with the key of the server itself. */
 public interface RequestPort {
-    /** Calls one of the two exactly once, later and by the caller's owner thread. */
+    /**
+     * Runs a request. Exactly one of the callbacks is called, later and on the caller's owner
+     * thread.
+     */
     void run(
             String accountId,
             ApiRequest request,

@@ -20,7 +20,7 @@ final class KeyCounts {
      */
     private static final int WRITE_WEIGHT = 3;
 
-    /** Longer values are cut, and get a hash of the whole so that they stay distinct. */
+    /** Longer values are truncated, and get a hash of the whole so that they stay distinct. */
     static final int TEXT_CODE_POINTS_MAX = 100;
 
     private final int partitionKeyValues;
@@ -53,7 +53,7 @@ final class KeyCounts {
         }
     }
 
-    /** Returns the sketches with keys as text, which is made only for the keys that are kept. */
+    /** Returns the sketches with keys as text, which is built only for the keys that are kept. */
     Map<Measure, KeySketch<KeyText>> asText() {
         Map<Measure, KeySketch<KeyText>> texts = new EnumMap<>(Measure.class);
         sketches.forEach((measure, sketch) -> {

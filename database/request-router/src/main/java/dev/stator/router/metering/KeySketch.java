@@ -17,7 +17,7 @@ final class KeySketch<K> {
     /** At least so many keys are kept, and at most twice as many. */
     static final int KEYS = 64;
 
-    /** What is known of one key. */
+    /** The count of one key, with its error bound. */
     static final class Counter<K> {
         private final K key;
         private double count;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the calls and requests of one router until they are collected. The router's thread owns
- * it. Without Contributor Insights, a count allocates nothing once its table has a line.
+ * it. Without Contributor Insights, a count allocates nothing once its table has an entry.
  *
  * <p>An {@code owner} is the identity of the table, or of one of its global indexes. A {@code key}
  * is that of an item, or what {@link #keyOf} gives for a range.
@@ -38,7 +38,7 @@ public final class Meter {
         private final TableId owner;
         private final MeterReading reading;
 
-        /** The newest that a call has come with. */
+        /** The descriptor from the most recent call. */
         private TableDescriptor table;
 
         private @Nullable KeyCounts keys;
@@ -88,7 +88,7 @@ public final class Meter {
 
     private final Map<TableId, OwnerCounts> byOwner = new LinkedHashMap<>();
 
-    /** Spares most counts the look-up. */
+    /** Caches the last result, which saves most map look-ups. */
     private @Nullable OwnerCounts last;
 
     /** Returns the partition key to which a range is confined, if keys are counted at all. */
@@ -130,7 +130,10 @@ public final class Meter {
         }
     }
 
-    /** Returns whether writes must bring their images, for the keys that they have in indexes. */
+    /**
+     * Returns whether writes must return their item images, so that their index keys can be
+     * counted.
+     */
     public static boolean countsKeysOfIndexes(TableDescriptor table) {
         Map<String, Insights> all = table.settings().insights();
         return !all.isEmpty()
@@ -172,7 +175,7 @@ public final class Meter {
 
     /**
      * Counts a call that a limit of the owner has refused. A write that an index holds back counts
-     * for no key, as in the service.
+     * for no key, as in DynamoDB.
      *
      * @param minimum see {@link ConsumedUnits#least}
      */
@@ -191,7 +194,7 @@ public final class Meter {
         }
     }
 
-    /** Notes the units that the owner has left for bursts, over all routers. */
+    /** Records the units that the owner has left for bursts, over all routers. */
     public void burstLeft(TableDescriptor table, TableId owner, Access access, double units) {
         counts(table, owner).reading.units().noteBurst(access, units);
     }

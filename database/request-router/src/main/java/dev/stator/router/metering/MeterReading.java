@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What was counted of one resource in some time. Requests count for the table, not its indexes. */
+/** The counts of one resource over an interval. Requests count for the table, not its indexes. */
 public final class MeterReading {
     private final MeteredResource resource;
     private final UnitCounts units = new UnitCounts();
@@ -29,7 +29,7 @@ public final class MeterReading {
         this.resource = resource;
     }
 
-    /** Returns what another process has told. */
+    /** Converts another process's report into a reading. */
     public static MeterReading of(Consumption reported) {
         MeterReading reading =
                 new MeterReading(
@@ -46,7 +46,7 @@ public final class MeterReading {
         return reading;
     }
 
-    /** Returns the units, and so many keys of each ranking. */
+    /** Returns the units, and at most {@code keysMax} keys of each ranking. */
     Consumption toReport(int keysMax) {
         List<KeyRanking> rankings = new ArrayList<>();
         keys.forEach((measure, sketch) -> {
@@ -124,7 +124,7 @@ public final class MeterReading {
      * Adds the keys of another reading. A router that had no request since Contributor Insights was
      * enabled has no mode, so an empty mode replaces none.
      *
-     * @param keysMax so many are kept in each ranking
+     * @param keysMax how many keys are kept in each ranking
      */
     void addKeys(MeterReading later, int keysMax) {
         insights = later.insights.isPresent() ? later.insights : insights;

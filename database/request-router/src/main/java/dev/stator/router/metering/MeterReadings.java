@@ -15,7 +15,7 @@ public final class MeterReadings {
     /** Further resources count as {@link MeteredResource#OTHERS}. */
     public static final int RESOURCES_MAX = 1_000;
 
-    /** Of further resources only the floors of the rankings are kept. */
+    /** Resources beyond this number keep no keys, only the floors of their rankings. */
     static final int RESOURCES_WITH_KEYS_MAX = 100;
 
     private final Map<MeteredResource, MeterReading> sums = new LinkedHashMap<>();

@@ -22,25 +22,28 @@ public final class MeterRegistry {
     public static final int WINDOW_SECONDS = 10;
     public static final int RECENT_SECONDS_MAX = 60;
 
-    /** A process tells more keys than anybody is shown, so that the sums have small errors. */
+    /**
+     * A process reports more keys than operators are shown, so that the sums over processes have
+     * small errors.
+     */
     private static final int KEYS_REPORTED = 40;
 
-    /** When all places are taken, a resource that was idle for so long gives up its place. */
+    /** When all slots are taken, a resource that has been idle for this long is evicted. */
     static final long IDLE_MILLIS = 600_000;
 
     private static final long WINDOW_MILLIS = WINDOW_SECONDS * 1_000L;
     private static final int WINDOWS = RECENT_SECONDS_MAX / WINDOW_SECONDS;
 
-    /** Of the four metrics of a resource. */
+    /** The memory that the four metrics of one resource take. */
     static final int HISTORY_BYTES = 10 << 10;
 
     private record LastUsed<T>(T value, long atMillis) {}
 
-    /** The one that was idle longest comes first. */
+    /** In LRU order. */
     private final SequencedMap<MeteredResource, LastUsed<MeterReading>> totals =
             new LinkedHashMap<>();
 
-    /** In the same order. A small heap has places for fewer of them. */
+    /** In LRU order. With a small heap, it holds fewer resources than the totals do. */
     private final SequencedMap<MeteredResource, LastUsed<MetricHistory>> histories =
             new LinkedHashMap<>();
 
@@ -49,7 +52,7 @@ public final class MeterRegistry {
     private final MeterReading others = new MeterReading(MeteredResource.OTHERS);
     private boolean hasOthers;
 
-    /** By their numbers since 1970. */
+    /** Keyed by window number, counted from 1970. */
     private final NavigableMap<Long, MeterReadings> windows = new TreeMap<>();
 
     /**
@@ -141,7 +144,7 @@ public final class MeterRegistry {
     }
 
     /**
-     * Answers a router. The counts cover the asked time, and the present window besides.
+     * Answers a router. The counts cover the requested time plus the current window.
      *
      * @param process see {@link AdminResponse.Consumed}
      */
@@ -173,7 +176,7 @@ public final class MeterRegistry {
         return all;
     }
 
-    /** Returns whether all places are taken, so that the history of a resource may be missing. */
+    /** Returns whether all slots are taken, so that the history of a resource may be missing. */
     public boolean isFull() {
         return histories.size() >= historiesMax;
     }

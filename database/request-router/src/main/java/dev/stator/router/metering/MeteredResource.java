@@ -6,7 +6,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.protocol.items.Tenant;
 
 /**
- * The name of what has capacity: a table with its local indexes, or a global index.
+ * Names a resource with its own capacity: a table with its local indexes, or a global index.
  *
  * @param index empty for a table
  */

@@ -17,7 +17,9 @@ public final class MetricHistory {
     public static final int SECONDS_MAX = 86_400;
 
     /**
-     * @param offset of its ring within the places of a metric
+     * One ring of equally long steps.
+     *
+     * @param offset the ring's first slot in a metric's arrays
      */
     public record Resolution(int stepSeconds, int steps, int offset) {
         /** Returns the finest one that reaches so far back, or else the coarsest. */
@@ -49,7 +51,10 @@ public final class MetricHistory {
                     new Resolution(900, 96, 150));
     private static final int SLOTS = RESOLUTIONS.stream().mapToInt(Resolution::steps).sum();
 
-    /** A place names the step that it holds, so a clock that jumps shows no value twice. */
+    /**
+     * The slots of one metric. Each stores the number of its step, so a clock jump shows no value
+     * twice.
+     */
     private static final class Rings {
         final int[] numbers = new int[SLOTS];
         final float[] sums = new float[SLOTS];

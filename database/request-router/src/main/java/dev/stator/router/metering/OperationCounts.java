@@ -3,10 +3,11 @@ package dev.stator.router.metering;
 import java.util.Arrays;
 
 /** The requests of one operation to one table. */
-@SuppressWarnings("EnumOrdinal") // The places are never stored or sent.
+@SuppressWarnings("EnumOrdinal") // The ordinals are never stored or sent.
 public final class OperationCounts {
     /**
-     * The last bucket of durations has no bound. Few buckets keep the series of many tables few.
+     * The number of latency buckets; the last is unbounded. It is small, to limit the metric series
+     * of many tables.
      */
     public static final int BUCKETS = 8;
 

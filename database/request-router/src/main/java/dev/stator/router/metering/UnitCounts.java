@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /** The units that one resource has consumed, was refused, and has left for bursts. */
-@SuppressWarnings("EnumOrdinal") // The places are never stored or sent.
+@SuppressWarnings("EnumOrdinal") // The ordinals are never stored or sent.
 public final class UnitCounts {
     private static final int ACCESSES = Access.values().length;
     private static final int LIMITS = Limit.values().length;
@@ -18,10 +18,10 @@ public final class UnitCounts {
     private final double[] throttledUnits = new double[ACCESSES * LIMITS];
     private final long[] throttledCalls = new long[ACCESSES * LIMITS];
 
-    /** Not a number where admission has told nothing. */
+    /** NaN until admission control has reported a value. */
     private final double[] burst = new double[ACCESSES];
 
-    /** Units a second; zero on demand. */
+    /** In units per second; zero for an on-demand table. */
     private final long[] provisioned = new long[ACCESSES];
 
     UnitCounts() {
@@ -63,7 +63,7 @@ public final class UnitCounts {
                 throttles);
     }
 
-    /** Takes what another process has {@linkplain #toReport told}. */
+    /** Adds another process's {@linkplain #toReport report}. */
     void addReport(Access access, Consumption.Units reported) {
         consume(access, reported.consumed());
         noteProvision(access, reported.provisioned());

@@ -29,8 +29,8 @@ public interface ApiRequest {
 
     /**
      * Runs the operation, on the context's owner thread. The answer is given to the context, at
-     * once or later. What can be refused without knowing the table is refused first, in the order
-     * of the service; then the operation binds its resources, and only then looks anything up.
+     * once or later. The checks that need no table come first, in DynamoDB's order. Then the
+     * operation authorizes its resources, and only then looks anything up.
      *
      * @throws dev.stator.model.error.ApiException if the request is refused at once
      */

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Answers the operations whose feature is not built: nothing is on, nothing of the kind exists, and
- * what would switch something on is refused.
+ * Answers the operations of features that Stator lacks. Descriptions show the feature as off, lists
+ * are empty, and attempts to enable it are refused.
  */
 final class UnbuiltOperations {
     private final UnbuiltRequest request;
@@ -68,7 +68,7 @@ final class UnbuiltOperations {
         }
     }
 
-    /** The service says so in every region since 2026. */
+    /** DynamoDB has returned this error in every region since 2026. */
     private static ApiException oldGlobalTables() {
         return Refusal.invalid(
                 "DynamoDB global tables version 2017.11.29 is not supported. We recommend using"
@@ -92,7 +92,7 @@ final class UnbuiltOperations {
         fail(unsupported());
     }
 
-    /** Goes on where there is the table that the request names. */
+    /** Continues with the request's table, or fails if it is missing. */
     private void withTable(Consumer<TableDescriptor> then) {
         TableReference table = TableReference.parse(request.tableName().orElse(""));
         context.authorize(table);
@@ -106,7 +106,7 @@ final class UnbuiltOperations {
                 "Global table with name: '" + name + "' does not exist.");
     }
 
-    /** No destination was ever enabled; the words are the service's own. */
+    /** Fails with DynamoDB's message for a table that never had a Kinesis destination. */
     private void noKinesisDestination(TableDescriptor table) {
         String state = "Table is not in a valid state to enable Kinesis Streaming Destination: ";
         fail(

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * A request of an operation whose feature is not built.
  *
- * @param resource what it is about, if that is no table: the name of a global table and the like
+ * @param resource its subject other than a table, such as the name of a global table
  */
 public record UnbuiltRequest(
         Operation operation, Optional<String> tableName, Optional<String> resource)

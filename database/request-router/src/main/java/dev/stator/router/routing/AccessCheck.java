@@ -10,7 +10,7 @@ import dev.stator.router.operations.context.TableReference;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An action that a request performs on a resource. */
+/** An action on a resource, for which a request must be authorized. */
 record AccessCheck(IamAction action, IamResource resource, RequestKeys keys) {
     /**
      * Returns the table of a resource that can have tags and a policy. An index has those of its
@@ -42,7 +42,7 @@ record AccessCheck(IamAction action, IamResource resource, RequestKeys keys) {
                 : Optional.empty();
     }
 
-    /** Returns whether the routing metadata of this table speak for the resource. */
+    /** Returns whether this table's routing metadata covers the resource's policy. */
     boolean isDescribedBy(TableDescriptor found) {
         Optional<String> label = streamLabel();
         TableSettings.Stream stream = found.settings().stream();

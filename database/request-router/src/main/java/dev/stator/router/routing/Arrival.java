@@ -4,7 +4,11 @@ import dev.stator.model.table.SystemAccount;
 import dev.stator.protocol.items.Tenant;
 import dev.stator.router.operations.ApiRequest;
 
-/** A request as it arrived, the number-th of its router. */
+/**
+ * A request as it arrived.
+ *
+ * @param number its sequence number at this router
+ */
 record Arrival(
         long number,
         Router.Requester requester,
@@ -15,7 +19,10 @@ record Arrival(
     /** When a request arrived, and by when it must be answered. */
     record Times(long wallMillis, long arrivedNanos, long deadlineNanos) {}
 
-    /** The number spares the requests of clients a comparison of strings. */
+    /**
+     * Returns whether the system account sent it. Testing the account number first saves clients a
+     * string comparison.
+     */
     boolean isOfSystem() {
         return client.account() == Tenant.PROBES && caller.accountId().equals(SystemAccount.ID);
     }

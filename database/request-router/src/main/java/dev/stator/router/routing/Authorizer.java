@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  * What a router needs from its process to authorize requests. The functions run on the router's
  * thread, and must not call back.
  *
- * @param onlyLogs whether the requests of an access key go on although policies deny them;
+ * @param onlyLogs whether the requests of an access key proceed although policies deny them;
  *     operators' calls and requests with temporary credentials never do
  * @param reader compiles a resource-based policy from its name and its JSON, or throws an {@code
  *     IllegalArgumentException}
@@ -21,7 +21,10 @@ public record Authorizer(
         BiFunction<String, String, Policy> reader,
         boolean isAnyRegion,
         PolicyReview review) {
-    /** Looks for the statements of resource-based policies that cannot mean what they say. */
+    /**
+     * Finds statements of resource-based policies that are valid, but cannot have their intended
+     * effect.
+     */
     public interface PolicyReview {
         PolicyReview NONE =
                 new PolicyReview() {
@@ -34,7 +37,7 @@ public record Authorizer(
                     }
                 };
 
-        /** The resource has a policy, or may be about to get one. */
+        /** Reports that the resource has a policy, or may be about to get one. */
         void onPolicySeen(DescribeAccess resource);
 
         /** Returns why no table or stream may get this valid policy. */

@@ -1,8 +1,8 @@
 package dev.stator.router.routing;
 
 /**
- * Exponential back-off with jitter that follows from a seed. Each wait is half as long again as the
- * one before it, so that whoever waits for a new leader notices it soon after it is there.
+ * Exponential back-off with seeded jitter. Waits grow by a factor of only 1.5, so that a caller
+ * finds a new leader soon after its election.
  */
 final class Backoff {
     static final long FIRST_NANOS = 10_000_000;
@@ -16,7 +16,7 @@ final class Backoff {
         this.seed = seed;
     }
 
-    /** Between half of it and all of it: the grown wait, from the first one to the longest. */
+    /** Returns a random wait between half and all of the current back-off. */
     long nanos(int earlierWaits) {
         long full = FIRST_NANOS;
         for (int i = Math.min(earlierWaits, GROWTHS_MAX); i > 0; i--) {

@@ -8,16 +8,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of one kind that wait for their answers. All may wait equally long, so that they time
- * out in the order in which they were sent.
+ * Tracks sent messages of one kind until they are answered. All have the same timeout, so they
+ * expire in the order in which they were sent.
  */
 final class CallAttempts {
-    /** Whose message it was. */
+    /** The sender of a message. */
     interface Owner {
         /**
-         * There will be no answer.
+         * Reports that no answer will come.
          *
-         * @param certainlyLost the message did not arrive
+         * @param certainlyLost whether the message is known not to have arrived
          */
         void unanswered(NodeId node, boolean certainlyLost);
     }
@@ -49,13 +49,15 @@ final class CallAttempts {
         waiting.put(id, new Attempt(node, nowNanos + timeoutNanos, owner));
     }
 
-    /** The answer is there, or is not wanted any more: whose it was; null if nobody waits. */
+    /**
+     * Stops waiting for an answer. Returns the message's owner, or null if it is no longer tracked.
+     */
     @Nullable Owner end(long id) {
         Attempt attempt = waiting.remove(id);
         return attempt == null ? null : attempt.owner;
     }
 
-    /** The message with this identifier did not leave. Returns false if it is none of these. */
+    /** Fails a message that was never delivered. Returns false if it is not tracked here. */
     boolean lost(long id) {
         Attempt attempt = waiting.remove(id);
         if (attempt == null) {
@@ -65,7 +67,7 @@ final class CallAttempts {
         return true;
     }
 
-    /** Nothing that was sent to the node up to that time, and is not answered, will be. */
+    /** Fails all unanswered messages that were sent to the node up to the given time. */
     void giveUp(NodeId node, long sentUntilNanos) {
         List<Long> lost = new ArrayList<>();
         for (Map.Entry<Long, Attempt> entry : waiting.entrySet()) {
@@ -77,7 +79,7 @@ final class CallAttempts {
         lost.forEach(this::giveUp);
     }
 
-    /** Returns the time until the eldest times out. */
+    /** Returns the time until the oldest message times out. */
     long idleNanos(long nowNanos) {
         return waiting.isEmpty()
                 ? Long.MAX_VALUE

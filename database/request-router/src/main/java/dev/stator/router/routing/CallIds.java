@@ -1,8 +1,8 @@
 package dev.stator.router.routing;
 
 /**
- * The call identifiers of one router. They begin somewhere else in each run, so that a late answer
- * to a call of an earlier run is not taken for the answer to a call of this one.
+ * Generates a router's call ids. Each incarnation starts at a different number, so that a late
+ * answer to an earlier incarnation matches no current call.
  */
 final class CallIds {
     private static final int UNUSED_BITS = 24;
@@ -10,7 +10,7 @@ final class CallIds {
     private long last;
 
     /**
-     * @param seed differs between runs
+     * @param seed differs between incarnations
      */
     CallIds(long seed) {
         this.last = seed >>> UNUSED_BITS;

@@ -7,9 +7,12 @@ public interface CallOwner {
     /** Whether the client is known to have given up. Nothing more is sent for it then. */
     boolean hasLeft();
 
-    /** The request waits for a partition to be served again, which is no sign of load. */
+    /**
+     * Reports that the request waits for a partition to become available. That delay does not
+     * indicate load.
+     */
     void awaitsLeader();
 
-    /** A node has served a call of this estimated cost for the request. */
+    /** Adds the estimated cost of a call that a node has served for the request. */
     void charge(long costNanos);
 }

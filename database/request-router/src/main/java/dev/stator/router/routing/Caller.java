@@ -4,11 +4,11 @@ import dev.stator.model.policy.Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who sends a request.
+ * The sender of a request.
  *
  * @param accountId twelve digits; tables belong to an account
  * @param accessKeyId the key that has signed the request, or {@link #INTERNAL_KEY}
- * @param region the one that the caller believes to speak to, as ARNs name it
+ * @param region the region that the caller addresses, as ARNs name it
  * @param declared null where the key is not among the credentials, since any key is accepted
  */
 public record Caller(

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The condition keys that tell when and how a request has arrived. */
+/** The condition keys that describe when and how a request has arrived. */
 public record CallerKeys(Caller caller, long wallMillis) implements AccessRequest.Context {
     private static final ApiError NO_ADDRESS =
             new ApiError.AccessDenied(
@@ -28,7 +28,10 @@ public record CallerKeys(Caller caller, long wallMillis) implements AccessReques
         };
     }
 
-    /** The proxy's address could satisfy an Allow, and an absent key could escape a Deny. */
+    /**
+     * Returns the client's address, and denies the request if it is unknown. The proxy's address
+     * could satisfy an Allow, and an absent key could escape a Deny.
+     */
     private String sourceIp() {
         if (!caller.connection().isOfClient()) {
             throw new ApiException(NO_ADDRESS);

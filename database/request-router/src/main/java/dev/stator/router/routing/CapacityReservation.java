@@ -18,12 +18,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tokens for one call, or for all actions of a transaction. It takes their least cost from each
- * bucket that they need, before anything is sent. When the answers are there, it settles the
- * difference to their real cost. Either all buckets admit, or none is debited.
+ * Reserves throttling tokens for one call, or for all actions of a transaction. The real cost is
+ * known only from the answers. So the minimum cost is taken from each bucket before anything is
+ * sent, and corrected afterwards.
+ *
+ * <p>A reservation is open until it is <i>settled</i> at the real cost, <i>refunded</i> because
+ * nothing was done, or <i>forfeited</i> because the outcome is unknown.
+ *
+ * <p>Invariant: either all enforced buckets admit the request, or none stays debited.
  */
 final class CapacityReservation {
-    /** What is owed to one bucket. */
+    /** The units that are reserved from one bucket. */
     static final class BucketShare {
         private final TableDescriptor table;
         private final BucketId bucket;
@@ -71,7 +76,7 @@ final class CapacityReservation {
     private final RouterCore core;
     private final long wallMillis;
 
-    /** Few: a table and its global indexes, for each table of a transaction. */
+    /** A short list: the table and its global indexes, for each table of a transaction. */
     private final List<BucketShare> shares = new ArrayList<>(1);
 
     private int examined;
@@ -83,7 +88,7 @@ final class CapacityReservation {
     }
 
     /**
-     * Adds an action's least cost, unless its table is not throttled.
+     * Adds an action's minimum cost, unless its table is not throttled.
      *
      * @param owner the table, or the global index that is read
      * @param changesItem whether the table's global indexes may have to follow
@@ -137,10 +142,11 @@ final class CapacityReservation {
     }
 
     /**
-     * Takes the tokens, at once or when GAC has answered. Nothing is called once the toll is
-     * closed.
+     * Takes the tokens, at once or when global admission control has answered. No callback runs
+     * once the reservation is closed.
      *
-     * @param throttled is told of each bucket that lacks tokens; the first enforced one ends it
+     * @param throttled receives each bucket that lacks tokens; the first enforced one closes the
+     *     reservation
      */
     void admit(Runnable admitted, Consumer<BucketShare> throttled) {
         offer();
@@ -206,7 +212,7 @@ final class CapacityReservation {
         }
     }
 
-    /** Where throttling is only reported, the request goes on, and the bucket is not debited. */
+    /** Where throttling is only reported, the request continues, and the bucket is not debited. */
     private void refuse(BucketShare share, Consumer<BucketShare> throttled) {
         if (share.localBucket != null) {
             share.localBucket.throttled(share.minimumUnits);
@@ -224,11 +230,11 @@ final class CapacityReservation {
         }
     }
 
-    /** Notes what an action has cost. */
+    /** Records what an action has cost. */
     void charge(TableDescriptor table, TableId owner, ConsumedUnits consumedUnits) {
         BucketShare share = find(owner, consumedUnits.access());
         if (share == null && !consumedUnits.isFree()) {
-            // A transaction that is repeated was admitted as a write, and costs read units.
+            // The retry of a committed transaction was admitted as a write, but costs read units.
             add(table, owner, new ConsumedUnits(consumedUnits.access(), 0, List.of()), false);
             share = find(owner, consumedUnits.access());
             if (share != null) {
@@ -246,7 +252,9 @@ final class CapacityReservation {
         }
     }
 
-    /** Closes the toll, and corrects what was taken to what was {@linkplain #charge charged}. */
+    /**
+     * Closes the reservation, and corrects what was taken to what was {@linkplain #charge charged}.
+     */
     void settle() {
         for (int i = 0; !isClosed && i < shares.size(); i++) {
             BucketShare share = shares.get(i);
@@ -257,7 +265,7 @@ final class CapacityReservation {
         isClosed = true;
     }
 
-    /** Closes the toll of a request for which nothing was done. */
+    /** Closes the reservation and returns its tokens, because nothing was done. */
     void refund() {
         for (int i = 0; !isClosed && i < shares.size(); i++) {
             BucketShare share = shares.get(i);
@@ -268,12 +276,12 @@ final class CapacityReservation {
         isClosed = true;
     }
 
-    /** Closes the toll of a request whose outcome is unknown. It pays its least cost. */
+    /** Closes the reservation of a request whose outcome is unknown. It pays its minimum cost. */
     void forfeit() {
         isClosed = true;
     }
 
-    /** The nodes have no room, so these buckets give no burst for a while. */
+    /** Suspends bursting on these buckets for a while, because the nodes are overloaded. */
     void onOverload() {
         for (BucketShare share : shares) {
             if (share.localBucket != null) {

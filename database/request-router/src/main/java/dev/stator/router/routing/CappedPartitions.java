@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
  * transaction that has begun, so the router begins none there until the debt is paid.
  */
 final class CappedPartitions {
-    /** Beyond this the oldest is forgotten, and the next transaction on it is told again. */
+    /**
+     * Beyond this the oldest entry is evicted. The next transaction on its partition learns of the
+     * debt again.
+     */
     static final int PARTITIONS_MAX = 1_024;
 
     /** A raised cap or a split takes effect for transactions after this time at the latest. */

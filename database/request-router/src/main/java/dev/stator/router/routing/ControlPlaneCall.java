@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One request to the auto-admin that leads: to the one known to lead, else to one after the other
- * until one does. As with partitions, what may have been done is not asked again.
+ * Sends one request to the leading auto-admin. It tries the known leader first, and then each
+ * storage node in turn. A change that may have been applied is never sent again.
  */
 final class ControlPlaneCall implements PendingCall, CallAttempts.Owner {
     private final RouterCore core;
@@ -89,7 +89,7 @@ final class ControlPlaneCall implements PendingCall, CallAttempts.Owner {
         core.send(new Envelope(core.self(), Address.admin(target), new AdminCall(callId, request)));
     }
 
-    /** An answer of an auto-admin that was asked. */
+    /** Handles an auto-admin's answer. */
     void answered(NodeId from, AdminResponse response) {
         inFlight = false;
         if (ended) {

@@ -2,7 +2,7 @@ package dev.stator.router.routing;
 
 import java.util.function.Consumer;
 
-/** Waits for work that goes on when the request is given up, such as a transaction. */
+/** Waits for work that outlives its request's deadline, such as a transaction. */
 final class DetachedWait<T> implements PendingCall, Consumer<T> {
     private final Consumer<T> answer;
     private final T timeoutOutcome;

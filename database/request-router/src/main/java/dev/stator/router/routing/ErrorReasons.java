@@ -6,7 +6,7 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Names the errors that a tool must tell from others of their type. */
+/** Classifies the errors that tools must distinguish from others of the same type. */
 public final class ErrorReasons {
     private static final List<ApiError> OF_LEVEL =
             List.of(

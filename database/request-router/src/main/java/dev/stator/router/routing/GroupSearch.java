@@ -6,7 +6,9 @@ import dev.stator.replication.GroupId;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Looks up the partition that a group holds, once: who asks has another way to it. */
+/**
+ * Looks up the partition that a group holds. It does not retry, because the caller has a fallback.
+ */
 final class GroupSearch implements PendingCall, MetadataCache.Callback<PartitionDescriptor> {
     private final Consumer<Optional<PartitionDescriptor>> then;
     private boolean ended;
@@ -18,7 +20,10 @@ final class GroupSearch implements PendingCall, MetadataCache.Callback<Partition
     void start(MetadataCache metadataCache, TableDescriptor table, GroupId group) {
         if (table.partitions().isEmpty()) {
             metadataCache.findGroup(table.id(), group, this);
-        } else { // Below feature level 6 MemDS tells all partitions, and knows no other question.
+            // Below feature level 6, MemDS returns all partitions with the table, and has no query
+            // by
+            // group.
+        } else {
             found(
                     table.partitions().stream()
                             .filter(each -> each.groupId() == group.value())

@@ -30,21 +30,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a router knows of tables and partitions, and how it comes to know it. Each use of the
- * directory asks MemDS, whether the answer is cached or not: on a miss the use waits for it, on a
- * hit it goes on at once, and the answer only renews the cache. So MemDS carries the same load with
- * cold caches as with warm ones, and no loss of caches can overwhelm it (ATC'22, section 6.6).
+ * A router's cache of tables and partition routes, which it fills from MemDS.
  *
- * <p>What asks for a table before the question of another one has left shares it, hit or miss
- * alike: the answer is of a later time than either use.
+ * <p>Every look-up queries MemDS. A miss waits for the answer. A hit returns at once, and the
+ * answer only refreshes the cache. So MemDS carries the same load with cold caches as with warm
+ * ones, and no loss of caches can overwhelm it (ATC'22, section 6.6). Look-ups of one table share a
+ * query that has not been sent yet, since its answer is newer than all of them.
  *
- * <p>The nearest MemDS node is asked, and others in turn where it does not answer, or does not know
- * because it was started lately or is cut off. The one that knew last is the second to be asked, so
- * a use waits for one lost node at most, however many there are. Where none knows, what one was
- * told last is used.
+ * <p>A query goes to the nearest MemDS node first. It moves on if that node does not answer, or is
+ * not ready because it has just started or is cut off. The last node that was ready comes second,
+ * so a look-up waits for at most one failed node, however many there are.
+ *
+ * <p>A table is <i>confirmed</i> if a ready node has returned it. If no node is ready, the last
+ * known descriptor is used, and is <i>unconfirmed</i>.
  */
 final class MetadataCache {
-    /** Tells a use what came of it, in the turn in which it is known, or in that of the use. */
+    /** Receives the result of a look-up: at once on a hit, and otherwise when MemDS answers. */
     interface Callback<T> {
         void found(Optional<T> known);
 
@@ -54,12 +55,14 @@ final class MetadataCache {
 
     private record TableKey(String accountId, String tableName) {}
 
-    /** When MemDS was asked for something, and how many changes of tables were known by then. */
+    /** When a query was sent, and how many table changes were known by then. */
     private record AsOf(long nanos, long changes) {}
 
     /**
-     * @param isConfirmed whether a MemDS node told it that could say whether it holds
-     * @param confirmedNanos when one last did
+     * A cached descriptor.
+     *
+     * @param isConfirmed whether a ready MemDS node returned it
+     * @param confirmedNanos when a ready node last did
      */
     private record CachedTable(
             TableDescriptor table, AsOf asOf, boolean isConfirmed, long confirmedNanos) {}
@@ -67,13 +70,13 @@ final class MetadataCache {
     private RouterEnvironment environment;
     private List<NodeId> memDsNodes;
 
-    /** The MemDS node that gave the latest answer which it was sure of. */
+    /** The MemDS node that most recently answered as ready. */
     private @Nullable NodeId lastReadyNode;
 
-    /** Whether a table was ever used that no MemDS node could vouch for. */
+    /** Whether a table query has ever ended without an answer from a ready node. */
     private boolean hasUnconfirmed;
 
-    /** How often the caches are emptied, and when they were last. */
+    /** The interval at which the caches are emptied. */
     private long flushEveryNanos = Long.MAX_VALUE;
 
     private long flushedAtNanos;
@@ -86,7 +89,7 @@ final class MetadataCache {
     private final LinkedHashMap<TableKey, CachedTable> tables =
             new LinkedHashMap<>(16, 0.75f, true);
 
-    /** Questions for tables that have not left yet. Never iterated. */
+    /** The table queries that have not been sent yet. Never iterated. */
     private final Map<TableKey, TableQuery> unsent = new HashMap<>();
 
     MetadataCache(
@@ -103,7 +106,7 @@ final class MetadataCache {
         this.health = health;
     }
 
-    /** The cluster has other nodes from now on. */
+    /** Applies a change of the cluster's nodes. */
     void setEnvironment(RouterEnvironment present) {
         environment = present;
         memDsNodes = present.memDsNodes();
@@ -149,8 +152,8 @@ final class MetadataCache {
     }
 
     /**
-     * Whether a table that was found is certainly what has its name now; else nothing may be
-     * concluded from what it is like.
+     * Returns whether the descriptor is confirmed as the current table of its name. If not, callers
+     * must draw no conclusions from its contents.
      */
     boolean isConfirmed(TableDescriptor table) {
         if (!hasUnconfirmed) {
@@ -163,13 +166,16 @@ final class MetadataCache {
                 || isKnownCurrent(cached);
     }
 
-    /** Returns for how long no MemDS node has vouched for a table that it is not sure of. */
+    /** Returns the time since a MemDS node last confirmed the table. */
     long unconfirmedNanos(TableDescriptor table) {
         CachedTable cached = tables.get(new TableKey(table.accountId(), table.name()));
         return cached == null ? Long.MAX_VALUE : taskQueue.nowNanos() - cached.confirmedNanos;
     }
 
-    /** In one process all hear of each change, also while nobody has time to answer. */
+    /**
+     * In the embedded cluster a shared counter shows every change, even while MemDS is too busy to
+     * answer.
+     */
     private boolean isKnownCurrent(CachedTable cached) {
         return environment.inOneProcess()
                 && cached.asOf.changes == environment.tableChanges().getAsLong();
@@ -180,7 +186,7 @@ final class MetadataCache {
                 || asOf.changes != environment.tableChanges().getAsLong();
     }
 
-    /** What was asked so far is on its way. */
+    /** Records that all queries have been sent, so later look-ups cannot share them. */
     void onFlushed() {
         unsent.clear();
     }
@@ -198,13 +204,16 @@ final class MetadataCache {
         }
     }
 
-    /** The group that holds a key, if that is cached. Asks nothing. */
+    /** Returns the group that holds a key, if it is cached. It does not query MemDS. */
     Optional<GroupId> cachedGroup(TableId table, PlacementKey key) {
         return Optional.ofNullable(partitions.find(table, new PartitionSelector.At(key)))
                 .map(PartitionRoute::group);
     }
 
-    /** Of a table that was told as an outline. Never cached. */
+    /**
+     * Looks up a partition of a table for which MemDS returned only the header. The result is never
+     * cached.
+     */
     void findGroup(TableId table, GroupId group, Callback<PartitionDescriptor> then) {
         GroupQuery query = new GroupQuery(table, group);
         query.callbacks.add(then);
@@ -215,17 +224,17 @@ final class MetadataCache {
         partitions.noteLeader(group, leader);
     }
 
-    /** A replica says so before MemDS knows. */
+    /** Records a split that a replica reports before MemDS knows of it. */
     void noteSplit(TableId table, PartitionRoute parent, PartitionResponse.Moved moved) {
         partitions.noteSplit(table, parent, moved);
     }
 
-    /** The replicas say that this is not where the partition is. */
+    /** Drops a route whose nodes report that they do not host the partition. */
     void invalidate(GroupId group) {
         partitions.remove(group);
     }
 
-    /** The table of this identity is no more. */
+    /** Drops a deleted table, but not a newer table of the same name. */
     void invalidate(TableDescriptor table) {
         TableKey key = new TableKey(table.accountId(), table.name());
         CachedTable cached = tables.get(key);
@@ -245,7 +254,7 @@ final class MetadataCache {
         table.partitionsByOwner().keySet().forEach(partitions::remove);
     }
 
-    /** An answer of a MemDS node. One that nobody waits for any more is dropped. */
+    /** Handles a MemDS node's answer. A late one is dropped. */
     void receive(NodeId from, TableFound answer) {
         if (attempts.end(answer.callId()) instanceof TableQuery query) {
             health.answered(from);
@@ -254,7 +263,7 @@ final class MetadataCache {
         }
     }
 
-    /** An answer of a MemDS node. One that nobody waits for any more is dropped. */
+    /** Handles a MemDS node's answer. A late one is dropped. */
     void receive(NodeId from, PartitionFound answer) {
         if (attempts.end(answer.callId()) instanceof PartitionQuery query) {
             health.answered(from);
@@ -262,7 +271,7 @@ final class MetadataCache {
         }
     }
 
-    /** An answer of a MemDS node. One that nobody waits for any more is dropped. */
+    /** Handles a MemDS node's answer. A late one is dropped. */
     void receive(NodeId from, GroupFound answer) {
         if (attempts.end(answer.callId()) instanceof GroupQuery query) {
             health.answered(from);
@@ -281,7 +290,8 @@ final class MetadataCache {
             removePartitions(known.table);
         }
         tables.put(key, found);
-        // Only while MemDS answers: without it, what it told last is all there is.
+        // Unused tables are evicted only while MemDS answers. Without it, the cache is the only
+        // source.
         while (tables.size() > RouterLimits.MAX_CACHED_TABLES
                 || (found.isConfirmed && isUnused(tables.firstEntry().getValue(), found.asOf))) {
             remove(tables.firstEntry().getKey());
@@ -292,9 +302,9 @@ final class MetadataCache {
         return at.nanos - cached.asOf.nanos >= RouterLimits.MAX_UNUSED_NANOS;
     }
 
-    /** A question to one MemDS node after the other until one knows. */
+    /** A query that tries one MemDS node after another, until one can answer. */
     private abstract class Query<T> implements CallAttempts.Owner {
-        /** Uses for which the cache did not have the answer. */
+        /** The look-ups that missed the cache. */
         final List<Callback<T>> callbacks = new ArrayList<>(0);
 
         AsOf askedAt = new AsOf(0, 0);
@@ -367,7 +377,7 @@ final class MetadataCache {
     private final class TableQuery extends Query<TableDescriptor> {
         private final TableKey key;
 
-        /** What a MemDS node told that cannot say whether that still holds. */
+        /** The newest descriptor from a MemDS node that was not ready. */
         private @Nullable TableDescriptor unconfirmed;
 
         TableQuery(TableKey key) {
@@ -376,7 +386,7 @@ final class MetadataCache {
 
         @Override
         void giveUp() {
-            unsent.remove(key, this); // A use that comes now would wait in vain.
+            unsent.remove(key, this); // A look-up that joined now would get no answer.
             hasUnconfirmed = true;
             if (unconfirmed != null) {
                 CachedTable known = tables.get(key);
@@ -397,7 +407,7 @@ final class MetadataCache {
             CachedTable cached = tables.get(key);
             if (cached == null) {
                 super.giveUp();
-            } else { // Without MemDS, what it told last is better than nothing.
+            } else { // Without MemDS, a stale descriptor is better than none.
                 tables.put(
                         key,
                         new CachedTable(cached.table, cached.asOf, false, cached.confirmedNanos));
@@ -434,7 +444,7 @@ final class MetadataCache {
             }
         }
 
-        /** A MemDS node that has long been cut off must not take a Deny back. */
+        /** Compares policy versions, so that a stale MemDS node cannot undo a Deny. */
         private static boolean hasLaterPolicies(TableDescriptor table, TableDescriptor other) {
             return table.id().equals(other.id())
                     && table.settings().policies().version()

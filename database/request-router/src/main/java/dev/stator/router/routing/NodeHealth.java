@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Which nodes did not answer lately, in one role. Such a node comes last for a while; then a single
- * request may try it, and if that fails too, it comes last again: a dead node costs one request in
- * a while its time, not all of them.
+ * Tracks the nodes of one role that recently failed to answer. Such a <i>suspect</i> is tried last
+ * for a while. Then a single request probes it, and another failure renews the suspicion. So a dead
+ * node delays only an occasional request.
  */
 final class NodeHealth {
     private static final long BACKLOG_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -47,19 +47,25 @@ final class NodeHealth {
         latePageNanos.put(node, nowNanos);
     }
 
-    /** Whether the node has lately served pages late, which a node that hangs does not. */
+    /**
+     * Returns whether the node has recently served a page late. That shows that it is busy, not
+     * hung.
+     */
     boolean hasBacklog(NodeId node, long nowNanos) {
         Long lateNanos = latePageNanos.get(node);
         return lateNanos != null && nowNanos - lateNanos < BACKLOG_NANOS;
     }
 
-    /** How long the node has not answered, whenever it was asked. */
+    /** Returns for how long the node has failed every call. */
     long unresponsiveNanos(NodeId node, long nowNanos) {
         Suspicion suspicion = suspects.get(node);
         return suspicion == null ? 0 : nowNanos - suspicion.sinceNanos();
     }
 
-    /** Whether the node may come before suspects; true for a suspect once in a while. */
+    /**
+     * Returns whether to try the node in its normal order. A suspect passes once per period, as a
+     * probe.
+     */
     boolean mayTry(NodeId node, long nowNanos) {
         Suspicion suspicion = suspects.isEmpty() ? null : suspects.get(node);
         if (suspicion == null) {

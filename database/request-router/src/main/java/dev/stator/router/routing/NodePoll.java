@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** One question to nodes of the cluster, each of which answers for itself. */
+/** Sends one request to several nodes, and collects the answer of each. */
 final class NodePoll implements PendingCall, CallAttempts.Owner {
     /** Twice a lease: a node that takes longer leads nothing. */
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -37,7 +37,7 @@ final class NodePoll implements PendingCall, CallAttempts.Owner {
 
     void start(AdminRequest.ToEachNode request) {
         for (ClusterNode node : nodes) {
-            // The attempts of changes outlast the patience; those of reads would end before it.
+            // Use the timeout of writes, because that of reads would expire before the poll's own.
             long callId = core.adminAttempts(true).begin(node.node(), this, core.nowNanos());
             core.send(
                     new Envelope(
@@ -64,7 +64,7 @@ final class NodePoll implements PendingCall, CallAttempts.Owner {
         }
     }
 
-    /** The request is out of time, which does not show that the remaining nodes are away. */
+    /** The request is out of time, which does not show that the remaining nodes are down. */
     @Override
     public void expire() {
         end(Optional.of(new AdminResponse.Failed(RouterErrors.NO_ANSWER_IN_TIME)));

@@ -14,7 +14,7 @@ public enum Overload {
     /** The requests in flight have used up their share of the heap. */
     MEMORY("The requests in flight take all the memory that the server has for them."),
 
-    /** A write has waited unread while its router did not run, for a time that nobody knows. */
+    /** A write has waited unread while its router did not run, for an unknown time. */
     PAUSE("The server was paused when the write arrived.");
 
     private final String message;

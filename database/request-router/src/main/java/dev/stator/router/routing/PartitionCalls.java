@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the authorized calls of one request to partitions: for an item, a range or a stream shard.
- * A call for an item or a range waits for its capacity first, and is charged when it ends. What a
- * call has read takes memory of the request before the operation gets it.
+ * A call for an item or a range waits for its capacity first, and is charged when it ends. Memory
+ * is reserved for its result before the operation gets that.
  */
 final class PartitionCalls {
     private final RouterCore core;

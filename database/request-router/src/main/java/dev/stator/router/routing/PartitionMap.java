@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partition-map cache: the partitions that were used, never whole tables (ATC'22, section 6.6).
- * What it says may be out of date; the replicas know better.
+ * Caches the routes of partitions that were used, never those of whole tables (ATC'22, section
+ * 6.6). A route may be stale; the replicas correct it.
  */
 final class PartitionMap {
     private record CachedRoute(TableId table, PartitionRoute route) {}
@@ -56,7 +56,10 @@ final class PartitionMap {
         return found.getValue();
     }
 
-    /** Partitions may be missing between the cached ones. */
+    /**
+     * Returns whether the route's range extends to the key. The cached partitions may have gaps
+     * between them.
+     */
     private static boolean covers(PartitionRoute route, PartitionSelector selector) {
         PlacementKey to = route.range().to();
         return to == null
@@ -68,13 +71,13 @@ final class PartitionMap {
     }
 
     /**
-     * Takes over what MemDS says, unless a later leader is known already. Of one leader's time, a
-     * replica's word on who leads is newer than that of MemDS. Ranges only shrink.
+     * Stores a route from MemDS, unless one of a later ballot is cached. Within one ballot the
+     * cached leader stays, because a replica's hint is newer than MemDS. Ranges only shrink.
      */
     void put(TableId table, PartitionRoute reported) {
         CachedRoute known = leastRecentFirst.get(reported.group());
         if (known != null && known.route.equals(reported)) {
-            return; // As after nearly every request.
+            return; // This is the common case.
         }
         PartitionRoute route = known == null ? reported : narrowed(reported, known.route.range());
         if (known == null || known.route.ballotRound() < route.ballotRound()) {
@@ -95,7 +98,9 @@ final class PartitionMap {
                         route.group(), range, route.members(), route.leader(), route.ballotRound());
     }
 
-    /** A replica of the parent says that it was split. The child begins with the same members. */
+    /**
+     * Records a split that a replica of the parent reports. The child begins with the same members.
+     */
     void noteSplit(TableId table, PartitionRoute parent, PartitionResponse.Moved moved) {
         put(table, narrowed(parent, new KeyRange(parent.range().from(), moved.range().from())));
         put(
@@ -129,7 +134,7 @@ final class PartitionMap {
         }
     }
 
-    /** A replica says that another one leads. */
+    /** Records a replica's leader hint. */
     void noteLeader(GroupId group, NodeId leader) {
         CachedRoute known = leastRecentFirst.get(group);
         if (known != null && !known.route.leader().equals(Optional.of(leader))) {
@@ -160,7 +165,7 @@ final class PartitionMap {
         }
     }
 
-    /** All of a table, or of an index. */
+    /** Removes all routes of a table or an index. */
     void remove(TableId table) {
         TreeMap<PlacementKey, PartitionRoute> partitions = tables.remove(table);
         if (partitions != null) {
@@ -168,7 +173,7 @@ final class PartitionMap {
         }
     }
 
-    /** MemDS knows no such partition. */
+    /** Removes the route of a partition that MemDS does not know. */
     void remove(TableId table, PartitionSelector selector) {
         PartitionRoute route = find(table, selector);
         if (route != null) {

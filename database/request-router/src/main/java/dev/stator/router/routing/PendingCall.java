@@ -1,7 +1,7 @@
 package dev.stator.router.routing;
 
-/** Something that an operation asked of its router and that is not answered yet. */
+/** A call that an operation has made through its router, and that is not answered yet. */
 interface PendingCall {
-    /** The deadline is there: what is known now is the answer. */
+    /** Ends the call at its deadline, with the outcome that is known so far. */
     void expire();
 }

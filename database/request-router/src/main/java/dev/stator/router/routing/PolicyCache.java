@@ -22,16 +22,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resource-based policies that a router has compiled. MemDS tells only their revisions, and the
- * router fetches each document from auto-admin once.
+ * The resource-based policies that a router has compiled. MemDS returns only their revisions, and
+ * the router fetches each document from auto-admin once.
  *
- * <p>While no MemDS node can vouch for a table, auto-admin is asked in its place, once a second. So
- * a change holds within 5 s on a router that reaches either: MemDS vouches for what is up to 2 s
- * old, and {@link #UNCONFIRMED_NANOS_MAX} follows. A router that reaches neither uses what it knew
- * last, as it does for routes.
+ * <p>While no MemDS node can confirm a table, auto-admin is asked in its place, once a second. So a
+ * change takes effect within 5 s on a router that reaches either: MemDS confirms data that is up to
+ * 2 s old, and {@link #UNCONFIRMED_NANOS_MAX} adds to that. A router that reaches neither uses what
+ * it knew last, as it does for routes.
  */
 final class PolicyCache {
-    /** At the bound the least recently used one is forgotten. */
+    /** Beyond this, the least recently used entry is evicted. */
     private static final int RESOURCES_MAX = 10_000;
 
     /** How often auto-admin is asked in place of MemDS, and how long a request waits for that. */
@@ -40,13 +40,14 @@ final class PolicyCache {
     private static final long UNCONFIRMED_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     /**
-     * A router that had no tick for this long was frozen. For as long again it waits for an answer,
-     * since its connections may be broken although the others are there.
+     * A router without a tick for this long was paused. For the same time afterwards, requests wait
+     * for an answer instead of using the cache: its connections may be broken although the other
+     * nodes are up.
      */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /**
-     * What decides on the access to a table or a stream.
+     * The inputs of an access decision for a table or a stream.
      *
      * @param table null if the resource is missing
      */
@@ -61,10 +62,10 @@ final class PolicyCache {
         /** When the last fetch began. */
         long fetchNanos;
 
-        /** When the last fetch ended. Only after a pause must it have had an answer. */
+        /** When the last fetch ended. A failed fetch counts too, except right after a pause. */
         long checkedNanos;
 
-        /** Null unless a fetch is under way. */
+        /** Null unless a fetch is in flight. */
         @Nullable List<Consumer<Optional<AccessMetadata>>> callbacks;
 
         CacheEntry(long longAgoNanos) {
@@ -104,10 +105,11 @@ final class PolicyCache {
     }
 
     /**
-     * Returns a table that MemDS has named, or its latest stream.
+     * Returns the tags and the policy of a table from MemDS, or of its latest stream; null if they
+     * must be fetched first.
      *
-     * @param isConfirmed whether MemDS vouched for the table when it named it
-     * @param again is run later if the result is null, perhaps twice
+     * @param isConfirmed whether MemDS confirmed the table
+     * @param again runs later if the result is null, perhaps twice
      */
     @Nullable AccessMetadata find(
             DescribeAccess name, TableDescriptor table, boolean isConfirmed, Runnable again) {
@@ -158,7 +160,7 @@ final class PolicyCache {
         return true;
     }
 
-    /** Asks auto-admin, or joins a question that is under way. Empty means that it did not tell. */
+    /** Fetches from auto-admin, or joins a fetch in flight. The result is empty if that fails. */
     void fetch(DescribeAccess name, Consumer<Optional<AccessMetadata>> then) {
         CacheEntry entry = entryOf(name);
         if (entry.callbacks != null) {
@@ -183,7 +185,10 @@ final class PolicyCache {
                 .startOneRound();
     }
 
-    /** Asks another region about its replica, each time. A region that is no peer has none. */
+    /**
+     * Fetches a replica's tags and policy from its region, without caching. A region that is not
+     * configured has no replica.
+     */
     void fetch(
             String accountId,
             IamResource.Replica replica,

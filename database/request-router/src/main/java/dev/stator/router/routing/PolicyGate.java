@@ -29,13 +29,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides on the bindings of one request, in their order, and holds the request's steps back
- * meanwhile. The first denial ends the request, unless it is of one of a binding's parts and the
- * operation takes it.
+ * Evaluates the policies for one request's access checks, in order, and holds the request's steps
+ * back meanwhile.
  *
  * <p>A decision needs the resource's table, tags and policy. For calls about items and stream
- * records they come from MemDS and the {@link PolicyCache}. Auto-admin also serves tables and
- * streams that MemDS does not know, so it is asked about those.
+ * records, these come from MemDS and the {@link PolicyCache}. Auto-admin is asked about tables and
+ * streams that MemDS does not know, because it serves those too.
+ *
+ * <p>The gate is <i>waiting</i> during such a fetch. It is <i>decided</i> once all checks are
+ * evaluated, and none is denied as a whole. It is <i>open</i> if the operation has also taken all
+ * denials of parts, such as single statements of a batch. Any other denial ends the request. Calls
+ * and answers pass only an open gate.
  */
 final class PolicyGate {
     /** Bounds how long the policies of one request hold the router's thread, to about 0.2 s. */
@@ -54,22 +58,22 @@ final class PolicyGate {
     private final List<AccessCheck> checks = new ArrayList<>(2);
     private final List<Runnable> held = new ArrayList<>(0);
 
-    /** What MemDS and auto-admin have told. The maps are never iterated. */
+    /** The answers of MemDS and auto-admin. The maps are never iterated. */
     private final Map<String, Optional<TableDescriptor>> tables = new HashMap<>(2);
 
     private final Map<DescribeAccess, AccessMetadata> fetched = new HashMap<>(2);
     private final Map<IamResource.Replica, AccessMetadata> replicas = new HashMap<>(0);
 
-    /** Whether MemDS vouched for all those tables. */
+    /** Whether MemDS confirmed all those tables. */
     private boolean isConfirmed = true;
 
     private int decided;
     private long spentSteps;
 
-    /** The resource of the first binding, once that is decided. */
+    /** The resource of the first access check, once that is decided. */
     private AccessMetadata first = AccessMetadata.NONE;
 
-    /** How often the next binding has waited for the same thing. */
+    /** How often the next access check has waited for the same thing. */
     private int retries;
 
     /** Numbers the waits, so that each ends once. */
@@ -77,7 +81,7 @@ final class PolicyGate {
 
     private boolean isWaiting;
 
-    /** The first denial. Only a dry run decides further bindings after it. */
+    /** The first denial. Only a dry run decides further checks after it. */
     private @Nullable ApiError denial;
 
     /** The denials of parts that the operation has not taken. */
@@ -95,8 +99,8 @@ final class PolicyGate {
     }
 
     /**
-     * Takes the result of a look-up. A decision does not hold for another table of that name, or
-     * other indexes.
+     * Records the result of a look-up. If the name now belongs to another table, or the indexes
+     * differ, all checks are decided again.
      */
     void found(String tableName, Optional<TableDescriptor> table, boolean isTableConfirmed) {
         isConfirmed &= isTableConfirmed;
@@ -147,7 +151,7 @@ final class PolicyGate {
         return isOpen();
     }
 
-    /** Runs the step when all bindings are allowed, which may be now or never. */
+    /** Runs the step when all access checks are allowed, which may be now or never. */
     void whenOpen(Runnable step) {
         whenDecided(() -> {
             if (partDenials.isEmpty()) {
@@ -222,11 +226,13 @@ final class PolicyGate {
         return evaluation != null && evaluation.isExplicitDeny() ? evaluation : null;
     }
 
-    /** Tells the requester of a decision, and returns whether it is a denial that is enforced. */
+    /**
+     * Notifies the requester of a decision, and returns whether it is a denial that is enforced.
+     */
     private boolean report(AccessCheck check, Evaluation evaluation) {
         Decision decision = evaluation.decision();
         if (!decision.allows() && check.passes(decision)) {
-            return false; // No statement has decided, and none had to.
+            return false; // No statement matched, and the action needs no Allow.
         }
         boolean isEnforced = decision.allows() || enforces();
         request.decided(evaluation.accessRequest(), decision, isEnforced);
@@ -244,7 +250,10 @@ final class PolicyGate {
         return enforces() && !evaluate(check, AccessMetadata.NONE).decision().allows();
     }
 
-    /** Whom a missing table would be denied to must not learn that this one exists. */
+    /**
+     * Builds the denial's error. A caller who would also be denied on a missing table gets that
+     * message, which hides that the table exists.
+     */
     private ApiError errorOf(AccessCheck check, Evaluation denied) {
         Evaluation ifMissing =
                 evaluate(check, AccessMetadata.NONE)
@@ -306,7 +315,7 @@ final class PolicyGate {
         return !table.accountId().isEmpty() && !table.accountId().equals(request.accountId());
     }
 
-    /** Returns null if it has to be waited for. */
+    /** Returns the resource's table, tags and policy; null if they must be fetched first. */
     private @Nullable AccessMetadata resourceOf(AccessCheck check) {
         if (check.resource() instanceof IamResource.Replica replica && !replica.isNew()) {
             return resourceOf(replica);
@@ -390,7 +399,7 @@ final class PolicyGate {
                         });
     }
 
-    /** Returns what ends the next wait, once. A binding that waits again backs off. */
+    /** Returns a one-shot callback that ends the next wait. A check that waits again backs off. */
     private Runnable wakeUp() {
         int wait = ++waits;
         return () -> {
@@ -417,12 +426,15 @@ final class PolicyGate {
         }
     }
 
-    /** The condition keys of one binding. */
+    /** The condition keys of one access check. */
     private final class ConditionValues implements AccessRequest.Context {
         private final AccessCheck check;
         private final AccessMetadata resource;
 
-        /** Many conditions may name a key that takes a pass over the request. */
+        /**
+         * Caches the values, since many conditions may name a key that takes a pass over the
+         * request.
+         */
         private final Map<ConditionKey, Optional<List<String>>> known =
                 new EnumMap<>(ConditionKey.class);
 

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether the caller of one request may go on. Most requests meet no policy, and must not pay
- * for the evaluation of one. So this class only collects the actions and resources, and creates a
- * {@link PolicyGate} to decide on them once a policy may apply.
+ * Decides whether the caller of one request may proceed. Most requests meet no policy, and must not
+ * pay for the evaluation of one. So this class only collects the actions and resources, and creates
+ * a {@link PolicyGate} to decide on them once a policy may apply.
  *
  * <p>A request is <i>undecided</i> after each new action. It becomes <i>clear</i> if its caller has
  * no policies and all its tables were found without one, or if it is exempt. Otherwise it becomes
@@ -38,7 +38,7 @@ final class RequestAuthorization {
     private final PolicyCache policies;
     private final DeclaredResources resources;
 
-    /** Whether every binding has to be evaluated, whatever its resource. */
+    /** Whether every access check has to be evaluated, whatever its resource. */
     private final boolean isRestricted;
 
     private IamAction firstAction = IamAction.OF_MEMBERS;
@@ -46,10 +46,10 @@ final class RequestAuthorization {
     private RequestKeys firstKeys = RequestKeys.NONE;
     private List<AccessCheck> later = List.of();
 
-    /** Whether a table was found that has a policy, or for which MemDS could not vouch. */
+    /** Whether a table was found that has a policy, or that MemDS could not confirm. */
     private boolean mayMeetPolicy;
 
-    /** Whether no policy applies to the bindings so far. */
+    /** Whether no policy applies to the access checks so far. */
     private boolean isClear = true;
 
     private @Nullable PolicyGate gate;
@@ -92,12 +92,15 @@ final class RequestAuthorization {
         return stopsDryRun() || !(needsNoGate() || gate().decide());
     }
 
-    /** An operation may have to read before it knows what to bind. */
+    /**
+     * A dry run may make calls until its first access check, since an operation may have to read
+     * before it knows its resources.
+     */
     private boolean stopsDryRun() {
         return request.isDryRun() && firstResource != null;
     }
 
-    /** Makes a call when all bindings are allowed. A dry run ends in its place. */
+    /** Makes a call when all access checks are allowed. A dry run ends in its place. */
     void hold(Runnable call) {
         gate().whenOpen(
                         request.isDryRun()
@@ -117,7 +120,7 @@ final class RequestAuthorization {
 
     /**
      * Gives the operation the result of a look-up. A key without policies may know of any table
-     * that has no policy, whatever else it has bound.
+     * that has no policy, regardless of the request's other resources.
      */
     void deliver(
             String tableName,
@@ -149,7 +152,7 @@ final class RequestAuthorization {
         }
     }
 
-    /** A denial comes before the operation's own error, which could tell what exists. */
+    /** A denial comes before the operation's own error, which could reveal what exists. */
     void fail(ApiError error) {
         if (isRestricted || gate != null) {
             gate().whenOpen(() -> request.refuse(error));
@@ -185,7 +188,10 @@ final class RequestAuthorization {
         return isClear;
     }
 
-    /** The door has checked that a key without policies may make an operator's call. */
+    /**
+     * Returns whether no policy can apply. For an operator's call, the API front door has already
+     * checked a key without policies.
+     */
     private boolean isExempt() {
         return !isRestricted
                 && (request.caller().accessKeyId().equals(Caller.INTERNAL_KEY)

@@ -57,7 +57,8 @@ final class RequestCapacity {
     }
 
     /**
-     * Returns a request as it is sent. Throttling charges a write by the item's former size too.
+     * Returns the request to send. A write is not blind if its table is throttled, because its cost
+     * depends on the item's old size too.
      */
     @SuppressWarnings("unchecked") // Both writes have the same type of answer.
     <R extends PartitionResponse.Served> PartitionRequest<R> chargeable(
@@ -139,7 +140,7 @@ final class RequestCapacity {
                     && !(request.isOfReplication() && ConsumedUnits.least(request).isFree());
         }
 
-        /** Calls one of the two, unless the call fails while it waits for tokens. */
+        /** Runs one of the callbacks, unless the call fails while it waits for tokens. */
         void admit(Runnable admitted, Consumer<ApiError> refused) {
             ConsumedUnits minimum = ConsumedUnits.least(request);
             CapacityReservation tokens = newReservation();
@@ -183,7 +184,10 @@ final class RequestCapacity {
             }
         }
 
-        /** Takes the answer. Returns the client's error if the partition has throttled the call. */
+        /**
+         * Charges for the answer. Returns the client's error if the partition has throttled the
+         * call.
+         */
         @Nullable ApiError served(PartitionResponse response) {
             if (response instanceof PartitionResponse.Refused refused && refused.isThrottled()) {
                 return throttled(table, owner, key, ConsumedUnits.least(request), Limit.KEY_RANGE);
@@ -209,7 +213,7 @@ final class RequestCapacity {
             if (response instanceof PartitionResponse.Written written) {
                 core.meter().wroteIndexes(table, write.change(), written);
             } else if (write.isOfReplication()) {
-                return; // No client has met a condition or a conflict.
+                return; // Only clients' failed conditions and conflicts count.
             } else if (response instanceof PartitionResponse.ConditionFailed) {
                 core.meter().failedCondition(table);
             } else if (response instanceof PartitionResponse.Conflict) {

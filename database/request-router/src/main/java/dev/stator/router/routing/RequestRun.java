@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The life of one request in a router, from its start to its one answer. The operation runs in
- * steps. A step asks questions through the {@link RoutedContext}, and each answer starts another
- * step. This class keeps the open questions, so that the deadline or an error can end them all.
+ * steps. A step makes calls through the {@link RoutedContext}, and each answer starts another step.
+ * This class keeps the pending calls, so that the deadline or an error can end them all.
  *
  * <p>A run is <i>running</i> until it is <i>answered</i>, <i>refused</i> or <i>replaced</i> by a
- * second run. After that it runs no step and sends no question.
+ * second run. After that it runs no step and sends no call.
  *
  * <p>A run is replaced if a cached table turns out to be deleted, because another table may have
- * its name by now. The answer that the table is gone is held back until no other question is open.
+ * its name by now. The answer that the table is gone is held back until no other call is pending.
  * Only then is it known whether the run has written anything.
  *
  * <p>Invariants: a request starts again at most once, and never after it may have written. Of the
@@ -42,19 +42,21 @@ final class RequestRun implements GatedRequest {
     private final DeclaredResources resources;
     private final RequestAuthorization authorization;
 
-    /** In the order in which they were asked; few, of which the eldest end first. */
+    /**
+     * The calls in flight, oldest first. A list suffices: they are few, and the oldest end first.
+     */
     private final List<PendingCall> pending = new ArrayList<>(2);
 
-    /** The failures of the open questions whose table is gone. */
+    /** The failures of the pending calls whose table is gone. */
     private final List<Runnable> heldBack = new ArrayList<>(0);
 
     private boolean mayHaveWritten;
     private boolean ended;
 
-    /** A table was used of which no MemDS node could say whether it is still there. */
+    /** Whether the run has used a table whose existence no MemDS node could confirm. */
     private boolean usedUnconfirmedTable;
 
-    /** How long it has waited for a record of a stream. That is no latency. */
+    /** How long the request has waited for a stream record. This does not count as latency. */
     private long parkedNanos;
 
     RequestRun(Router router, RouterCore core, Arrival arrival, boolean isRestart) {
@@ -70,8 +72,8 @@ final class RequestRun implements GatedRequest {
     }
 
     /**
-     * Runs a step of the operation; the first error it finds ends it. So does a mistake of this
-     * program, which is thrown on to be reported: other requests are not touched by it.
+     * Runs a step of the operation. Any exception ends this request, and no other. One that
+     * indicates a bug is rethrown, so that it is reported.
      */
     @Override
     public void step(Runnable step) {
@@ -81,7 +83,7 @@ final class RequestRun implements GatedRequest {
         try {
             step.run();
         } catch (ApiException e) {
-            // Another table may have the name by now, for which the request is right.
+            // The name may now belong to another table, for which the request is valid.
             authorization.fail(
                     usedUnconfirmedTable && !mayHaveWritten ? RouterErrors.NO_METADATA : e.error());
         } catch (RuntimeException e) {
@@ -91,10 +93,10 @@ final class RequestRun implements GatedRequest {
     }
 
     /**
-     * Asks a question as soon as the request is authorized, which may be now or never.
+     * Makes a call as soon as the request is authorized, which may be now or never.
      *
      * @param then the step that takes the answer
-     * @param send creates the question, and sends it if {@link Completion#register} agrees
+     * @param send creates the call, and sends it if {@link Completion#register} agrees
      */
     <T> void call(Consumer<T> then, Consumer<Completion<T>> send) {
         if (authorization.isHeld()) {
@@ -174,7 +176,7 @@ final class RequestRun implements GatedRequest {
         router.ended(this);
     }
 
-    /** Nothing more is delivered to the operation, and nothing more done for it. */
+    /** Stops the run: it receives no more answers, and its pending calls end. */
     private void abandon() {
         ended = true;
         List.copyOf(pending).forEach(PendingCall::expire);
@@ -214,7 +216,7 @@ final class RequestRun implements GatedRequest {
         parkedNanos += nanos;
     }
 
-    /** Takes memory for a part of the response, and returns false if there is none. */
+    /** Reserves memory for a part of the response. Returns false if not enough is free. */
     boolean reserve(long bytes) {
         return arrival.requester().reserve(bytes);
     }
@@ -280,7 +282,7 @@ final class RequestRun implements GatedRequest {
             this.then = then;
         }
 
-        /** Registers the question as open. Returns false if it is too late to send it. */
+        /** Registers the call as pending. Returns false if it is too late to send it. */
         boolean register(PendingCall call) {
             if (ended) {
                 return false;

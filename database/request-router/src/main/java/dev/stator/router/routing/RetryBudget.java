@@ -3,10 +3,10 @@ package dev.stator.router.routing;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the retries of a router's calls for one account. A retry takes a token, and waits where
- * there is none. Calls that are served bring tokens, and so does time. Retries that fail thus stay
- * below 500 a second and a tenth of the served calls. Retries that succeed, as after an election,
- * bring more than they took.
+ * A token bucket that bounds a router's retries for one account. A retry takes a token, or waits
+ * for one. Served calls and elapsed time add tokens. So failing retries stay below 500 a second
+ * plus a tenth of the served calls. Successful retries, as after an election, add more tokens than
+ * they took.
  */
 final class RetryBudget {
 

@@ -20,27 +20,32 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request to one partition, from the look-up to the answer.
+ * Sends one request to one partition, despite stale routes, leader changes and failed nodes.
  *
  * <pre>
- * LOOKING   a use of the directory is under way; found: CALLING; no such partition: ends
- * CALLING   one replica after the other is asked: served or outcome unknown: ends;
- *           another one leads: that one next; nothing done: the next one; all asked: WAITING,
- *           or LOOKING at once if none of them has the partition, or it was split
- * WAITING   for the back-off; then LOOKING
+ * state     event                                      next
+ * LOOKING   the route is found                         CALLING
+ *           the partition does not exist               ends
+ * CALLING   served, or a write's outcome is unknown    ends
+ *           the replica names another leader           CALLING that leader
+ *           the replica did nothing                    CALLING the next replica
+ *           a split, or no replica has the partition   LOOKING
+ *           all replicas were tried                    WAITING
+ * WAITING   the back-off ends                          LOOKING
  * </pre>
  *
- * Every round is one use of the directory. A replica that certainly did nothing is followed by
- * another one until the deadline. A write whose outcome is not known is never sent again: it could
- * be done twice. A read that takes long is sent again, and the first answer that serves it counts.
- * A page that waits in one node's backlog is not added to another backlog.
+ * <p>Each round makes one look-up in the {@link MetadataCache}, and rounds continue until the
+ * deadline. A slow read is sent again, and the first answer that serves it wins. But a range read
+ * that waits at one backlogged node is not sent to another backlogged node.
+ *
+ * <p>Invariant: a write whose outcome is unknown is never sent again, since it could apply twice.
  *
  * <p>A call for a client carries the client's deadline, may be refused by an overloaded node, and
- * retries within the {@link RetryBudget}. Other calls finish what was begun, and do none of that.
+ * retries within the {@link RetryBudget}. Other calls complete work that has begun, and are exempt.
  */
 final class RoutedCall<R extends PartitionResponse.Served>
         implements PendingCall, ReplicaCaller, MetadataCache.Callback<PartitionRoute> {
-    /** What comes of a call; told once. */
+    /** Receives the outcome of a call, once. */
     interface Receiver<R extends PartitionResponse.Served> {
         void served(R response, PartitionRoute route);
 
@@ -48,11 +53,11 @@ final class RoutedCall<R extends PartitionResponse.Served>
         default void overCap() {}
 
         /**
-         * @param nothingDone false where a write may have taken place all the same
+         * @param nothingDone false if a write may still have been applied
          */
         void failed(ApiError error, boolean nothingDone);
 
-        /** MemDS knows no such partition: the table is no more. */
+        /** Reports that MemDS knows no such partition, so the table has been deleted. */
         void tableDeleted();
     }
 
@@ -80,16 +85,16 @@ final class RoutedCall<R extends PartitionResponse.Served>
     /** The call that carries this write, until it has ended. */
     private @Nullable PendingCall batch;
 
-    /** A replica that was asked in this round, and has said that it cannot serve at the moment. */
+    /** A replica that has reported in this round that it is temporarily unavailable. */
     private @Nullable NodeId busy;
 
     /** Whether a replica has refused this round's read because it may have missed writes. */
     private boolean isOtherBehind;
 
-    /** The identifiers of reads that took too long, and whose answers are still welcome. */
+    /** The ids of reads that have timed out, but whose answers are still accepted. */
     private @Nullable List<Long> lateCallIds;
 
-    /** The node that was last asked for this page in vain, while its answer may still come. */
+    /** The node at which this range read last timed out, while its answer may still come. */
     private @Nullable NodeId latePageNode;
 
     RoutedCall(
@@ -113,7 +118,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
         return request;
     }
 
-    /** Whether it must not be done twice. What a transaction has prepared may be ended twice. */
+    /**
+     * Returns whether the request must not be applied twice. Finishing a prepared item is
+     * idempotent, so it does not count.
+     */
     private boolean isWrite() {
         return request instanceof PartitionRequest.Write
                 || request instanceof PartitionRequest.WriteBatch
@@ -202,7 +210,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
 
     private void call(NodeId target, PartitionRoute current) {
         if (client != null && !client.waits(core.nowNanos())) {
-            // A read that a node still works on keeps its request's place in the router's window.
+            // A read that a node still works on keeps its request's slot in the router's window.
             if (lateCallIds == null) {
                 fail(RouterErrors.noReplica(lastReason), true);
             }
@@ -228,7 +236,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
                 && core.storageHealth().hasBacklog(latePageNode, core.nowNanos());
     }
 
-    /** A replica that has less of a range than the route says has to know that, and to tell. */
+    /**
+     * Clips a range read to the route's range. A replica that holds less than that can then detect
+     * the stale route, and report it.
+     */
     private PartitionRequest<?> clippedTo(PartitionRoute current) {
         if (request instanceof PartitionRequest.Range range
                 && !current.range().contains(range.range())) {
@@ -238,10 +249,12 @@ final class RoutedCall<R extends PartitionResponse.Served>
     }
 
     /**
-     * The leader first if it is needed, else a replica of the own zone; or the leader all the same
-     * where it is as near: a client then reads what it has just written, which followers learn a
-     * moment later. Suspects are only asked where there is nobody else, or another is too far
-     * behind for a read: a node that is down must not cost every round its time.
+     * Returns the next replica to try, or null. The leader comes first if the request needs it, and
+     * otherwise a replica in the router's zone. In the embedded cluster the leader always comes
+     * first, so that a client reads its own writes.
+     *
+     * <p>A suspect is tried only if there is no other replica, or another is too far behind for a
+     * read. Otherwise a node that is down would delay every round.
      */
     private @Nullable NodeId nextTarget(PartitionRoute current) {
         NodeId suspect = null;
@@ -274,7 +287,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
         return candidates;
     }
 
-    /** An answer of a replica that was asked. */
+    /** Handles a replica's answer. */
     @Override
     public void answered(NodeId from, PartitionResponse response) {
         core.storageHealth().answered(from);
@@ -340,7 +353,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
 
     private void redirected(PartitionRoute current, Optional<NodeId> leader) {
         if (leader.isPresent() && leader.get().equals(busy)) {
-            backOffAndRetry(); // The leader is known and has said why it cannot serve.
+            backOffAndRetry(); // The leader is known and has reported why it cannot serve.
             return;
         }
         lastReason = "it has no leader at the moment";
@@ -379,7 +392,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
         }
     }
 
-    /** Without this, a node whose reads all take too long would serve them for nobody. */
+    /**
+     * Keeps accepting the answer to a read that has timed out. Otherwise a node whose reads are all
+     * slow would do only wasted work.
+     */
     private void awaitLate(NodeId node, PartitionRoute usedRoute) {
         if (lateCallIds == null) {
             lateCallIds = new ArrayList<>();
@@ -419,7 +435,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
         }
     }
 
-    /** Only a write can have such an outcome; a read is asked again elsewhere. */
+    /** Fails a write whose outcome is unknown. A read is retried at another replica. */
     private void outcomeUnknown(PartitionRoute current) {
         if (isWrite()) {
             fail(RouterErrors.OUTCOME_UNKNOWN, false);

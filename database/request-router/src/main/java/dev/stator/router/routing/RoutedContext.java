@@ -36,8 +36,8 @@ import java.util.function.Consumer;
 
 /**
  * The router as the operation of one request sees it. It turns each call of the operation into a
- * {@link PendingCall}: it checks that the operation has declared the resource, and hands the
- * question to {@link RequestRun#call}, which holds it back until the request is authorized.
+ * {@link PendingCall}: it checks that the operation has declared the resource, and hands the call
+ * to {@link RequestRun#call}, which holds it back until the request is authorized.
  */
 final class RoutedContext implements OperationContext {
     private final Router router;

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of a router's transactions. They belong to no request: a transaction goes on when its
- * client is told that it took too long. Each has a deadline of its own, unless it is made for the
+ * The calls of a router's transactions. They belong to no request: a transaction continues after
+ * its client's request has timed out. Each has a deadline of its own, unless it is made for the
  * client.
  */
 final class RoutedTransactions implements TransactionPort {
@@ -33,7 +33,7 @@ final class RoutedTransactions implements TransactionPort {
         this.deadlineNanos = TimeUnit.MILLISECONDS.toNanos(deadlineMillis);
     }
 
-    /** The wall clock at this moment. */
+    /** Records the current time of the wall clock. */
     void setWallClock(long nowMillis) {
         wallMillis = nowMillis;
         wallAtNanos = core.nowNanos();
@@ -125,7 +125,10 @@ final class RoutedTransactions implements TransactionPort {
         core.taskQueue().after(deadlineNanos, receiver.expiry);
     }
 
-    /** Lets go of a call that has ended: the agenda would keep its items until the deadline. */
+    /**
+     * Expires a call at its deadline. The reference is cleared when the call ends, or the task
+     * queue would retain its items until then.
+     */
     private static final class Expiry implements Runnable {
         private @Nullable PendingCall call;
 

@@ -41,37 +41,38 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request router: takes requests of clients, runs their operations, and carries what these ask to
- * the replicas, to MemDS and to auto-admin. It holds nothing but caches and the requests in flight.
+ * A request router. It runs the operations of clients' requests, and sends their calls to replicas,
+ * MemDS and auto-admin. Its only state is caches and the requests in flight.
  *
- * <p>An exception that an event throws is a mistake of this program. It fails the request whose
- * step it was; the others go on with the next event.
+ * <p>Each event loop has one router, which its thread owns. Events arrive as method calls. Effects
+ * leave through the {@link Requester}s and the message sender, which are called within the event
+ * and must not call back. All times in nanoseconds come from one monotonic clock.
  *
- * <p>Events come in by the methods. Effects leave by the {@link Requester}s and the sender of
- * messages, which are called from within the event and must not call back. Messages leave with
- * {@link #flush}, those of several events together: to wake who receives them costs more than to
- * make them. There is one router for each event loop, owned by its thread. All times are of one
- * clock that does not go back.
+ * <p>Messages are buffered over several events until {@link #flush}, because waking their receiver
+ * costs more than creating them.
+ *
+ * <p>An exception from an event indicates a bug. It fails the request whose step threw it, and the
+ * other requests continue with the next event.
  */
 public final class Router {
-    /** Who waits for the end of a request: it is answered or fails, once. */
+    /** The sender of a request. It receives exactly one answer or error. */
     public interface Requester extends CallOwner {
         void answer(ApiResponse response);
 
         void fail(ApiError error);
 
         /**
-         * The request uses a table of its account that is not known to be missing. It may be told
-         * twice.
+         * Reports that the request uses a table of its account that is not known to be missing. It
+         * may be reported twice.
          *
          * @param found null if the look-up has failed
          */
         void uses(String tableName, @Nullable TableDescriptor found);
 
         /**
-         * Takes memory for what was read for the answer, until the request ends.
+         * Reserves memory for data of the answer, until the request ends.
          *
-         * @return false where there is none; what was read is dropped then
+         * @return false if not enough is free; the data is then dropped
          */
         boolean reserve(long bytes);
 
@@ -79,16 +80,16 @@ public final class Router {
         boolean meetsOverload();
 
         /**
-         * Policies were evaluated for one of the request's bindings. For a key without policies
-         * that may be left out where no policy applies.
+         * Reports the decision on one of the request's access checks. It may be skipped if neither
+         * the key nor the resource has a policy.
          *
-         * @param isEnforced false for a denial after which the request goes on
+         * @param isEnforced false for a denial after which the request continues
          */
         void decided(AccessRequest request, Decision decision, boolean isEnforced);
 
         /**
-         * Whether the request stops when all its bindings are decided. It then fails with the first
-         * denial, with an error of its own, or with {@link Router#DRY_RUN_ENDED}.
+         * Whether the request stops when all its access checks are decided. It then fails with the
+         * first denial, with an error of its own, or with {@link Router#DRY_RUN_ENDED}.
          */
         boolean isDryRun();
     }
@@ -111,8 +112,7 @@ public final class Router {
     private RemoteRegions remotes = RemoteRegions.NONE;
 
     /**
-     * @param seed of the jitter of waits and of call identifiers; another one in each run of the
-     *     process
+     * @param seed seeds the back-off jitter and the call ids; it must differ between incarnations
      */
     public Router(
             RouterEnvironment environment,
@@ -130,22 +130,22 @@ public final class Router {
         this.transactions = new Transactions(transactionCalls, seed);
     }
 
-    /** The cluster has these nodes from now on, the router's own among them. */
+    /** Sets the cluster's nodes, which include the router's own. */
     public void onNodes(List<ClusterNode> nodes) {
         environment = environment.withNodes(nodes);
         core.setEnvironment(environment);
     }
 
     /**
-     * Forgets all tables and routes again and again, to show what lost caches cost.
+     * Empties the metadata cache periodically, to measure the cost of losing it.
      *
-     * @param nanos zero for before each use
+     * @param nanos the interval; zero empties it before each look-up
      */
     public void flushCachesEvery(long nanos) {
         core.metadataCache().flushEvery(nanos);
     }
 
-    /** Event source mappings may use this from now on. */
+    /** Sets the functions and destinations that event source mappings may use. */
     public void use(TriggerRules rules) {
         triggerRules = rules;
     }
@@ -154,7 +154,7 @@ public final class Router {
         remotes = link;
     }
 
-    /** A request arrived at the given times. */
+    /** Starts a request that arrived at the given time. */
     public void start(
             Requester requester,
             ApiRequest request,
@@ -209,7 +209,7 @@ public final class Router {
         core.taskQueue().finish();
     }
 
-    /** Tells whether a MemDS node answers that knows which tables there are. */
+    /** Checks whether a MemDS node answers and is ready. */
     public void probeMemDs(Consumer<Boolean> then, long nowNanos) {
         core.taskQueue().begin(nowNanos);
         core.metadataCache()
@@ -236,7 +236,7 @@ public final class Router {
         run.step(() -> arrival.request().start(new RoutedContext(this, core, run)));
     }
 
-    /** A message for this router arrived. */
+    /** Handles a message for this router. */
     public void receive(Envelope envelope, long nowNanos) {
         core.taskQueue().begin(nowNanos);
         NodeId from = envelope.from().node();
@@ -263,7 +263,7 @@ public final class Router {
         core.taskQueue().finish();
     }
 
-    /** A message of this router certainly did not arrive, and will not. */
+    /** Handles a message of this router that certainly was not delivered, and never will be. */
     public void undelivered(Envelope envelope, long nowNanos) {
         core.taskQueue().begin(nowNanos);
         switch (envelope.message()) {
@@ -278,12 +278,15 @@ public final class Router {
         core.taskQueue().finish();
     }
 
-    /** What was sent to the node and is not answered may have arrived, but nothing will come. */
+    /** Fails the unanswered messages to a node whose connection is lost. They may have arrived. */
     public void disconnected(NodeId node, long nowNanos) {
         giveUp(node, 0, nowNanos);
     }
 
-    /** The same for the calls that are at least this old. Younger ones have taken another path. */
+    /**
+     * Fails the unanswered messages to a node that are at least this old. Newer ones have taken
+     * another path.
+     */
     public void giveUp(NodeId node, long ageNanos, long nowNanos) {
         core.taskQueue().begin(nowNanos);
         core.giveUp(node, core.nowNanos() - ageNanos);
@@ -291,16 +294,16 @@ public final class Router {
     }
 
     /**
-     * For how long time changes nothing, unless something happens: zero while anything is under way
-     * that it may end.
+     * Returns how long the router needs no tick, unless another event arrives. It is zero while any
+     * work in flight may time out.
      */
     public long idleNanos(long nowNanos) {
         return runs.size() > core.parkedAttempts().size() ? 0 : core.idleNanos(nowNanos);
     }
 
     /**
-     * Time passed. To be called often while the router is not {@linkplain #idleNanos idle}, since
-     * waits and deadlines are as exact as the ticks; else now and then.
+     * Runs timers and deadlines, which are only as precise as the ticks. Call it often while the
+     * router is not {@linkplain #idleNanos idle}, and occasionally otherwise.
      */
     public void tick(long nowNanos, long wallMillis) {
         core.taskQueue().begin(nowNanos);
@@ -330,9 +333,7 @@ public final class Router {
         return core.hasUnsent();
     }
 
-    /**
-     * Sends what follows from the events so far. To be called soon after an event, not after each.
-     */
+    /** Sends the buffered messages. Call it soon after an event, but not after each one. */
     public void flush() {
         core.flush(sender);
     }
@@ -342,17 +343,17 @@ public final class Router {
         return core.meter().collect();
     }
 
-    /** Requests that are not answered yet. */
+    /** Returns the number of unanswered requests. */
     public int requestsInFlight() {
         return runs.size();
     }
 
-    /** Messages that wait for their answers, whoever sent them. */
+    /** Returns the number of unanswered messages, including those that belong to no request. */
     public int attemptsInFlight() {
         return core.attempts();
     }
 
-    /** What its transactions are about. */
+    /** Returns the transaction coordinator's current activity. */
     public Transactions.Activity transactionActivity() {
         return transactions.activity();
     }
@@ -385,7 +386,7 @@ public final class Router {
         runs.remove(run.arrival().number());
     }
 
-    /** The run is abandoned, and another one takes its place. */
+    /** Replaces an abandoned run with a new one. */
     void restart(RequestRun run) {
         core.taskQueue().next(() -> start(run.arrival(), true));
     }

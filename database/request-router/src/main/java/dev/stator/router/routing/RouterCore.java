@@ -24,7 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** What the requests of one router share. */
+/**
+ * The state that all requests of one router share: caches, token buckets, timers and messages in
+ * flight.
+ */
 final class RouterCore {
     private RouterEnvironment environment;
     private List<ClusterNode> storageNodes;
@@ -99,7 +102,7 @@ final class RouterCore {
         meter.burstLeft(of.table(), of.bucket().owner(), of.bucket().access(), units);
     }
 
-    /** The cluster has other nodes from now on. */
+    /** Applies a change of the cluster's nodes. */
     void setEnvironment(RouterEnvironment present) {
         environment = present;
         storageNodes = NodeList.with(NodeRole.STORAGE, present.nodes());
@@ -116,7 +119,7 @@ final class RouterCore {
         return retries;
     }
 
-    /** See {@link Router.Requester#meetsOverload}; as the latest request has told. */
+    /** Returns {@link Router.Requester#meetsOverload} of the latest request. */
     boolean isOverloaded() {
         return isOverloaded;
     }
@@ -129,7 +132,7 @@ final class RouterCore {
         return environment.address();
     }
 
-    /** Those that store items, and lead groups: the nearest first. */
+    /** Returns the storage nodes, the nearest first. */
     List<ClusterNode> storageNodes() {
         return storageNodes;
     }
@@ -188,7 +191,7 @@ final class RouterCore {
         return !unsent.isEmpty();
     }
 
-    /** Hands over what was sent, in its order. */
+    /** Passes the buffered messages to the network, in order. */
     void flush(Consumer<Envelope> network) {
         metadataCache.onFlushed();
         for (Envelope next = unsent.poll(); next != null; next = unsent.poll()) {
@@ -200,7 +203,7 @@ final class RouterCore {
         taskQueue.after(backoff.nanos(earlierWaits), then);
     }
 
-    /** A read whose time is over goes on waiting for its answer, as long as a write does. */
+    /** Keeps waiting for the answer to a read that has timed out, with the timeout of a write. */
     void awaitLate(long callId, NodeId node, ReplicaCaller caller) {
         writes.resume(callId, node, caller, nowNanos());
     }
@@ -218,21 +221,24 @@ final class RouterCore {
         return mayTakeLong ? writes : reads;
     }
 
-    /** The call that waits for an answer under this identifier, which then waits no more. */
+    /** Stops waiting for the answer with this id, and returns the call that waited. */
     Optional<CallAttempts.Owner> endAttempt(long callId) {
         CallAttempts.Owner owner = reads.end(callId);
         owner = owner != null ? owner : writes.end(callId);
         return Optional.ofNullable(owner != null ? owner : parked.end(callId));
     }
 
-    /** Zero while something waits for an answer, else until something is due. */
+    /**
+     * Returns zero while a message other than a parked read is unanswered, and otherwise the time
+     * until the next timer.
+     */
     long idleNanos(long nowNanos) {
         return attempts() > parked.size()
                 ? 0
                 : Math.min(taskQueue.idleNanos(nowNanos), parked.idleNanos(nowNanos));
     }
 
-    /** Messages that wait for their answers. */
+    /** Returns the number of unanswered messages. */
     int attempts() {
         return memDsQueries.size() + reads.size() + writes.size() + parked.size();
     }

@@ -18,14 +18,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Where a router runs, and among whom.
+ * A router's address, and its view of the cluster.
  *
- * @param address of this router
  * @param nodes all nodes of the cluster
  * @param region whose ARNs every caller may use, whatever region the caller names
- * @param inOneProcess whether the router and all nodes are, so that no node is nearer than another
- * @param tableChanges how often MemDS nodes of this process have learnt of a change of any table;
- *     what the router was told before the last one it asks anew
+ * @param inOneProcess whether the router and all nodes share a process, so that no node is nearer
+ *     than another
+ * @param tableChanges counts the table changes that this process's MemDS nodes have seen. Each
+ *     change invalidates the router's cached tables
  * @param throttling supplies the throttling that is in force
  * @param featureLevel supplies the feature level that is in force
  */
@@ -41,7 +41,10 @@ public record RouterEnvironment(
         nodes = nodesFrom(address, nodes);
     }
 
-    /** In a cluster of several processes, without MemDS nodes in this one. */
+    /**
+     * Creates the environment of a router in a multi-process cluster, without a MemDS node in its
+     * own process.
+     */
     public RouterEnvironment(Address address, List<ClusterNode> nodes, String region) {
         this(
                 address,
@@ -53,7 +56,7 @@ public record RouterEnvironment(
                 () -> FeatureLevel.HIGHEST);
     }
 
-    /** The same where the cluster has these nodes, its own among them. */
+    /** Returns a copy with these nodes, which must include the router's own. */
     RouterEnvironment withNodes(List<ClusterNode> present) {
         return new RouterEnvironment(
                 address, present, region, inOneProcess, tableChanges, throttling, featureLevel);
@@ -82,7 +85,7 @@ public record RouterEnvironment(
                 .toList();
     }
 
-    /** Its own node first, then those of its zone, then the others. */
+    /** Orders the nodes: the router's own first, then those of its zone, then the others. */
     private static List<ClusterNode> nodesFrom(Address address, List<ClusterNode> nodes) {
         ClusterNode own = find(address, nodes);
         List<ClusterNode> ordered = new ArrayList<>();
@@ -109,7 +112,7 @@ public record RouterEnvironment(
         throw new IllegalArgumentException("not of the cluster: " + address);
     }
 
-    /** Returns the nodes that get a question. The nodes of one process share a watch. */
+    /** Returns the nodes that get a request. The nodes of one process share a monitor. */
     List<ClusterNode> recipientsOf(AdminRequest.ToEachNode request) {
         if (inOneProcess && request instanceof AdminRequest.ToEachMonitor) {
             return nodes.subList(0, 1);

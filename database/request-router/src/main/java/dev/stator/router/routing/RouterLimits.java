@@ -4,16 +4,16 @@ import dev.stator.protocol.tables.TableCaching;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The bounds of a router.
+ * A router's timeouts and bounds.
  *
- * @param deadlineMillis what a request may take. It is above the time in which a group gets a new
- *     leader (about 2.5 s), so that requests ride that out. At the bound: ServiceUnavailable if
- *     nothing was done, else InternalServerError
- * @param memDsMillis what a MemDS node may take before another one is asked
- * @param readMillis what a replica may take for a read before another one is asked. A write is
- *     waited for until the deadline, since it is not tried again unless nothing was done
- * @param suspicionMillis how long a node that did not answer is only asked when there is no other
- *     one, or another one is behind; then one request tries it
+ * @param deadlineMillis the timeout of a request. It exceeds a leader failover (about 2.5 s), so
+ *     that requests survive one. On expiry the error is ServiceUnavailable if nothing was done, and
+ *     otherwise InternalServerError
+ * @param memDsMillis how long a MemDS node may take before another is tried
+ * @param readMillis how long a replica may take for a read before another is tried. A write waits
+ *     until the deadline, since it is retried only if nothing was done
+ * @param suspicionMillis how long an unresponsive node is avoided, unless there is no other or
+ *     another is behind. Then one request probes it
  * @param roundTripMillis the longest round trip between two zones; zero if they are near each other
  */
 public record RouterLimits(
@@ -24,22 +24,25 @@ public record RouterLimits(
         int roundTripMillis) {
     public static final RouterLimits DEFAULT = across(0);
 
-    /** Asks of MemDS in flight. At the bound a hit is used without asking, and a miss waits. */
+    /**
+     * Bounds the MemDS queries in flight. At the bound a cache hit sends no query, and a miss
+     * waits.
+     */
     static final int MAX_MEMDS_QUERIES = 65_536;
 
-    /** At the bound the least recently used one is forgotten. */
+    /** Beyond this, the least recently used table is evicted. */
     static final int MAX_CACHED_TABLES = 10_000;
 
-    /** At the bound the least recently used one is forgotten. */
+    /** Beyond this, the least recently used route is evicted. */
     static final int MAX_CACHED_PARTITIONS = 100_000;
 
-    /** A table that was not used for so long is forgotten: it may have been deleted. */
+    /** A table that is unused for this long is evicted, since it may have been deleted. */
     static final long MAX_UNUSED_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /** The tokens of a full {@link RetryBudget}. */
     public static final int RETRIES_AT_ONCE = 1_000;
 
-    /** Times that one call follows a replica's word on who leads before it backs off. */
+    /** How many leader hints one call follows before it backs off. */
     static final int MAX_REDIRECTS = 3;
 
     /**

@@ -29,34 +29,33 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read of a shard of a stream.
+ * Reads one page of a stream shard. The leader may lack some records: a new member has none from
+ * before it joined, while a former member keeps its own. So a read may have to search the nodes.
  *
  * <pre>
- * LEADER     the members are asked until one leads; where they have the partition no more, and the
- *            shard is not known to have ended, the other nodes as well.
- *            The leader has all that was asked for, or knows that the shard has ended: ends.
- *            It lacks some, or none has the partition, and the shard has ended: GATHERING
- *            It has no record, and the reader wants to wait: PARKED
- * PARKED     the leader is asked again, and answers when it has a record. Only now may it be slow,
- *            so a member that is down costs no more than in any read. Where the wait fails, the
- *            empty page is the answer
- * GATHERING  every member is asked for what it has, and while they lack some the other nodes as
- *            well: a new member has no changes from before it came, and a former one keeps them.
- *            The best page is the answer
- * WAITING    nobody answered, or a silent node may have what all others lack: LEADER after the
- *            back-off
+ * LEADER     Tries the members until one leads. If they no longer host the partition, and the
+ *            shard is open, tries the other nodes too.
+ *              the leader has all records, or reports the shard's end:      ends
+ *              it lacks some, or no member hosts a closed shard:            GATHERING
+ *              it has no new record, and the reader wants to wait:          PARKED
+ * PARKED     Long-polls the leader. Only this call has a long timeout, so a member that is down
+ *            delays the read no more than any other. If it fails, returns the empty page.
+ * GATHERING  Asks every member for its records, and the other nodes too while some are missing.
+ *            Returns the best page.
+ * WAITING    No node answered, or an unresponsive node may have the missing records. Returns to
+ *            LEADER after the back-off.
  * </pre>
  *
- * A page vouches only for the entries up to its {@code readToLsn}. If no node vouches for the rest
- * of a closed shard, {@link MissingTail} says what that means.
+ * <p>A page covers only the entries up to its {@code readToLsn}. If no node covers the rest of a
+ * closed shard, {@link MissingTail} defines the result.
  *
- * <p>An answer that comes after its call has timed out serves the next round. Without this, a node
- * whose reads all take too long would serve them for nobody.
+ * <p>An answer that arrives after its timeout is used in the next round. Otherwise a node whose
+ * reads are all slow would do only wasted work.
  */
 final class StreamShardRead implements PendingCall, ReplicaCaller {
     /**
-     * A node that has been silent for this long is not waited for. An exact reader must continue
-     * within the 15 minutes for which its iterator is valid, or begin again.
+     * A node that has been unresponsive for this long is not waited for. An exact reader must
+     * continue within the 15 minutes for which its iterator is valid, or begin again.
      */
     private static final long DEAD_AFTER_NANOS = TimeUnit.MINUTES.toNanos(15);
 
@@ -195,7 +194,7 @@ final class StreamShardRead implements PendingCall, ReplicaCaller {
         return best == null || best.isEmpty() || hasGap(best) ? suspect : null;
     }
 
-    /** Returns whether the shard may still grow. Only a leader can then say what belongs to it. */
+    /** Returns whether the shard may still grow. Only a leader then knows what belongs to it. */
     private boolean isOpen() {
         return request.untilLsn() == StreamBounds.OPEN;
     }
@@ -231,7 +230,7 @@ final class StreamShardRead implements PendingCall, ReplicaCaller {
                 && core.storageHealth().unresponsiveNanos(node, core.nowNanos()) < DEAD_AFTER_NANOS;
     }
 
-    /** Returns whether the shard is closed, and the page says nothing about what is left of it. */
+    /** Returns whether the shard is closed, and the page covers none of its remaining entries. */
     private boolean isTailMissing(ChangesRead page) {
         return !isOpen() && !advances(page) && !hasGap(page);
     }
@@ -392,11 +391,16 @@ final class StreamShardRead implements PendingCall, ReplicaCaller {
     }
 
     /**
-     * Compares two pages. The best continues at the reader's position. Next comes a page that ends
-     * before the other begins. Next comes a page with changes, since a node without any then lacks
-     * them, even unknowingly. Next, in a deleted table, comes a page that knows of a gap; elsewhere
-     * a replica that lags may yet fill it. Next comes the page that lacks less at its beginning,
-     * and then the one that reaches further.
+     * Compares two pages. In order of priority, it prefers the page that:
+     *
+     * <ol>
+     *   <li>continues at the reader's position;
+     *   <li>ends before the other begins;
+     *   <li>has changes, since the other node then lacks them, perhaps unknowingly;
+     *   <li>reports a gap, if the table is deleted (otherwise a lagging replica may still fill it);
+     *   <li>lacks less at its beginning;
+     *   <li>reaches further.
+     * </ol>
      */
     private boolean isBetter(ChangesRead page, ChangesRead than) {
         boolean continues = advances(page) && !hasGap(page);

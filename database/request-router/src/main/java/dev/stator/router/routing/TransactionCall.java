@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 
 /**
  * Hands an authorized transaction of a request to the router's coordinator, once it has its
- * capacity, and waits for the outcome. The transaction goes on if the request ends first, but the
+ * capacity, and waits for the outcome. The transaction continues if the request ends first, but the
  * calls that it makes on behalf of the client then fail unsent.
  */
 final class TransactionCall {

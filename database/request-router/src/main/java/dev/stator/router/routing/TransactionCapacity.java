@@ -168,7 +168,7 @@ final class TransactionCapacity {
                         .toList());
     }
 
-    /** Notes the reply for an action. */
+    /** Records the reply for an action. */
     void onReply(TableId table, PlacementKey key, Reply reply) {
         MeteredAction action = actions.get(new ItemId(table, key));
         if (reply instanceof Reply.Failed failed && failed.error().equals(Overload.NODE.error())) {
@@ -184,7 +184,7 @@ final class TransactionCapacity {
                         : ConsumedUnits.ofWrite(response, WriteKind.TRANSACTIONAL);
     }
 
-    /** Settles the toll, and returns the outcome for the operation. */
+    /** Settles the reservation, and returns the outcome for the operation. */
     WriteOutcome ended(WriteOutcome outcome) {
         if (outcome instanceof WriteOutcome.AlreadyCommitted(var sizes)
                 && sizes.size() == actions.size()) {
@@ -201,7 +201,7 @@ final class TransactionCapacity {
         return outcome;
     }
 
-    /** Settles the toll, and returns the outcome for the operation. */
+    /** Settles the reservation, and returns the outcome for the operation. */
     ReadOutcome ended(ReadOutcome outcome) {
         if (outcome instanceof ReadOutcome.Canceled(var conflicts)) {
             countReasons(

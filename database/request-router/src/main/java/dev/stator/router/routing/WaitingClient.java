@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 record WaitingClient(
         long account, long deadlineNanos, RetryBudget retries, @Nullable CallOwner requester) {
-    /** Returns what a call says of its client. The time left is at least one millisecond. */
+    /** Returns the tenant that a call carries. Its remaining time is at least one millisecond. */
     Tenant tenantAt(long nowNanos) {
         long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);
         return new Tenant(account, Math.clamp(leftMillis, 1, Integer.MAX_VALUE));
     }
 
-    /** Whether anybody would still take an answer. */
+    /** Returns whether the client still waits for an answer. */
     boolean waits(long nowNanos) {
         return deadlineNanos - nowNanos > 0 && (requester == null || !requester.hasLeft());
     }

@@ -17,12 +17,12 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Sends the writes of one client that share a partition in one call, as far as the router knows the
- * partitions. A write that this call does not end goes on alone. So does one whose answer may hold
- * an item, since the size of that is not known.
+ * Batches one client's writes by partition, as far as the routes are cached. A write that its batch
+ * does not complete is retried alone. A write that may return an item is always sent alone, since
+ * the size of its answer is unknown.
  */
 final class WriteBatches {
-    /** Bounds the items of a call that has several. */
+    /** The maximum total size of the writes in a batch of more than one. */
     static final int BYTES_MAX = 256 << 10;
 
     private final RouterCore core;

@@ -1,6 +1,6 @@
 /**
- * The request router: runs operations, finds the partitions they need, and talks to their replicas
- * until an answer is there or the deadline is.
+ * Runs operations: finds their partitions, and calls the replicas until one answers or the deadline
+ * passes.
  */
 @NullMarked
 package dev.stator.router.routing;

@@ -9,14 +9,14 @@ import dev.stator.protocol.messages.MessageCodec;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Tells whether two transactions under one token are to do the same. */
+/** Detects whether two transactions with the same idempotency token have the same actions. */
 final class Fingerprint {
     private static final TransactionIntent ANY =
             new TransactionIntent(new TransactionId(0, 0), "", 0);
 
     private Fingerprint() {}
 
-    /** The SHA-256 of all that the transaction is to do. */
+    /** Returns the SHA-256 of all of the transaction's actions. */
     static Bytes of(WriteTransaction transaction) {
         MessageDigest digest;
         try {

@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Tells every item of a transaction how it ends, until each has heard it. May be done twice, and by
- * several at once.
+ * The second phase of a transaction: sends the decision to every item until each has acknowledged
+ * it. It is idempotent, and several routers may run it concurrently.
  */
 final class FinishPhase {
-    /** How often an item is told; after that it is left to recovery. */
+    /** The maximum number of attempts for an item. After that it is left to recovery. */
     private static final int ROUNDS_MAX = 10;
 
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -32,7 +32,7 @@ final class FinishPhase {
     private int rounds;
 
     /**
-     * @param then is told whether all have heard it
+     * @param then receives whether all items have acknowledged the decision
      */
     FinishPhase(
             TransactionPort port, TransactionId attempt, boolean commit, Consumer<Boolean> then) {
@@ -68,10 +68,10 @@ final class FinishPhase {
 
     private void onReply(Integer item, Reply reply) {
         switch (reply) {
-            // Its table may be deleted.
+            // An item of a deleted table counts as finished.
             case Reply.Served(PartitionResponse.Finished _), Reply.Gone() ->
                     unacknowledged.remove(item);
-            // Whatever else it says, the item has not ended what is prepared.
+            // After any other reply, the item may still be prepared.
             case Reply.Served _, Reply.Failed _ -> {}
         }
         if (--pending == 0) {

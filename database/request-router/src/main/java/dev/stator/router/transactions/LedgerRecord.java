@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the ledger says of a transaction (ATC'23, section 3.5).
+ * A transaction's record in the ledger (ATC'23, section 3.5).
  *
  * <pre>
  *           all items are prepared               all items are finished
@@ -28,15 +28,16 @@ import org.jspecify.annotations.Nullable;
  *    └───────────────────────────────► CANCELED
  * </pre>
  *
- * The step from BEGUN is the decision: it is taken once, by a conditional write. Whoever finds
- * COMMITTED commits what is prepared; whoever finds anything else, or nothing, gives it up.
+ * <p>Leaving BEGUN is the decision, which one conditional write takes. A router that finds
+ * COMMITTED commits the prepared items. If it finds any other decided state, or no record, it
+ * aborts them.
  *
- * @param key of the record; of a transaction with a client's token it follows from the token
- * @param attempt the identifier under which items are prepared
- * @param changedMillis when the state was entered, by the wall clock of who wrote it
- * @param fingerprint of what the transaction does
- * @param items that it changes or checks, in the order of the request
- * @param sizes of these items before and after, from COMMITTED on; else empty
+ * @param key derived from the client's idempotency token, if there is one
+ * @param attempt the id under which items are prepared
+ * @param changedMillis when the state was entered, by the writer's wall clock
+ * @param fingerprint the hash of the transaction's actions
+ * @param items the items that it changes or checks, in request order
+ * @param sizes their sizes before and after; empty until COMMITTED
  */
 public record LedgerRecord(
         String key,
@@ -91,7 +92,7 @@ public record LedgerRecord(
                 && table.name().equals(TransactionLedger.TABLE);
     }
 
-    /** The key of a transaction that no client has named. */
+    /** Returns the key of a transaction without an idempotency token. */
     static String ownKey(TransactionId attempt) {
         return "id/" + attempt;
     }

@@ -17,13 +17,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads several items as they are at one moment, without a trace (ATC'23, section 3.4): all are
- * read, and read again. If none has changed from its first to its second reading, all were as they
- * are at every moment between the first and the second round. An item that is prepared may be about
- * to change together with another one that has changed already: then both rounds begin anew.
+ * Reads a consistent snapshot of several items, without writing anything (ATC'23, section 3.4).
+ *
+ * <p>It reads all items in rounds. If two consecutive rounds find the same versions, all items had
+ * these versions at every time between the two. A prepared item restarts the comparison, because
+ * its transaction may already have changed another of the items.
  */
 final class ReadCoordinator {
-    /** Rounds of reads of all items at most; two at least are needed. */
+    /** The maximum number of rounds. A read needs at least two. */
     private static final int ROUNDS_MAX = 8;
 
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

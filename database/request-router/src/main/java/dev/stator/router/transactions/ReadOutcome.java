@@ -5,23 +5,31 @@ import dev.stator.model.error.ApiError;
 import java.util.List;
 import java.util.Optional;
 
-/** What became of a {@link ReadTransaction}. */
+/** The outcome of a {@link ReadTransaction}. */
 public sealed interface ReadOutcome {
-    /** One for each read, in their order. */
+    /** The items, in the order of the reads. */
     record Succeeded(List<ItemResult> items) implements ReadOutcome {
         public Succeeded {
             items = List.copyOf(items);
         }
     }
 
-    /** Some of the items were being written. One for each read: whether that was so with it. */
+    /**
+     * Some items were being written.
+     *
+     * @param conflicts for each read, whether its item was one of them
+     */
     record Canceled(List<Boolean> conflicts) implements ReadOutcome {
         public Canceled {
             conflicts = List.copyOf(conflicts);
         }
     }
 
-    /** Some tables lack capacity. One for each read: its error, if it was throttled. */
+    /**
+     * Some tables lack capacity.
+     *
+     * @param errors for each read, its error if it was throttled
+     */
     record Throttled(List<Optional<ApiError>> errors) implements ReadOutcome {
         public Throttled {
             errors = List.copyOf(errors);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads of several items as they are at one moment.
+ * Reads of several items as they are at one point in time.
  *
  * @param reads of distinct items
  */

@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 
 /**
  * The request for which a transaction runs. Reads and prepares are calls of the client: they end at
- * its deadline, and may be refused under load. What ends a transaction is never such a call.
+ * its deadline, and may be refused under load. The calls that commit or cancel a transaction have
+ * neither limit.
  */
 @FunctionalInterface
 public interface TransactionCaller {

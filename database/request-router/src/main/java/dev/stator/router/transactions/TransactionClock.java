@@ -3,14 +3,15 @@ package dev.stator.router.transactions;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a router's transactions take from its wall clock. That clock, and those of the routers that
- * dated the records of the ledger, may be wrong by hours and be corrected at any time.
+ * Derives transaction timestamps and the ages of ledger records from a router's wall clock. That
+ * clock, and those of the routers that wrote the records, may be wrong by hours and be corrected at
+ * any time.
  */
 final class TransactionClock {
-    /** How long the name that a client gave to a transaction counts after its end. */
+    /** How long an idempotency token stays valid after its transaction has ended. */
     static final long TOKEN_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
-    /** Clocks that work differ by less, from each other and from the monotonic clock. */
+    /** Healthy clocks differ by less than this, from each other and from the monotonic clock. */
     private static final long SKEW_MILLIS_MAX = TimeUnit.SECONDS.toMillis(20);
 
     /** Timestamps rise from one to the next unless the clock goes back by more than this. */
@@ -60,15 +61,17 @@ final class TransactionClock {
     }
 
     /**
-     * Returns the time before which a transaction must have ended for its token to count no more.
-     * After a jump ahead all tokens look old, so none expires until they really are.
+     * Returns a cutoff: the tokens of transactions that ended before it have expired. A forward
+     * jump makes all tokens look old, so none expires for one token lifetime after it.
      */
     long tokenCutoffMillis() {
         checkForJump();
         return keepsTokens ? 0 : checkedAtMillis - TOKEN_MILLIS;
     }
 
-    /** Whether a record has not changed for so long, or a clock that was far ahead has dated it. */
+    /**
+     * Returns whether a record is at least this old, or was written by a clock that was far ahead.
+     */
     boolean isUnchangedFor(LedgerRecord record, long millis) {
         long ageMillis = port.wallMillis() - record.changedMillis();
         return ageMillis >= millis || ageMillis < -SKEW_MILLIS_MAX;

@@ -31,18 +31,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ledger of transactions: a table like others, of an account that nobody has, with a record for
- * each transaction (ATC'23, section 3.5). It is made by the first transaction of a cluster.
+ * The ledger: an ordinary table of the system account, with a record for each transaction (ATC'23,
+ * section 3.5). A cluster's first transaction creates it.
  *
- * <p>All changes of a record are conditional and may be made twice; so one whose outcome is unknown
- * is made again.
+ * <p>Every change of a record is conditional and idempotent, so one with an unknown outcome is
+ * retried.
  */
 public final class TransactionLedger {
     public static final String ACCOUNT = SystemAccount.ID;
 
     public static final String TABLE = "transactions";
 
-    /** How often something is tried until the ledger counts as out of reach. */
+    /** The number of retries after which the ledger counts as unreachable. */
     private static final int TRIES_MAX = 50;
 
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -53,7 +53,7 @@ public final class TransactionLedger {
     private final TransactionPort port;
     private @Nullable TableId table;
 
-    /** What came of a change of a record. */
+    /** The result of a change of a record. */
     sealed interface ChangeResult {
         record Done() implements ChangeResult {}
 
@@ -76,7 +76,7 @@ public final class TransactionLedger {
         return Optional.ofNullable(table);
     }
 
-    /** Looks for the table without making it. */
+    /** Looks for the table without creating it. */
     void find(Consumer<Optional<TableId>> then) {
         port.findTable(
                 ACCOUNT,
@@ -89,9 +89,9 @@ public final class TransactionLedger {
     }
 
     /**
-     * Writes that a transaction begins, unless another one under its key counts.
+     * Writes a BEGUN record, unless its key holds another transaction that has not expired.
      *
-     * @param isWanted whether a retry is still of use; a transaction that waits holds its items
+     * @param isWanted whether a retry is still useful; a transaction that waits holds its items
      */
     void begin(
             LedgerRecord record,
@@ -113,8 +113,8 @@ public final class TransactionLedger {
     }
 
     /**
-     * Keeps a canceled transaction under a key of its own as well: whoever looks after the ledger
-     * still finds the names of its items, and the token is free for {@link #beginAfter}.
+     * Copies a canceled transaction's record to a key of its own. Recovery can then still find its
+     * items, and {@link #beginAfter} may reuse the token.
      */
     void copyToOwnKey(LedgerRecord canceled, Consumer<ChangeResult> then) {
         Condition own =
@@ -125,7 +125,9 @@ public final class TransactionLedger {
         put(canceled.underOwnKey(), own, then);
     }
 
-    /** Writes that a transaction begins in the place of a canceled one, which is set aside. */
+    /**
+     * Replaces a canceled transaction's record with a BEGUN one. Call {@link #copyToOwnKey} first.
+     */
     void beginAfter(LedgerRecord canceled, LedgerRecord record, Consumer<ChangeResult> then) {
         Condition free =
                 new Condition.Or(
@@ -135,7 +137,7 @@ public final class TransactionLedger {
         put(record, free, then);
     }
 
-    /** Takes the decision, or notes it once more. */
+    /** Writes the decision. Writing the same decision again also succeeds. */
     void decide(LedgerRecord record, Consumer<ChangeResult> then) {
         Condition undecided =
                 new Condition.And(
@@ -145,7 +147,7 @@ public final class TransactionLedger {
         put(record, undecided, then);
     }
 
-    /** Notes that a decided transaction is carried through. */
+    /** Records that all items of a committed transaction are finished. */
     void finish(LedgerRecord record, Consumer<ChangeResult> then) {
         Condition committed = new Condition.Or(List.of(is(State.COMMITTED), is(State.FINISHED)));
         put(record, new Condition.And(List.of(isOf(record), committed)), then);
@@ -192,7 +194,7 @@ public final class TransactionLedger {
         };
     }
 
-    /** Reads a record as it is now. Null is told where it cannot be read. */
+    /** Reads a record with strong consistency. The callback gets null if the read fails. */
     void read(String key, Consumer<@Nullable Optional<LedgerRecord>> then) {
         PartitionRequest.Get get =
                 new PartitionRequest.Get(LedgerRecord.placement(key), true, Optional.empty());
@@ -258,7 +260,7 @@ public final class TransactionLedger {
             }
             port.callAdmin(
                     new AdminRequest.CreateTable(wanted()),
-                    (AdminResponse _) -> // That it is there already is as good.
+                    (AdminResponse _) -> // The table may exist already, so the answer is ignored.
                     retryOrFail(new Reply.Failed(UNREACHABLE, true), tries, request, then));
         });
     }

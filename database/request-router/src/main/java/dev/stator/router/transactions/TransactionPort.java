@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What transactions ask of the router they run in. Every question is answered exactly once, later,
- * on the router's thread, after a bounded time.
+ * The services that a router gives to its transactions. Every call is answered exactly once, later,
+ * on the router's thread, and within a bounded time.
  */
 public interface TransactionPort {
 
@@ -23,7 +23,7 @@ public interface TransactionPort {
     /** Sends a range read to the partition of a table where it begins. */
     void callRange(TableId table, PartitionRequest.Range request, RangeCallback then);
 
-    /** Takes what comes of a range read. */
+    /** Receives the result of a range read. */
     interface RangeCallback {
         /**
          * @param continueAt where the next partition of the range begins, if there is one
@@ -31,7 +31,9 @@ public interface TransactionPort {
         void accept(Reply reply, Optional<PlacementKey> continueAt);
     }
 
-    /** Empty where there is no such table, or the metadata cannot be reached. */
+    /**
+     * Looks a table up. The result is empty if it is missing, or the metadata cannot be reached.
+     */
     void findTable(String accountId, String tableName, Consumer<Optional<TableDescriptor>> then);
 
     /** Sends a request to the control plane. */
@@ -44,16 +46,16 @@ public interface TransactionPort {
     /** The wall clock, in milliseconds since 1970. */
     long wallMillis();
 
-    /** What comes of a call. */
+    /** The result of a call. */
     sealed interface Reply {
         record Served(PartitionResponse.Served response) implements Reply {}
 
         /**
-         * @param nothingDone false where a change may have taken place all the same
+         * @param nothingDone false if a change may still have been applied
          */
         record Failed(ApiError error, boolean nothingDone) implements Reply {}
 
-        /** The table is no more. */
+        /** The table has been deleted. */
         record Gone() implements Reply {}
     }
 }

@@ -22,30 +22,36 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Ends transactions whose coordinator does not (ATC'23, section 3.5): where somebody meets what
- * they have prepared, and where a walk over the ledger finds them.
+ * Ends transactions whose coordinator has stalled or died (ATC'23, section 3.5). It finds them when
+ * a request meets one of their intents, and by scanning the ledger. The ledger's record decides:
  *
- * <p>The ledger decides. COMMITTED: the items are told to commit. BEGUN, for too long: CANCELED, by
- * the same conditional write by which the coordinator would commit, so that one of the two comes
- * too late. Nothing, another attempt, or CANCELED: what is prepared is given up. That nothing is
- * there can only be of a transaction that ended: the record is written before anything is prepared,
- * and removed after all items were told.
+ * <ul>
+ *   <li>COMMITTED: the items are committed.
+ *   <li>BEGUN for too long: the transaction is canceled. This uses the same conditional write as
+ *       the coordinator's commit, so only one of the two succeeds.
+ *   <li>CANCELED, another attempt, or no record: the intents are aborted.
+ * </ul>
+ *
+ * <p>Invariant: a record is written before any item is prepared, and removed only after all items
+ * have the decision. So a missing record means that the transaction has ended.
  */
 final class TransactionRecovery {
-    /** Transactions looked after at a time. At the bound those met later are met again. */
+    /**
+     * Bounds concurrent recoveries. Further transactions are skipped until they are found again.
+     */
     private static final int RECOVERING_MAX = 256;
 
-    /** Records of one step of the walk. */
+    /** The maximum number of records in one page of the scan. */
     private static final int PAGE_RECORDS_MAX = 100;
 
     private static final int PAGE_BYTES_MAX = 1 << 20;
 
-    /** From one step of the walk to the next, where nothing was to do. */
+    /** The pause after a page on which no record was due. */
     private static final long SCAN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * How long a record of a transaction that was given up is kept: by then no prepare of it is
-     * taken any more, since its timestamp is too old.
+     * How long a canceled transaction's record is kept. After this time, partitions refuse its
+     * prepares because their timestamp is too old.
      */
     private static final long CANCELED_MILLIS = TimeUnit.SECONDS.toMillis(20);
 
@@ -103,16 +109,18 @@ final class TransactionRecovery {
     }
 
     /**
-     * @param done is told whether all items have heard it
+     * Aborts the items' intents.
+     *
+     * @param done receives whether all items have acknowledged that
      */
     private void abort(TransactionId attempt, List<Participant> items, Consumer<Boolean> done) {
         new FinishPhase(port, attempt, false, done).start(items);
     }
 
     /**
-     * Carries through what is decided, and notes it.
+     * Commits the items of a committed transaction, and records it as FINISHED.
      *
-     * @param done is told whether all items have heard it
+     * @param done receives whether all items have acknowledged the commit
      */
     void complete(LedgerRecord record, Consumer<Boolean> done) {
         new FinishPhase(
@@ -121,7 +129,7 @@ final class TransactionRecovery {
                         true,
                         all -> {
                             if (all) {
-                                // A clock that is behind must not age the token.
+                                // A clock that is behind must not expire the token early.
                                 long endMillis =
                                         Math.max(port.wallMillis(), record.changedMillis());
                                 LedgerRecord finished = record.finished(endMillis);
@@ -133,7 +141,7 @@ final class TransactionRecovery {
                 .start(record.items());
     }
 
-    /** Decides against a transaction, unless it is decided already. */
+    /** Cancels a transaction, unless it is already decided. */
     void cancel(LedgerRecord record, Runnable done) {
         LedgerRecord canceled = record.canceled(port.wallMillis());
         ledger.decide(
@@ -151,7 +159,7 @@ final class TransactionRecovery {
                 });
     }
 
-    /** Time passed. */
+    /** Scans the next page of the ledger, if that is due. */
     void tick() {
         if (!begun) {
             begun = true;
@@ -170,12 +178,12 @@ final class TransactionRecovery {
         nextScanNanos = idleAtNanos + SCAN_INTERVAL_NANOS;
     }
 
-    /** Transactions that are being looked after. */
+    /** Returns the number of transactions that are being recovered. */
     int recovering() {
         return recovering.size();
     }
 
-    /** When the walk over the ledger last found nothing more to do; zero before. */
+    /** Returns when the scan last found nothing to do; zero until then. */
     long idleAtNanos() {
         return idleAtNanos;
     }
@@ -230,7 +238,7 @@ final class TransactionRecovery {
                     record,
                     () -> {
                         if (left.down()) {
-                            isScanning = false; // There was something to do: go on at once.
+                            isScanning = false; // Records were due, so skip the pause.
                         }
                     });
         }

@@ -8,38 +8,37 @@ import dev.stator.protocol.items.TransactionId;
 import java.util.function.Consumer;
 
 /**
- * The transaction coordinator of one router (ATC'23, section 3): carries transactions through, and
- * ends those of others that have come to a standstill.
+ * The transaction coordinator of one router (ATC'23, section 3). It runs two-phase commit with
+ * timestamp ordering, and recovers the stalled transactions of other routers.
  *
  * <pre>
- * BEGIN    the ledger notes the transaction and its items
- * PREPARE  every item: its condition holds, its timestamp is below the transaction's, and no other
- *          transaction has prepared it; it is kept for this one from then on
- * DECIDE   the ledger notes COMMITTED, if all items are prepared and nobody has canceled it; or
- *          CANCELED
- * FINISH   every item is told: changes take place, with the transaction's timestamp; or are given up
- * ANSWER   the client, when every item was told
+ * BEGIN    The ledger records the transaction and its items.
+ * PREPARE  Each item stores an intent, if its condition holds, its timestamp is below the
+ *          transaction's, and it has no other intent.
+ * DECIDE   The ledger records COMMITTED if all items are prepared and recovery has not canceled
+ *          the transaction. Otherwise it records CANCELED.
+ * FINISH   Each item applies its intent with the transaction's timestamp, or discards it.
+ * ANSWER   The client gets its answer once all items have acknowledged.
  * </pre>
  *
- * <p><b>Why it is serializable</b>, in the order of timestamps. A write of an item has a higher
- * timestamp than all before it, whoever makes it, and what is prepared keeps others away until it
- * has taken place; so the writes to each item are in the order of timestamps, and those of one
- * transaction have one timestamp. What a transaction has read in its conditions it also writes, if
- * only with a new timestamp. <b>Why it is atomic</b>: all or none of its items are told to commit,
- * as the ledger has decided once. What was prepared stays so, through changes of leaders, until it
- * is told.
+ * <p><b>Transactions are serializable</b> in timestamp order. Every write of an item has a higher
+ * timestamp than the one before, and an intent blocks other writes until it is finished. All writes
+ * of a transaction share one timestamp. An item that a condition only reads gets that timestamp
+ * too.
  *
- * <p>Timestamps are of the router's clock and need not agree with other clocks: where they are
- * behind, the transaction is tried again with a later one.
+ * <p><b>Transactions are atomic</b>, because the ledger decides once for all items. An intent
+ * survives leader changes until it gets that decision.
  *
- * <p>Specified in TLA+: module Transactions in the directory {@code spec}.
+ * <p>Timestamps come from the router's clock, which need not agree with others. If it is behind,
+ * the transaction is retried with a later timestamp.
  *
- * <p>Single owner: the router's thread. Pure.
+ * <p>The TLA+ module Transactions in {@code spec} specifies the protocol. The class is pure, and
+ * the router's thread owns it.
  */
 public final class Transactions {
     /**
-     * Transactions under way, those included whose clients were told that it took too long. At the
-     * bound: ServiceUnavailable. It is twice a router's bound on requests, which one account may
+     * Bounds the transactions in flight, including those whose requests have timed out. Further
+     * ones get ServiceUnavailable. It is twice a router's bound on requests, which one account may
      * fill.
      */
     private static final int OPEN_MAX = 8_192;
@@ -57,7 +56,8 @@ public final class Transactions {
     private int open;
 
     /**
-     * @param seed of identifiers; another one in each router, and in each run of the process
+     * @param seed seeds the transaction ids; it must differ between routers and between
+     *     incarnations
      */
     public Transactions(TransactionPort port, long seed) {
         this.port = port;
@@ -86,32 +86,34 @@ public final class Transactions {
                 .begin();
     }
 
-    /** Reads several items as they are at one moment. */
+    /** Reads several items as they are at one point in time. */
     public void read(
             ReadTransaction transaction, TransactionCaller client, Consumer<ReadOutcome> then) {
         new ReadCoordinator(port, recovery, transaction, client, then).start();
     }
 
-    /** Somebody met an item that a transaction has prepared. */
+    /**
+     * Handles a request's conflict with an intent. If that transaction has stalled, it is
+     * recovered.
+     */
     public void onConflict(TableId table, PlacementKey key, Conflict conflict) {
         if (conflict.stalled()) {
             recovery.resolve(new LedgerRecord.Participant(table, key), conflict.with());
         }
     }
 
-    /** Time passed. */
+    /** Checks the clock, and advances recovery. */
     public void tick() {
         clock.checkForJump();
         recovery.tick();
     }
 
     /**
-     * What a coordinator is about.
+     * A snapshot of the coordinator's work.
      *
-     * @param open transactions under way
-     * @param recovering transactions of others that are being ended
-     * @param idleAtNanos when the walk over the ledger last found nothing more to do; every ten
-     *     seconds, where nothing is wrong
+     * @param open the transactions in flight
+     * @param recovering the stalled transactions that are being ended
+     * @param idleAtNanos when the ledger scan last found nothing to do; normally every ten seconds
      */
     public record Activity(int open, int recovering, long idleAtNanos) {}
 

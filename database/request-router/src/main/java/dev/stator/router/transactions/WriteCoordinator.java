@@ -23,21 +23,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries one transaction through, see {@link Transactions}.
+ * Runs one write transaction. {@link Transactions} describes the protocol.
  *
  * <pre>
- * BEGINNING ──► PREPARING ──all──► COMMITTING ──noted──► FINISHING ──► ended
- *   ▲  │            │ not all          │ canceled by somebody else
+ * BEGINNING ──► PREPARING ──all──► COMMITTING ──recorded──► FINISHING ──► ended
+ *   ▲  │            │ not all          │ canceled by recovery
  *   │  ▼            ▼                  │
  *   │ ended      CANCELING ◄───────────┘
- *   └───────────────┴── too early a timestamp: again, under a new identifier
+ *   └───────────────┴── timestamp rejected: retry under a new id
  * </pre>
  */
 final class WriteCoordinator {
     /** How often a transaction is tried with a later timestamp. */
     private static final int ATTEMPTS_MAX = 8;
 
-    /** A transaction that began before that is looked after by who meets it. */
+    /**
+     * A transaction whose record is unchanged for this long has stalled, and any router may recover
+     * it.
+     */
     static final long STALLED_MILLIS = TimeUnit.SECONDS.toMillis(5);
 
     private static final ApiError OUTCOME_UNKNOWN =
@@ -66,7 +69,7 @@ final class WriteCoordinator {
     private long timestampMicros;
     private int attempts;
 
-    /** By item. */
+    /** The replies to the prepares, in the order of the items. */
     private final List<@Nullable Reply> replies = new ArrayList<>();
 
     private int pending;
@@ -123,10 +126,7 @@ final class WriteCoordinator {
         return fresh;
     }
 
-    /**
-     * Takes the token of a transaction that can not take effect any more, though something may
-     * still be prepared for it.
-     */
+    /** Reuses the token of a canceled transaction, which may still have intents. */
     private void beginAfter(LedgerRecord canceled) {
         if (attempts >= ATTEMPTS_MAX) {
             then.accept(new WriteOutcome.InProgress());
@@ -161,7 +161,7 @@ final class WriteCoordinator {
         }
     }
 
-    /** There is a transaction under the client's token. */
+    /** Handles an existing transaction with the client's token. */
     private void onTokenInUse(LedgerRecord other) {
         if (!other.fingerprint().equals(fingerprint)) {
             then.accept(new WriteOutcome.TokenMismatch());
@@ -272,7 +272,7 @@ final class WriteCoordinator {
                                                 || record.state() == State.FINISHED)
                                 .isPresent();
         if (isRecorded) {
-            finish(committed, writes); // Maybe once more: recovery may have been faster.
+            finish(committed, writes); // Recovery may have finished it already, which is harmless.
         } else if (own.filter(record -> record.state() == State.CANCELED).isPresent()) {
             cancel(new WriteOutcome.Canceled(conflicts()));
         } else {
@@ -280,7 +280,7 @@ final class WriteCoordinator {
         }
     }
 
-    /** Of a transaction that took too long: it met somebody who ended it. */
+    /** Returns a conflict for every item, as for a slow transaction that recovery has canceled. */
     private List<Vote> conflicts() {
         List<Vote> answers = new ArrayList<>();
         items.forEach(_ -> answers.add(new Vote.Conflict()));
@@ -303,12 +303,18 @@ final class WriteCoordinator {
                 .start(items);
     }
 
-    /** The leaders have checked the timestamp, so a clock that is behind cannot age the token. */
+    /**
+     * The leaders have checked the timestamp, so a clock that is behind cannot expire the token
+     * early.
+     */
     private long endMillis() {
         return Math.max(port.wallMillis(), TimeUnit.MICROSECONDS.toMillis(timestampMicros));
     }
 
-    /** Notes the end, where a client may ask once more; else nobody needs the record. */
+    /**
+     * Marks the record FINISHED if a client may retry with its token. Otherwise it removes the
+     * record.
+     */
     private void closeRecord(LedgerRecord finished) {
         if (transaction.token().isPresent()) {
             transactions.ledger().finish(finished, _ -> {});
@@ -322,9 +328,9 @@ final class WriteCoordinator {
     }
 
     /**
-     * Nobody but this coordinator would commit, so that items may be told at once. Where the
-     * outcome of a prepare is unknown, it may still come; then who meets it finds the ledger's
-     * word.
+     * Cancels the transaction. Only this coordinator could commit it, so the items are aborted
+     * whatever the ledger answers. A prepare with an unknown outcome may still arrive; recovery
+     * then resolves its intent from the ledger.
      */
     private void cancel(@Nullable WriteOutcome outcome) {
         LedgerRecord canceled = record().canceled(port.wallMillis());
@@ -356,8 +362,8 @@ final class WriteCoordinator {
     }
 
     /**
-     * The record goes once nothing can be prepared any more; until then it stays for recovery,
-     * since with it the names of the items would go. Another attempt under the token sets it aside.
+     * Removes the record if no intent can remain or still arrive. Otherwise it stays, because
+     * recovery needs its list of items. A retry with the same token moves it to its own key.
      */
     private void canceled(LedgerRecord canceled, @Nullable WriteOutcome outcome, boolean all) {
         boolean certain =
@@ -374,8 +380,9 @@ final class WriteCoordinator {
     }
 
     /**
-     * Null where the transaction is to be tried again with a later timestamp: also where something
-     * else stands against it, since what an untimely item has to say is not known.
+     * Returns the outcome after a failed prepare, or null to retry with a later timestamp. It
+     * retries even if another item has refused, because the real answer of an item that rejected
+     * the timestamp is unknown.
      */
     private @Nullable WriteOutcome outcomeOfRefusal() {
         List<Vote> answers = new ArrayList<>();

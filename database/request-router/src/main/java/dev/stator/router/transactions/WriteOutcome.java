@@ -6,49 +6,51 @@ import dev.stator.protocol.items.PartitionResponse;
 import java.util.List;
 import java.util.Optional;
 
-/** What became of a {@link WriteTransaction}. */
+/** The outcome of a {@link WriteTransaction}. */
 public sealed interface WriteOutcome {
-    /** All of it was done. One for each write, in their order. */
+    /** All writes were applied. The results are in request order. */
     record Committed(List<PartitionResponse.Written> writes) implements WriteOutcome {
         public Committed {
             writes = List.copyOf(writes);
         }
     }
 
-    /** It was done before, under the same token. One for each write, in their order. */
+    /** An earlier request with the same token has committed. The sizes are in request order. */
     record AlreadyCommitted(List<ItemSizes> writes) implements WriteOutcome {
         public AlreadyCommitted {
             writes = List.copyOf(writes);
         }
     }
 
-    /** Nothing was done. One answer for each write, in their order; not all of them are fine. */
+    /**
+     * Nothing was applied. Each write has a vote, in request order, and at least one is a refusal.
+     */
     record Canceled(List<Vote> answers) implements WriteOutcome {
         public Canceled {
             answers = List.copyOf(answers);
         }
     }
 
-    /** Another transaction was done before under the same token. */
+    /** A different transaction has used the same token. */
     record TokenMismatch() implements WriteOutcome {}
 
-    /** A transaction with the same token is under way. */
+    /** A transaction with the same token is in flight. */
     record InProgress() implements WriteOutcome {}
 
     /**
-     * It could not be carried through.
+     * The transaction could not be completed.
      *
-     * @param nothingDone false where it may take place all the same, then as a whole
+     * @param nothingDone false if it may still commit, atomically
      */
     record Failed(ApiError error, boolean nothingDone) implements WriteOutcome {}
 
     /**
-     * The sizes of an item before and after, zero where there is none. Of an item that was only
-     * checked they are the same.
+     * An item's size before and after; zero if it is absent. A condition check leaves the two
+     * equal.
      */
     record ItemSizes(int beforeBytes, int afterBytes) {}
 
-    /** What one item had to say. */
+    /** One item's answer to the prepare. */
     sealed interface Vote {
         record Accepted() implements Vote {}
 

@@ -11,7 +11,7 @@ import java.util.Optional;
  * Writes of several items, all of which are done or none.
  *
  * @param writes of distinct items
- * @param token where the client named the transaction, so that it is not done twice
+ * @param token the client's idempotency token, if any
  */
 public record WriteTransaction(List<Write> writes, Optional<Token> token) {
     public WriteTransaction {
@@ -21,9 +21,9 @@ public record WriteTransaction(List<Write> writes, Optional<Token> token) {
     /**
      * One of the writes.
      *
-     * @param change empty where the item only must be such that the condition holds
-     * @param images whether the item is wanted back as it was and as it is then
-     * @param itemOnFailure whether the item is wanted back when the condition does not hold
+     * @param change empty for a condition check
+     * @param images whether to return the old and the new image
+     * @param itemOnFailure whether to return the item if the condition fails
      */
     public record Write(
             TableDescriptor table,
@@ -33,6 +33,6 @@ public record WriteTransaction(List<Write> writes, Optional<Token> token) {
             boolean images,
             boolean itemOnFailure) {}
 
-    /** A name of a transaction, known to its account alone. */
+    /** An idempotency token, which is scoped to its account. */
     public record Token(String accountId, String text) {}
 }

@@ -54,7 +54,8 @@ final class ArchiveVerification {
                         VerifyState.open(
                                 choice,
                                 archive.origin().subject() + " " + wanted,
-                                // What one key file has opened says nothing about another.
+                                // Progress that was saved with one key file is not valid for
+                                // another.
                                 archive.origin().old().epoch()
                                         + " "
                                         + archive.origin().location().seal().fingerprint(),
@@ -68,7 +69,8 @@ final class ArchiveVerification {
                 state.finish();
                 return isIntact ? ExitCode.OK : ExitCode.FAILED;
             } catch (WrongKeyException e) {
-                state.finish(); // This is a result too. The next run may come days later.
+                // A wrong key is a final result too. The next run may come days later.
+                state.finish();
                 throw e;
             }
         } catch (WrongKeyException e) {
@@ -178,7 +180,7 @@ final class ArchiveVerification {
                                 entry.state() == State.READY ? times : entry.detail()));
     }
 
-    /** Returns whether there is none. */
+    /** Prints a row for each loss, and returns whether there are none. */
     private boolean reportLosses(Entry table, List<Loss> losses) {
         for (Loss loss : losses) {
             print(
@@ -209,7 +211,10 @@ final class ArchiveVerification {
                                 : ", " + Instant.ofEpochMilli(entry.latestMillis()));
     }
 
-    /** Reads the backups of a name or an ARN as their restores would. */
+    /**
+     * Reads the backups with this name or ARN as a restore would, and returns whether all are
+     * intact.
+     */
     private boolean verifyBackups(String wanted, OfflineArchive archive, VerifyState saved)
             throws IOException {
         List<OldBackup> chosen = archive.backupsNamed(wanted);

@@ -23,7 +23,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * {@code stator certificates}: what nodes prove to each other with that they are of one cluster.
+ * {@code stator certificates}: creates the certificates with which the nodes of a cluster
+ * authenticate each other.
  */
 final class CertificatesCommand implements Callable<Integer> {
     private static final int DAYS_DEFAULT = 730;
@@ -108,7 +109,10 @@ final class CertificatesCommand implements Callable<Integer> {
         return ExitCode.OK.number();
     }
 
-    /** Before anything is written. */
+    /**
+     * Refuses an invalid name or an existing file. It runs for all nodes before anything is
+     * written.
+     */
     private static void check(String node, CertificateDirectory into, boolean replace) {
         Parsers.name(node);
         if (node.equals(CertificateDirectory.AUTHORITY)) {

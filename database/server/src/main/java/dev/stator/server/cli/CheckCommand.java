@@ -151,7 +151,10 @@ final class CheckCommand implements Callable<Integer> {
 
     private record LoadedConfig(Settings settings, ClientAccess access) {}
 
-    /** It reads leniently, so that all mistakes are told and not only the first. */
+    /**
+     * Reads the configuration without strict mode, so that all mistakes are reported and not only
+     * the first.
+     */
     private LoadedConfig read(ConfigFile file) {
         Settings flags = Settings.NONE.with(Setting.STRICT, "false");
         if (credentials.getValue() instanceof Path other) {

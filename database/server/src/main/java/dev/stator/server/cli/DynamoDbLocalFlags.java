@@ -19,10 +19,7 @@ import org.jspecify.annotations.Nullable;
  * behind the flags that Java takes: {@code -jar DynamoDBLocal.jar -sharedDb}.
  */
 final class DynamoDbLocalFlags {
-    /**
-     * The variable with the address for such a command, which has no flag for one. The container
-     * image sets it, since DynamoDB Local listens on all addresses.
-     */
+    /** The most database files of DynamoDB Local that a warning lists. */
     private static final int FILES_NAMED_MAX = 3;
 
     private final Deque<String> rest;
@@ -35,9 +32,14 @@ final class DynamoDbLocalFlags {
     }
 
     /**
-     * Returns the arguments for Stator; those of its own stay as they are.
+     * Returns the arguments for Stator. Stator's own flags are unchanged.
      *
-     * @param notes told of flags that have another effect than their user expects
+     * <p>DynamoDB Local listens on all addresses and has no flag for one. So for its command line,
+     * the address comes from the variable STATOR_DYNAMODB_LOCAL_HOST, which the container image
+     * sets.
+     *
+     * @param notes receives a warning for each flag whose effect differs from that in DynamoDB
+     *     Local
      * @throws ConfigException if a flag lacks its value
      */
     static List<String> translate(
@@ -88,7 +90,7 @@ final class DynamoDbLocalFlags {
                     "-disableTelemetry",
                     "-Djava.library.path",
                     "-Dsqlite4java.library.path" -> {
-                // Stator does without being asked what these ask for, or needs no such thing.
+                // Stator either behaves this way by default, or has no use for the flag.
             }
             default -> {
                 if (flag.matches("-[DX].+")) {

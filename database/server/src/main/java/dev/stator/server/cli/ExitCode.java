@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What the process ends with. After SIGTERM that is OK; after any other signal it is 128 + the
- * signal's number, as for any process.
+ * The exit codes of the process. After SIGTERM the code is OK. After any other signal it is 128 +
+ * the signal's number, as for any process.
  */
 enum ExitCode {
     OK(0, "Success, or a server was stopped by SIGTERM. After Ctrl-C the code is 130."),
@@ -36,7 +36,12 @@ enum ExitCode {
         return number;
     }
 
-    /** Returns the list of a command's help: the codes with a meaning of their own, and others. */
+    /**
+     * Returns the exit codes for a command's help.
+     *
+     * @param own the codes that have a special meaning in this command
+     * @param others the codes that have their usual meaning
+     */
     static Map<String, String> listed(Map<ExitCode, String> own, ExitCode... others) {
         Map<String, String> list = new HashMap<>();
         for (ExitCode code : others) {

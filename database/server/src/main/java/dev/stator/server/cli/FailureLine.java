@@ -3,7 +3,7 @@ package dev.stator.server.cli;
 import dev.stator.server.startup.launch.StartFailure;
 
 /**
- * What is said of a server that did not start, and how the process ends.
+ * The message and the exit code of a server that failed to start.
  *
  * @param text one line, without the name of the program
  */

@@ -9,21 +9,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives memory back to the system soon after the work for which the heap has grown. The collector
- * shrinks the heap only at the end of a marking, which an idle server has no reason to begin.
+ * Returns heap memory to the operating system soon after the server becomes idle. The garbage
+ * collector shrinks the heap only at the end of a marking cycle, and an idle server never starts
+ * one.
  *
- * <p>Only a heap that has grown since is looked at: an idle server marks once, not again and again.
+ * <p>A cycle is requested only if the heap has grown since the last request, so an idle server
+ * marks only once.
  */
 final class HeapShrinker {
-    /** Stops nobody: the marking runs beside the program. Where it is not set, nothing is done. */
+    /**
+     * With this JVM flag, a requested collection runs concurrently with the program. Without it,
+     * this class does nothing.
+     */
     private static final String CONCURRENT = "-XX:+ExplicitGCInvokesConcurrent";
 
-    /** Percent of the heap that are free after a marking. */
+    /** The JVM option that bounds the percentage of free heap after a marking cycle. */
     private static final String FREE_MAX = "MaxHeapFreeRatio";
 
     private static final String FREE_MIN = "MinHeapFreeRatio";
 
-    /** Memory that is soon needed again is costly to give back: it comes page by page. */
+    /**
+     * The interval is long because memory that is soon needed again must be faulted back in page by
+     * page.
+     */
     private static final long POLL_INTERVAL_MILLIS = TimeUnit.SECONDS.toMillis(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(HeapShrinker.class);
@@ -35,9 +43,9 @@ final class HeapShrinker {
     private long heapBytesKept;
 
     /**
-     * @param collections how many there were so far
-     * @param heapBytes that the system has given
-     * @param collect returns when the heap is as small as it becomes
+     * @param collections returns the number of collections so far
+     * @param heapBytes returns the committed size of the heap
+     * @param collect shrinks the heap as far as possible before it returns
      */
     HeapShrinker(LongSupplier collections, LongSupplier heapBytes, Runnable collect) {
         this.collections = collections;
@@ -47,7 +55,7 @@ final class HeapShrinker {
         this.heapBytesKept = heapBytes.getAsLong();
     }
 
-    /** Looks now and then, for as long as the process runs. */
+    /** Starts a daemon thread that polls for as long as the process runs. */
     static void start() {
         if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(CONCURRENT)) {
             Thread.ofPlatform().daemon().name("idle-memory").start(HeapShrinker::run);
@@ -69,13 +77,13 @@ final class HeapShrinker {
                 shrinker.poll();
             }
         } catch (InterruptedException e) {
-            LOG.debug("memory is not looked after any more", e);
+            LOG.debug("the heap is no longer shrunk when idle", e);
         }
     }
 
     /**
-     * The heap becomes as small as it may. It keeps more free at the end of other markings: there,
-     * a heap that is soon needed again would be given back.
+     * Shrinks the heap as far as the JVM allows. The free ratio is lowered only for this cycle:
+     * other cycles would release memory that is soon needed again.
      */
     private static void collect() {
         var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
@@ -94,7 +102,7 @@ final class HeapShrinker {
                 .sum();
     }
 
-    /** Gives memory back if there was no collection since the last look, but one for more heap. */
+    /** Shrinks the heap if it has grown, and no collection has run since the last poll. */
     void poll() {
         long now = collections.getAsLong();
         boolean isIdle = now == collectionsSeen;

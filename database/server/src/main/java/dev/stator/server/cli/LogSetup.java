@@ -12,9 +12,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Sets logging up without a configuration file, whose parser would cost a tenth of a second at
- * every start. Found by logback as a service. {@code -Dlogback.configurationFile=…} brings a file
- * back.
+ * Configures logging without a file, whose parser would add a tenth of a second to every start.
+ * Logback finds this class as a service. With {@code -Dlogback.configurationFile=…}, that file is
+ * used instead.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
 public final class LogSetup extends ContextAwareBase implements Configurator {
@@ -40,14 +40,14 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(ch.qos.logback.classic.Level.WARN);
         root.addAppender(appender);
-        // It misses a network card, whose address Netty would use to name connections: nobody needs
-        // those names.
+        // Netty warns if it finds no MAC address for its channel IDs. Stator does not use those
+        // IDs.
         context.getLogger("io.netty.util.internal.MacAddressUtil")
                 .setLevel(ch.qos.logback.classic.Level.ERROR);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** From now on logs of Stator what is at least this grave; of the libraries, warnings. */
+    /** Sets the level of Stator's loggers. Those of the libraries stay at WARN. */
     static void setLevel(Level level) {
         if (LoggerFactory.getLogger("dev.stator") instanceof Logger logger
                 && System.getProperty(FILE_PROPERTY) == null) {

@@ -13,8 +13,8 @@ import picocli.CommandLine.Model.CommandSpec;
 /** {@code stator node}: one node of a cluster of processes. */
 final class NodeCommand implements Callable<Integer> {
     /**
-     * For how long the address of a name, or its lack, is remembered. A node may come back at
-     * another address, as a pod does, and Java's default would hide it from the others for 30 s.
+     * How long DNS results are cached, including negative ones. A node may restart at another
+     * address, as a pod does, and Java's default would hide it from the others for 30 s.
      */
     private static final String DNS_CACHE_SECONDS = "1";
 

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds out which process listens on a TCP port, as far as Linux's /proc tells: the socket tables
- * name an inode for each listening socket, and the descriptors of a process link to it. Processes
- * of other users cannot be looked into.
+ * Finds the process that listens on a TCP port, using Linux's /proc. The socket tables name an
+ * inode for each listening socket, and the file descriptors of a process link to it. Processes of
+ * other users cannot be inspected.
  */
 final class PortHolder {
     private static final String LISTEN = "0A";
@@ -26,7 +26,10 @@ final class PortHolder {
         this.proc = proc;
     }
 
-    /** For example {@code process 4711 (java -jar stator.jar)}; empty where it cannot be told. */
+    /**
+     * Returns a description such as {@code process 4711 (java -jar stator.jar)}, or empty if the
+     * process is unknown.
+     */
     Optional<String> find(int port) {
         try {
             Set<String> links = new LinkedHashSet<>();
@@ -76,7 +79,7 @@ final class PortHolder {
                 }
             }
         } catch (IOException e) {
-            // Another user's, or it ended while we looked.
+            // The process belongs to another user, or has ended meanwhile.
             return false;
         }
         return false;

@@ -1,18 +1,18 @@
 package dev.stator.server.cli;
 
 /**
- * Where the process begins, under any Java: this class alone is compiled for Java 8, so that an
- * older one than Stator needs can say so instead of printing a stack trace.
+ * The entry point that checks the Java version. Only this class is compiled for Java 8, so that a
+ * JVM that is too old prints a message instead of a stack trace.
  */
 public final class Program {
     private static final int JAVA_MIN = 25;
 
-    /** As {@link ExitCode} has it, which an older Java cannot read. */
+    /** A copy of the value in {@link ExitCode}, which an older JVM cannot load. */
     private static final int USAGE = 2;
 
     private Program() {}
 
-    /** Runs the command, if this Java can. */
+    /** Runs the command if the Java version is recent enough. */
     @SuppressWarnings("SystemExitOutsideMain")
     public static void main(String[] arguments) {
         String version = System.getProperty("java.specification.version");

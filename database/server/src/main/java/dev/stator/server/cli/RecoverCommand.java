@@ -177,7 +177,7 @@ final class RecoverCommand implements Callable<Integer> {
         } catch (WrongKeyException e) {
             return console.fail(ExitCode.USAGE, ArchiveFlags.advice(e)).number();
         } catch (IOException e) {
-            // The refusal of a bucket has a reason.
+            // A denial by a bucket has a reason, and one by the file system has none.
             if (e instanceof AccessDeniedException denied && denied.getReason() == null) {
                 throw new StartException(new StartFailure.NoPermission(Path.of(denied.getFile())));
             }
@@ -266,7 +266,10 @@ final class RecoverCommand implements Callable<Integer> {
                                         hasOwnKey)));
     }
 
-    /** Without a launcher, the program of the tools lies beside this one. */
+    /**
+     * Returns the command that runs the tools. Without a launcher, their jar is beside this
+     * program's.
+     */
     private static List<String> tools() {
         Optional<String> launcher = JavaProperty.PROGRAM.text();
         if (launcher.isPresent()) {

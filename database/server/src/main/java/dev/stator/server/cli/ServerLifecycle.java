@@ -8,17 +8,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * The life of a server inside of the command: started, announced, and stopped by a signal or by
- * itself.
+ * Starts a server, prints its banner, and waits until it stops by itself or by a signal.
  *
- * <p>SIGTERM closes the server, and then the command has done what it was asked. Any other signal
- * (Ctrl-C) makes the virtual machine run its shutdown hooks; ours closes the server, and the
- * process ends when it has stopped, with 128 + the signal's number.
+ * <p>SIGTERM closes the server, and the command succeeds. Any other signal (Ctrl-C) makes the JVM
+ * run its shutdown hooks. Our hook closes the server, and the process then exits with 128 + the
+ * signal's number.
  */
 final class ServerLifecycle {
     private ServerLifecycle() {}
 
-    /** Starts a server, or says why it cannot. */
+    /** Starts a server, or throws the reason why it cannot start. */
     interface Starter {
         RunningServer start() throws StartException, InterruptedException;
     }

@@ -58,7 +58,7 @@ final class SettingFlags {
         return spec;
     }
 
-    /** Returns the values of the flags that were given. A wrong one is a wrong usage. */
+    /** Returns the values of the flags that were given. An invalid value is a usage error. */
     Settings given() {
         Settings given = Settings.NONE;
         for (var entry : options.entrySet()) {

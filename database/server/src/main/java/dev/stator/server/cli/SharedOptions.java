@@ -4,15 +4,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Options that several commands have. An option belongs to one command, so each call makes a new
+ * Options that several commands have. An option belongs to one command, so each call creates a new
  * one.
  */
 final class SharedOptions {
     private SharedOptions() {}
 
     /**
-     * {@code --help} and {@code --version} in the words of picocli, whose own are read from
-     * annotations: that takes a tenth of the time to start.
+     * Adds {@code --help} and {@code --version} with picocli's texts. Picocli reads its own options
+     * from annotations, which would take a tenth of the start-up time.
      */
     static CommandSpec withHelp(CommandSpec spec) {
         return spec.addOption(

@@ -16,7 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is said once a server runs: what it is, where it is, and a command to try. */
+/** The lines that a server prints once it runs: what it is, its addresses, and a command to try. */
 final class StartupBanner {
     private StartupBanner() {}
 
@@ -70,7 +70,9 @@ final class StartupBanner {
                                 self.name(),
                                 self.zone(),
                                 config.mayJoin()
-                                        ? "" // The file may list some nodes only.
+                                        // The file of a joining node may list only some of the
+                                        // nodes.
+                                        ? ""
                                         : ", one of " + config.nodes().size()));
         if (!self.roles().equals(NodeRoles.ALL)) {
             lines.add("  role      " + self.roles());
@@ -108,7 +110,7 @@ final class StartupBanner {
         }
     }
 
-    /** The lines, and before the last two where metrics are, if they are anywhere. */
+    /** Returns the lines, with the URL of the metrics, if any, inserted before the last two. */
     private static List<String> withMetrics(RunningServer server, String... lines) {
         List<String> all = new ArrayList<>(List.of(lines));
         server.metricsAddress()
@@ -143,7 +145,10 @@ final class StartupBanner {
                 .formatted(id, secret, access.regionName(), url);
     }
 
-    /** One that answers: localhost only where that is listened on, by whichever address. */
+    /**
+     * Returns a URL that reaches the server. It names localhost only if the server listens on
+     * localhost or on all addresses.
+     */
     private static String url(ClientAccess access, String host, InetSocketAddress http) {
         boolean localhost =
                 host.equalsIgnoreCase("localhost") || http.getAddress().isAnyLocalAddress();

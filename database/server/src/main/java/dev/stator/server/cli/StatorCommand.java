@@ -64,7 +64,7 @@ public final class StatorCommand {
                         .setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8))
                         .setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8))
                         // A reference to the constructor of this old class would crash JDK 25.0.3
-                        // when it makes the start-up cache.
+                        // when it builds the start-up cache.
                         .registerConverter(
                                 Path.class,
                                 text ->
@@ -106,7 +106,8 @@ public final class StatorCommand {
             return commandLine.execute(withWordsAsFlags(own).toArray(String[]::new));
         } catch (ConfigException e) {
             return report(e).number();
-        } catch (Error e) { // A class that is missing, for instance: no handler of picocli sees it.
+            // Picocli's handlers do not see an Error, such as that of a missing class.
+        } catch (Error e) {
             return reportUnexpected(e).number();
         }
     }
@@ -124,7 +125,8 @@ public final class StatorCommand {
     }
 
     private int run(ParseResult parsed) {
-        if (!parsed.hasSubcommand() && !parsed.unmatched().isEmpty()) { // Beside --help.
+        // Picocli does not refuse unknown arguments that come with --help.
+        if (!parsed.hasSubcommand() && !parsed.unmatched().isEmpty()) {
             throw new UnmatchedArgumentException(commandLine, parsed.unmatched());
         }
         if (!parsed.hasSubcommand()
@@ -141,7 +143,7 @@ public final class StatorCommand {
         return console.fail(ExitCode.USAGE, problem(e) + "; see '" + command + " --help'").number();
     }
 
-    /** What is wrong with the arguments, and what may have been meant. */
+    /** Describes a usage error, and suggests a correction for a misspelled word. */
     private String problem(ParameterException e) {
         if (!(e instanceof UnmatchedArgumentException wrong) || wrong.getUnmatched().isEmpty()) {
             return firstLine(e);

@@ -6,22 +6,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * SIGTERM, by which service managers stop a program. Left to itself the virtual machine ends with
- * 143 after it, which systemd takes for a failure.
+ * Handles SIGTERM, with which service managers stop a program. By default the JVM then exits with
+ * 143, which systemd treats as a failure.
  *
- * <p>The class that handles signals is named by reflection, because javac warns of each use in the
- * source, and no option or annotation stops that. It is in the module jdk.unsupported, which the
- * JDK keeps for as long as there is nothing in its place (JEP 260).
+ * <p>The JDK's signal class is accessed by reflection, because javac warns of each direct use, and
+ * no option or annotation suppresses that. The class is in the module jdk.unsupported, which the
+ * JDK keeps until it has a replacement (JEP 260).
  */
 final class StopSignal {
     private static final Logger LOG = LoggerFactory.getLogger(StopSignal.class);
 
     private StopSignal() {}
 
-    /** Runs something, on a thread of its own, whenever the signal comes. */
+    /** Runs the action on a new thread whenever SIGTERM arrives. */
     static void onStop(Runnable action) {
         InvocationHandler handler =
-                (_, _, _) -> { // Nothing but handle is ever called.
+                (_, _, _) -> { // The JVM calls only the proxy's method handle.
                     action.run();
                     return null;
                 };
@@ -37,7 +37,7 @@ final class StopSignal {
                                     new Class<?>[] {receiver},
                                     handler));
         } catch (ReflectiveOperationException unavailable) {
-            // The virtual machine was told to leave signals alone (-Xrs), or is not HotSpot.
+            // The JVM runs without signal handling (-Xrs), or is not HotSpot.
             LOG.debug("SIGTERM stays with the virtual machine", unavailable);
         }
     }

@@ -19,14 +19,14 @@ import org.slf4j.event.Level;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * {@code stator test-host}: clusters in memory for the tests of another process, which starts this
- * one and talks to it by lines. It ends when its standard input does, so it never outlives the
- * tests.
+ * {@code stator test-host}: runs in-memory clusters for the tests of another process, which starts
+ * this one and sends it one command a line. It exits at the end of its standard input, so it never
+ * outlives the tests.
  *
  * <ul>
  *   <li>{@code start}, alone, with a Lambda endpoint or with {@code --regions=NAMES}, is answered
- *       by {@code started URL} or {@code failed REASON};
- *   <li>{@code stop URL} by {@code stopped URL}, where none was there too.
+ *       by {@code started URL} or {@code failed REASON}.
+ *   <li>{@code stop URL} is answered by {@code stopped URL}, even if no cluster has that URL.
  * </ul>
  */
 final class TestHostCommand implements Callable<Integer> {

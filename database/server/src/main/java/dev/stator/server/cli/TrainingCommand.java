@@ -157,7 +157,10 @@ final class TrainingCommand implements Callable<Integer> {
         }
     }
 
-    /** Has a server answer requests, and stops it, before the command learns of it. */
+    /**
+     * Starts a server, sends it the sample requests, and stops it before returning it to the
+     * command.
+     */
     private final class Trainer implements ServerLauncher {
         @Override
         public RunningServer start(EmbeddedConfig config)

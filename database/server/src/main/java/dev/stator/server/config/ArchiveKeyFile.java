@@ -25,7 +25,10 @@ public final class ArchiveKeyFile {
                 .orElse(BlockSeal.PLAIN);
     }
 
-    /** Returns a seal with the keys in their order, at least one. No error quotes the file. */
+    /**
+     * Returns a seal with the file's keys in their order, at least one. Errors never quote the
+     * file's content.
+     */
     public static BlockSeal read(Path file) {
         List<String> lines =
                 TextFile.read(file).replace("\uFEFF", "").lines().map(String::strip).toList();

@@ -53,7 +53,7 @@ public sealed interface ArchiveLocation {
     /**
      * Reads a directory or {@code s3://bucket/prefix}.
      *
-     * @param toPath anchors a relative path
+     * @param toPath resolves a relative path
      */
     static ArchiveLocation parse(String text, Function<String, Path> toPath) {
         if (text.isBlank()) {

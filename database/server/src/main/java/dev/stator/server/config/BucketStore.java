@@ -20,7 +20,7 @@ public sealed interface BucketStore {
     /**
      * Reads a directory, the URL of a server, or {@code s3://} for Amazon S3.
      *
-     * @param toPath anchors a relative path
+     * @param toPath resolves a relative path
      */
     static BucketStore parse(String text, Function<String, Path> toPath) {
         if (text.equals("s3://")) {

@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * @param url may hold a password or a token, and is never printed
  * @param signingKey signs each call
- * @param region for which calls are signed, if not the usual one
+ * @param region the signing region, if it differs from the default
  */
 public record CallTarget(
         URI url,
@@ -50,7 +50,7 @@ public record CallTarget(
                             "Call through this HTTP proxy: http://[USER:PASSWORD@]HOST[:PORT]. The word 'environment' follows HTTPS_PROXY, HTTP_PROXY and NO_PROXY, as for S3.")
                     .optional();
 
-    /** The keys beside {@code url}. */
+    /** The keys that may accompany {@code url}. */
     static final List<NestedKey<?>> KEYS =
             List.of(ACCESS_KEY_ID, SECRET_ACCESS_KEY, REGION, AUTHORITY, PROXY);
 
@@ -77,7 +77,7 @@ public record CallTarget(
         return target;
     }
 
-    /** A refusal does not repeat the URL, which may hold a secret. */
+    /** Parses a URL. The error does not quote it, because it may hold a secret. */
     static URI urlOf(String text) {
         try {
             URI url = new URI(text);
@@ -86,7 +86,7 @@ public record CallTarget(
                 return URI.create(url.toASCIIString());
             }
         } catch (URISyntaxException _) {
-            // The refusal below names the form.
+            // The error below names the expected form.
         }
         throw new ConfigException(
                 "expected a URL such as http://10.0.0.9:3002" + UserInput.hostAdvice(text));
@@ -110,7 +110,7 @@ public record CallTarget(
                 new Credential(given, secret.orElseThrow(), Credential.DEFAULT_ACCOUNT_ID));
     }
 
-    /** A refusal does not repeat the text, which may hold a password. */
+    /** Parses a proxy setting. The error does not quote it, because it may hold a password. */
     static Optional<Proxy> proxyOf(String text, URI url, Map<String, String> environment) {
         if (text.equals(FROM_ENVIRONMENT)) {
             try {
@@ -141,13 +141,15 @@ public record CallTarget(
     }
 
     /**
+     * Reads the PEM file of the trusted certificate authorities.
+     *
      * @throws ConfigException if the file cannot be read
      */
     public Optional<String> authorityText() {
         return authority.map(TextFile::read);
     }
 
-    /** Describes all but the URL, without a secret. */
+    /** Describes all settings except the URL, without secrets. */
     String describeOptions() {
         return (signingKey.isPresent() ? "signed" : "not signed")
                 + region.map(name -> " for " + name).orElse("")
@@ -160,7 +162,7 @@ public record CallTarget(
         return serverOf(url) + ", " + describeOptions();
     }
 
-    /** The rest of a URL may hold a token. */
+    /** Returns only the scheme, host and port, because the rest of a URL may hold a token. */
     static String serverOf(URI url) {
         return url.getScheme()
                 + "://"

@@ -4,20 +4,26 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The certificates of a cluster's nodes, as {@code stator certificates} makes them. A node needs
+ * The certificates of a cluster's nodes, as {@code stator certificates} creates them. A node needs
  * the certificate of the authority and its own two files.
  */
 public record CertificateDirectory(Path path) {
-    /** No node can be called so here: its files would be those of the authority. */
+    /**
+     * The base name of the authority's files. No node may have this name, because the files would
+     * collide.
+     */
     public static final String AUTHORITY = "authority";
 
-    /** The certificate that the others are signed by; more than one while another is introduced. */
+    /**
+     * Returns the file of the authority's certificate. It holds several while the authority is
+     * rotated.
+     */
     public Path authority() {
         return path.resolve(AUTHORITY + ".crt");
     }
 
     /**
-     * What is in that file now.
+     * Reads the authority's certificate file.
      *
      * @throws ConfigException if it cannot be read
      */
@@ -25,12 +31,12 @@ public record CertificateDirectory(Path path) {
         return TextFile.read(authority());
     }
 
-    /** Signs certificates; nodes do not need it. */
+    /** Returns the file of the key that signs certificates. Nodes do not need it. */
     public Path authorityKey() {
         return path.resolve(AUTHORITY + ".key");
     }
 
-    /** Certificate and key of the node with this name. */
+    /** Returns the certificate and key files of the named node. */
     public TlsFiles of(String node, Optional<String> keyPassword) {
         return new TlsFiles(path.resolve(node + ".crt"), path.resolve(node + ".key"), keyPassword);
     }

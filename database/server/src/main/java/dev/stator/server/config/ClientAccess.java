@@ -8,13 +8,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * How clients reach the server, and who they may be.
+ * How clients reach the server, and how they are authenticated.
  *
- * @param identities the access keys and policies to begin with
- * @param source where they were read from, and are read again when it changes; empty where they
- *     stay as they are
- * @param region that the cluster stands for; empty to be whichever region a client speaks to
- * @param tls what the server proves itself with; empty to speak plain HTTP
+ * @param identities the initial access keys and policies
+ * @param source the file from which the identities are reloaded when it changes; empty if they are
+ *     fixed
+ * @param region the cluster's region; empty to use the region for which each client signs
+ * @param tls the server's certificate and key; empty for plain HTTP
  * @param console whether a router serves the console
  */
 public record ClientAccess(
@@ -38,7 +38,7 @@ public record ClientAccess(
                     Optional.empty(),
                     Optional.empty());
 
-    /** With the console. */
+    /** Creates an access configuration that serves the console. */
     public ClientAccess(
             Identities identities,
             Optional<Path> credentialsFile,
@@ -90,7 +90,7 @@ public record ClientAccess(
                 settings.get(Setting.STRICT));
     }
 
-    /** Returns the access keys to begin with; empty to accept any. */
+    /** Returns the initial access keys. An empty list means that any key is accepted. */
     public List<Credential> credentials() {
         return identities.keys();
     }
@@ -118,17 +118,20 @@ public record ClientAccess(
                 : _ -> true;
     }
 
-    /** The region of the cluster, where nobody says which. */
+    /** Returns the configured region, or else the default one. */
     public String regionName() {
         return region.orElse(DEFAULT_REGION);
     }
 
-    /** As ARNs name it to a client that has signed for a region. */
+    /** Returns the region to put in ARNs for a client that has signed for the given region. */
     public String regionFor(String signed) {
         return region.isEmpty() && isRegion(signed) ? signed : regionName();
     }
 
-    /** Other texts would make no ARN. Every request asks, so it is no regular expression. */
+    /**
+     * Returns whether a text is valid as the region of an ARN. This runs for every request, so it
+     * avoids a regular expression.
+     */
     private static boolean isRegion(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

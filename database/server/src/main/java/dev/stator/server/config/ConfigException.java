@@ -1,8 +1,8 @@
 package dev.stator.server.config;
 
 /**
- * The configuration cannot be used. The message is one line for the operator: where it stands,
- * which key, which value, and what is allowed. It has no stack trace: it is an answer.
+ * Signals an invalid configuration. The message is one line for the operator, with the location,
+ * the key, the value and what is allowed. It has no stack trace, because it is an expected outcome.
  */
 public final class ConfigException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -19,7 +19,7 @@ public final class ConfigException extends RuntimeException {
                 + "'";
     }
 
-    /** The message; never absent here. */
+    /** Returns the message, which is never null. */
     public String line() {
         return String.valueOf(getMessage());
     }

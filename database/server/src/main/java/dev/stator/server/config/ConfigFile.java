@@ -18,7 +18,7 @@ public final class ConfigFile {
     private final String fileName;
     private final ConfigSection top;
 
-    /** Null without a file. */
+    /** The file's text, or null if there is no file. */
     private final @Nullable String text;
 
     private ConfigFile(String fileName, YamlNode.Mapping content, @Nullable String text) {
@@ -27,7 +27,7 @@ public final class ConfigFile {
         this.top = new ConfigSection(content, fileName, "");
     }
 
-    /** A file without any key. */
+    /** Returns a configuration without any key. */
     public static ConfigFile empty() {
         return new ConfigFile("", new YamlNode.Mapping(new LinkedHashMap<>(), 1), null);
     }
@@ -37,9 +37,10 @@ public final class ConfigFile {
     }
 
     /**
-     * Takes the text of a file.
+     * Parses the text of a file.
      *
-     * @param file where the text came from; names it in errors and anchors relative paths
+     * @param file the text's source, which errors name and against which relative paths are
+     *     resolved
      */
     public static ConfigFile parse(String text, Path file) {
         return new ConfigFile(file.toString(), YamlDocument.parse(text, file.toString()), text);
@@ -126,7 +127,7 @@ public final class ConfigFile {
         }
     }
 
-    /** A key is checked also where a flag wins over it. */
+    /** Merges the file's keys into the flags. A key is validated even if a flag overrides it. */
     private Settings readKeys(Setting.Command command, Settings flags) {
         Settings settings = flags;
         for (Setting<?> setting : Setting.of(command)) {
@@ -155,7 +156,10 @@ public final class ConfigFile {
         return settings;
     }
 
-    /** Returns what a strict server has against this file, but for its credentials. */
+    /**
+     * Returns the errors that only a strict server finds in this file, except those within the
+     * credentials.
+     */
     public List<String> strictErrors(Settings settings) {
         List<String> lines = new ArrayList<>();
         if (text != null) {

@@ -20,8 +20,8 @@ final class ConfigSection {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
 
     /**
-     * A random secret may have any of these signs, so a name needs capitals, or brackets at both
-     * ends.
+     * Matches the placeholders of template tools. A random secret may contain any of these
+     * characters, so a match needs a name in capitals, or brackets at both ends.
      */
     private static final Pattern UNEXPANDED =
             Pattern.compile(
@@ -39,7 +39,10 @@ final class ConfigSection {
         this.path = path;
     }
 
-    /** A text that {@code parse} turns into a value, or refuses by a {@link ConfigException}. */
+    /**
+     * Returns a key's parsed value, after expanding a variable. The parser rejects a text by
+     * throwing a {@link ConfigException}.
+     */
     <T> Optional<T> parsed(String key, Function<String, T> parse) {
         return verbatim(key, text -> parse.apply(expanded(text)));
     }
@@ -48,7 +51,8 @@ final class ConfigSection {
      * Replaces a whole {@code ${NAME}}, and refuses other placeholders. No error quotes a value.
      */
     static String expanded(String text) {
-        // This is null in YAML. It stays text until here, as a directory in use may have that name.
+        // A tilde is null in YAML. The parser keeps it as text, because a directory in use may have
+        // that name.
         if (text.equals("~")) {
             throw new ConfigException("has no value");
         }
@@ -60,13 +64,19 @@ final class ConfigSection {
         return fromEnvironment(text);
     }
 
-    /** A text like {@code $uper_secret} is one only where such a variable is set. */
+    /**
+     * Returns whether a text is a placeholder. A text like {@code $uper_secret} counts only if such
+     * a variable is set.
+     */
     static boolean isPlaceholder(String text, Set<String> variables) {
         return UNEXPANDED.matcher(text).matches()
                 || (text.startsWith("$") && variables.contains(text.substring(1)));
     }
 
-    /** Returns the value of a whole {@code ${NAME}} that is set, and otherwise the text. */
+    /**
+     * Returns the variable's value if the text is exactly {@code ${NAME}} and the variable is set.
+     * Otherwise returns the text.
+     */
     static String variableOrText(String text) {
         Matcher variable = VARIABLE.matcher(text);
         return variable.matches() ? System.getenv().getOrDefault(variable.group(1), text) : text;
@@ -88,7 +98,7 @@ final class ConfigSection {
         return value;
     }
 
-    /** As {@link #parsed}, with the text as it stands in the file. */
+    /** Like {@link #parsed}, but expands no variable. */
     <T> Optional<T> verbatim(String key, Function<String, T> parse) {
         return scalar(key)
                 .map(scalar -> {
@@ -100,7 +110,7 @@ final class ConfigSection {
                 });
     }
 
-    /** The same of several words: a list, or one text with commas between them. */
+    /** Like {@link #parsed}, for a list of words or one text of comma-separated words. */
     <T> Optional<T> parsedWords(String key, Function<List<String>, T> parse) {
         YamlNode node = valueOf(key);
         if (!(node instanceof YamlNode.Sequence(List<YamlNode> elements, int _))) {
@@ -123,7 +133,7 @@ final class ConfigSection {
         }
     }
 
-    /** Takes a relative path from the directory of the file. */
+    /** Resolves a path against the file's directory. */
     Path path(String text) {
         try {
             return Path.of(fileName).toAbsolutePath().resolveSibling(text).normalize();
@@ -155,7 +165,7 @@ final class ConfigSection {
                         });
     }
 
-    /** A mapping inside of this one; empty where the key is absent. */
+    /** Returns a nested mapping, or empty if the key is absent. */
     Optional<ConfigSection> section(String key) {
         YamlNode node = valueOf(key);
         if (node == null) {
@@ -167,7 +177,7 @@ final class ConfigSection {
         return Optional.of(new ConfigSection(entries, fileName, pathOf(key)));
     }
 
-    /** The elements of a sequence; empty where the key is absent. */
+    /** Returns the elements of a sequence, or empty if the key is absent. */
     Optional<List<YamlNode>> elements(String key, int max) {
         YamlNode node = valueOf(key);
         if (node == null) {
@@ -185,7 +195,7 @@ final class ConfigSection {
         return Optional.of(sequence.elements());
     }
 
-    /** The mappings of a sequence; empty where the key is absent. */
+    /** Returns the mappings of a sequence, or none if the key is absent. */
     List<ConfigSection> sections(String key, int max) {
         List<ConfigSection> sections = new ArrayList<>();
         for (YamlNode element : elements(key, max).orElse(List.of())) {
@@ -225,7 +235,7 @@ final class ConfigSection {
         return mapping.entries().containsKey(key);
     }
 
-    /** A refusal of the value of a key that is present, or of the whole section where it is not. */
+    /** Returns an error that points at the key's value, or at the section if the key is absent. */
     ConfigException refuse(String key, String problem) {
         YamlNode node = mapping.entries().get(key);
         return refuse(key, node == null ? mapping : node, problem);
@@ -257,7 +267,7 @@ final class ConfigSection {
         return mapping.entries().get(key);
     }
 
-    /** Returns the file, the line and the key, as errors begin. */
+    /** Returns the prefix of a key's errors: the file, the line and the key. */
     String locationOf(String key) {
         return location(Objects.requireNonNullElse(valueOf(key), mapping)) + ": " + pathOf(key);
     }

@@ -8,9 +8,10 @@ import java.util.Optional;
  * An access key that requests may be signed with.
  *
  * @param secretAccessKey never printed
- * @param sessionToken that requests must carry; empty for a key that lasts. Never printed
- * @param expires from when on the session token is good no more; empty for never
- * @param principal the user whose key it is
+ * @param sessionToken the token that requests must carry, which is never printed; empty for a
+ *     long-term key
+ * @param expires when the session token expires; empty if it never does
+ * @param principal the user who owns the key
  */
 public record Credential(
         String accessKeyId,
@@ -18,12 +19,10 @@ public record Credential(
         Optional<String> sessionToken,
         Optional<Instant> expires,
         Principal principal) {
-    /**
-     * The account of keys for which none is named, and of everybody where no keys are configured.
-     */
+    /** The account of keys that name none, and of clients if no keys are configured. */
     public static final String DEFAULT_ACCOUNT_ID = "123456789012";
 
-    /** A key that lasts. */
+    /** Creates a long-term key. */
     public Credential(String accessKeyId, String secretAccessKey, String accountId) {
         this(
                 accessKeyId,
@@ -33,7 +32,7 @@ public record Credential(
                 Principal.user(accountId, accessKeyId, false));
     }
 
-    /** Returns twelve digits. Tables belong to an account. */
+    /** Returns the twelve-digit ID of the account whose tables the key uses. */
     public String accountId() {
         return principal.accountId();
     }

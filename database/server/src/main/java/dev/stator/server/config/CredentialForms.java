@@ -5,7 +5,8 @@ import java.time.format.DateTimeParseException;
 import java.util.function.Function;
 
 /**
- * The forms of the texts that keys, roles and issuers have. Each throws a {@link ConfigException}.
+ * Parsers for the values of access keys, roles and issuers. Each throws a {@link ConfigException}
+ * on invalid input.
  */
 final class CredentialForms {
     private static final int ACCESS_KEY_LENGTH_MAX = 128;
@@ -33,7 +34,10 @@ final class CredentialForms {
         }
     }
 
-    /** The value is not repeated in the message: it may be a secret. */
+    /**
+     * Returns a parser of visible ASCII text. Its error does not quote the value, which may be a
+     * secret.
+     */
     static Function<String, String> visible(String what, int lengthMax) {
         return text -> {
             if (text.length() > lengthMax || !text.chars().allMatch(c -> c > ' ' && c < 0x7f)) {

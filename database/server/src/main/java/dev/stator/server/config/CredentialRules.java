@@ -3,10 +3,10 @@ package dev.stator.server.config;
 import java.util.List;
 
 /**
- * What the configuration says about how credentials and policies are read.
+ * The settings that govern how credentials and policies are validated.
  *
- * @param regions the cluster's and those of its peers; none if clients choose the region
- * @param isStrict whether what is doubtful is refused
+ * @param regions this cluster's region and the remote regions; none if clients choose the region
+ * @param isStrict whether probable mistakes are errors
  */
 public record CredentialRules(List<String> regions, boolean isStrict) {
     public static final CredentialRules LENIENT = new CredentialRules(List.of(), false);

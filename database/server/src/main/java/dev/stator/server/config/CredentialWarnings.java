@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What valid credentials say that was probably not meant. Each line begins with its file and line,
- * and none has a secret.
+ * Probable mistakes in valid credentials. Each message begins with its file and line, and none
+ * contains a secret.
  *
- * @param secrets those that look like variables
- * @param strictErrors what only a strict server demands
- * @param notices of what may be meant, such as condition keys that Stator never sets
+ * @param secrets the secrets that look like variables
+ * @param strictErrors the errors that only a strict server reports
+ * @param notices what may be intended, such as condition keys that Stator never sets
  */
 public record CredentialWarnings(
         List<PolicyMistake> mistakes,
@@ -22,7 +22,7 @@ public record CredentialWarnings(
 
     public record SuspectSecret(String accessKeyId, String line) {}
 
-    /** Returns what raises alarms. */
+    /** Returns the messages that raise alarms. */
     public List<String> faults() {
         return Stream.concat(
                         mistakes.stream().map(PolicyMistake::line),
@@ -31,7 +31,7 @@ public record CredentialWarnings(
                 .toList();
     }
 
-    /** Returns what a strict server refuses. */
+    /** Returns the messages for which a strict server rejects the credentials. */
     public List<String> refusals() {
         return Stream.concat(faults().stream(), strictErrors.stream()).toList();
     }

@@ -95,11 +95,13 @@ public final class CredentialsFile {
                     IamRolesReader.SESSION_KEYS);
 
     /**
-     * @param strictError what a strict server has against the text
+     * The parsed file.
+     *
+     * @param strictError the error that only a strict server finds in the text
      */
     private record ParsedFile(ConfigSection top, Optional<String> strictError) {}
 
-    /** Tells which file it reads. */
+    /** Loads the content, and passes the file that it reads to the given listener. */
     private final Function<Consumer<Path>, ParsedFile> content;
 
     private final CredentialRules rules;
@@ -114,8 +116,8 @@ public final class CredentialsFile {
     }
 
     /**
-     * Returns a file of its own: the list alone, or under its key. One without any access key is
-     * refused: taken at its word it would let everybody in.
+     * Returns the credentials in a separate file, which holds the list alone or under its key.
+     * Loading rejects a file without access keys, because an empty list would admit every client.
      */
     public static CredentialsFile at(Path file) {
         String name = file.toString();
@@ -157,7 +159,7 @@ public final class CredentialsFile {
     /**
      * Reads the files as they are now.
      *
-     * @param onOpen is told each file before it is read
+     * @param onOpen receives each file before it is read
      * @throws ConfigException if one of them cannot be used
      */
     public Identities load(Consumer<Path> onOpen) {
@@ -216,7 +218,10 @@ public final class CredentialsFile {
         return isUnsetVariable(entry, key) ? entry.verbatim(key, form) : entry.parsed(key, form);
     }
 
-    /** A random secret can have this form, so it is taken as it is. */
+    /**
+     * Returns whether a value looks like {@code $NAME} and no such variable is set. A random secret
+     * can have this form, so it is used verbatim.
+     */
     private static boolean isUnsetVariable(ConfigSection entry, String key) {
         return entry.valueOf(key) instanceof YamlNode.Scalar(String text, int _)
                 && text.matches("\\$[A-Z_][A-Z0-9_]+")

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 
 /** Where data is kept. */
 public sealed interface DataLocation {
-    /** Nowhere: everything is gone when the process ends. */
+    /** Data is kept in memory only, and is lost when the process ends. */
     record InMemory() implements DataLocation {}
 
     record Directory(Path path) implements DataLocation {}

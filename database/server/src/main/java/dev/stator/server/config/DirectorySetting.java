@@ -23,21 +23,30 @@ public enum DirectorySetting {
             Pattern.compile(
                     "(?i)on|off|yes|no|true|false|none|null|nil|undefined|(en|dis)abled?|-");
 
-    /** A first part with a colon, a share of Windows, or a scheme without its colon. */
+    /**
+     * Matches a first path element with a colon, a Windows share, or a URL scheme that lacks its
+     * colon.
+     */
     private static final Pattern ADDRESS = Pattern.compile("(?i)([^/]*:|\\\\\\\\|(s3|https?)//).*");
 
-    /** A data directory may be named after its host, and any directory after a domain. */
+    /**
+     * Matches a host name. It is not applied to a data directory, which may be named after its
+     * host. It skips bare domains, after which any directory may be named.
+     */
     private static final Pattern HOST =
             Pattern.compile(
                     "(?i)(localhost|\\d+(\\.\\d+){3}|[\\w.-]+\\.([\\w-]+\\.(com|net|org|io)|internal|svc|cluster\\.local))(/.*)?");
 
-    /** The colons of a time, as in {@code run-$(date -Is)}, make no address. */
+    /** Matches a time, as in {@code run-$(date -Is)}, whose colons do not indicate an address. */
     private static final String TIME =
             "(\\d{4}-?\\d\\d-?\\d\\d.|(?<![^-_])\\d\\d:)\\d\\d:\\d\\d[\\d:.,+-]*";
 
     private final String otherForms;
 
-    /** Matches a name in a directory that is in use. An archive has a cluster's UUID. */
+    /**
+     * Matches the name of an entry which shows that the directory is in use. In an archive that is
+     * a cluster's UUID.
+     */
     private final String inUsePattern;
 
     DirectorySetting(String otherForms, String inUsePattern) {
@@ -68,7 +77,8 @@ public enum DirectorySetting {
     }
 
     /**
-     * Only the process that uses a data directory can tell what it holds, and what its variable is.
+     * Reads the key of a data directory. It is expanded and validated only if this process uses it,
+     * because no other process knows its content and its environment.
      */
     static Optional<Path> readData(ConfigSection section, String key, boolean isUsed) {
         return isUsed
@@ -76,7 +86,10 @@ public enum DirectorySetting {
                 : section.verbatim(key, section::path);
     }
 
-    /** Refuses a text that is hardly a directory, unless it is in use as one. */
+    /**
+     * Parses a directory. Rejects a text that was probably meant as something else, unless such a
+     * directory is in use.
+     */
     private Path parse(String text, Function<String, Path> toPath) {
         Path path = toPath.apply(text);
         String problem = problemOf(text);

@@ -7,7 +7,7 @@ import java.util.Optional;
  * A cluster of three storage nodes in one process. The address, the data and the access each follow
  * from several settings.
  *
- * @param seed tables and items to begin with
+ * @param seed the initial tables and items
  */
 public record EmbeddedConfig(
         Endpoint http,
@@ -27,7 +27,6 @@ public record EmbeddedConfig(
         this(http, data, access, Optional.empty(), settings);
     }
 
-    /** The same with other tables and items to begin with. */
     public EmbeddedConfig withSeed(Optional<SeedConfig> other) {
         return new EmbeddedConfig(http, data, access, other, settings);
     }

@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 /**
  * A host name or address and a TCP port. Written {@code host:port}, an IPv6 address in brackets.
  *
- * @param port 0 to 65535; 0 lets the system choose where something listens
+ * @param port 0 to 65535; 0 lets the system choose a listener's port
  */
 public record Endpoint(String host, int port) {
     public static final int PORT_MAX = 65_535;
@@ -55,14 +55,12 @@ public record Endpoint(String host, int port) {
         return true;
     }
 
-    /** Whether it stands for all addresses of a host. */
+    /** Returns whether the host is the wildcard address. */
     boolean isAnyAddress() {
         return host.equals("0.0.0.0") || host.equals("::");
     }
 
-    /**
-     * Looks the host name up, which may take a while; the result is unresolved where that fails.
-     */
+    /** Resolves the host name, which may block. The result is unresolved if the lookup fails. */
     public InetSocketAddress resolve() {
         return new InetSocketAddress(host, port);
     }

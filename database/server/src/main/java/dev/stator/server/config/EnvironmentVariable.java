@@ -1,8 +1,8 @@
 package dev.stator.server.config;
 
 /**
- * The variables of the environment. Most are read by the launchers, before the JVM starts; a test
- * compares those scripts with this list.
+ * The environment variables that configure a server. Most are read by the launchers, before the JVM
+ * starts; a test compares those scripts with this list.
  */
 public enum EnvironmentVariable {
     STATOR_MEMORY(

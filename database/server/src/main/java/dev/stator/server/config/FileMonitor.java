@@ -41,21 +41,22 @@ public final class FileMonitor implements AutoCloseable {
 
     /**
      * The content at the last check. It starts empty, because the files may have changed before the
-     * watch began.
+     * monitor started.
      */
     private List<byte[]> seen = List.of();
 
     private final Thread thread;
 
     /**
-     * @param files are loaded at the first check, and whenever one of them has changed
+     * Creates a monitor that loads the files at its first check, and whenever one of them has
+     * changed.
      */
     public FileMonitor(List<Path> files, Loader loader) {
         this(() -> files, loader);
     }
 
     /**
-     * @param files is asked at each check, since files may name others
+     * Creates a monitor that lists its files at each check, because files may refer to other files.
      */
     public FileMonitor(Supplier<List<Path>> files, Loader loader) {
         this.files = files;
@@ -78,7 +79,7 @@ public final class FileMonitor implements AutoCloseable {
                 }
             }
         } catch (InterruptedException closed) {
-            LOG.debug("nobody watches {} any more", files.get());
+            LOG.debug("stopped monitoring {}", files.get());
         }
     }
 

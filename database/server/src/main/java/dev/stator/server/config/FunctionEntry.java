@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 public record FunctionEntry(
         String name, CallTarget target, List<String> accounts, int concurrency, Duration timeout) {
     /**
-     * Lambda's names, with a version or an alias. None has a slash or a percent sign, or begins
-     * with a dot.
+     * Matches Lambda's function names, with an optional version or alias. None has a slash or a
+     * percent sign, or begins with a dot.
      */
     static final Pattern NAME_FORM =
             Pattern.compile("[\\w-]{1,64}(:(\\$LATEST(\\.PUBLISHED)?|[\\w-]{1,128}))?");

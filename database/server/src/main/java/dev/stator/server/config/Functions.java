@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The functions and queues that the operator has given to accounts, as they were read at one time.
- * No trigger gets an address elsewhere.
+ * A snapshot of the functions and queues that the operator has granted to accounts. It is the only
+ * source of the addresses that triggers call.
  */
 public final class Functions {
     static final String FILE_KEY = "functionsFile";
@@ -91,7 +91,7 @@ public final class Functions {
      * Returns a function that the account may invoke. A listed name never falls back to the
      * endpoint.
      *
-     * @param name any text of a client
+     * @param name unvalidated input from a client
      */
     public Optional<FunctionEntry> find(String accountId, String name) {
         FunctionEntry entry = listed.get(name);

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The setting {@code allowedHosts}: the names, beside local ones, under which the server answers.
- * The name of a request is never looked up in the DNS, where its owner decides the answer.
+ * The setting {@code allowedHosts}: the names, beside local ones, under which the server answers. A
+ * request's host name is never looked up in the DNS, because the name's owner controls the answer.
  *
  * @param listed names in lower case; {@code *.name} stands for all subdomains, {@code *} for all
  */
@@ -25,7 +25,10 @@ public record HostNames(List<String> listed) {
     private static final int NAMES_MAX = 100;
     private static final int NAME_LENGTH_MAX = 253;
 
-    /** No site of the Internet has such a name. Containers call their host by the last. */
+    /**
+     * Names that no site on the Internet can have. Containers reach their host through the last
+     * pattern.
+     */
     private static final HostNames RESERVED =
             new HostNames(List.of("*.localhost", "localhost.localdomain", "*.internal"));
 
@@ -99,7 +102,7 @@ public record HostNames(List<String> listed) {
                 || name.equals(Machine.NAME + ".local");
     }
 
-    /** Leaves out the port, and the dot that ends an absolute name. */
+    /** Returns a Host header's name in lower case, without the port and a trailing dot. */
     private static String nameIn(String header) {
         int end = header.length();
         int colon = header.lastIndexOf(':');

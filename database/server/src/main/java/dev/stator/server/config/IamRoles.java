@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 import javax.crypto.SecretKey;
 
 /**
- * What the credentials say of temporary credentials.
+ * The IAM roles and keys from which temporary credentials are issued.
  *
- * @param issuers of web tokens, by the claim iss
+ * @param issuers the issuers of web tokens, by the claim iss
  * @param sessionKeys the first signs new sessions, and all are accepted
  */
 public record IamRoles(
@@ -24,10 +24,12 @@ public record IamRoles(
             Pattern.compile("arn:aws:sts::(\\d{12}):assumed-role/([^/]+)/.+");
 
     /**
+     * An IAM role and the callers that it trusts.
+     *
      * @param principal has the role's account, name, tags and policies
      * @param path begins and ends with a slash
-     * @param roles the names of those whose sessions may assume this one
-     * @param issuer of the subjects' tokens; empty if there are no subjects
+     * @param roles the names of the roles whose sessions may assume this one
+     * @param issuer the issuer of the subjects' tokens; empty if there are no subjects
      * @param sessionTags the keys that a caller may set, in lower case
      */
     public record Role(
@@ -61,7 +63,7 @@ public record IamRoles(
         }
     }
 
-    /** Returns the role of its own ARN, or of the ARN of a session, which lacks the path. */
+    /** Finds a role by its ARN, or by the ARN of one of its sessions, which lacks the path. */
     public Optional<Role> named(String arn) {
         Matcher session = SESSION_ARN.matcher(arn);
         if (!session.matches()) {
@@ -75,7 +77,7 @@ public record IamRoles(
                 .findAny();
     }
 
-    /** Without the keys. */
+    /** Omits the session keys, which are secret. */
     @Override
     public String toString() {
         return "Roles" + byArn.keySet();

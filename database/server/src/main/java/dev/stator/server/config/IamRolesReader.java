@@ -154,8 +154,8 @@ final class IamRolesReader {
     }
 
     /**
-     * A role may name nobody, or users that are gone: to refuse the file would keep their rights in
-     * force.
+     * Reads a role. It may trust no caller, or users that were removed: rejecting the file would
+     * keep their old rights in force.
      */
     private static IamRoles.Role role(
             ConfigSection entry, PrincipalReader reader, Set<String> issuers) {

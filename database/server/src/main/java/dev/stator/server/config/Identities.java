@@ -15,12 +15,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * All that the credentials and the files that they name say. It is replaced as a whole.
+ * The content of the credentials and of the files that they refer to. A reload replaces it as a
+ * whole.
  *
- * @param keys empty to accept any
- * @param modesOfKeys by access key ID, where a key has a mode of its own
- * @param digest is equal where the content is, whatever its order and comments. It covers the
- *     secrets, so guesses could be tested against it: it is never shown
+ * @param keys the access keys; empty to accept any key
+ * @param modesOfKeys the policy modes that override the general one, by access key ID
+ * @param digest a hash of the content that ignores order and comments. It is never shown, because
+ *     it covers the secrets and guesses could be tested against it
  */
 public record Identities(
         List<Credential> keys,
@@ -43,7 +44,7 @@ public record Identities(
         return modesOfKeys.getOrDefault(accessKeyId, mode) == PolicyMode.LOG;
     }
 
-    /** Says for whom policies are not enforced. */
+    /** Returns a warning that names the keys whose policies are not enforced, if there are any. */
     public Optional<String> logModeWarning() {
         List<String> ids =
                 keys.stream().map(Credential::accessKeyId).filter(this::onlyLogs).toList();
@@ -58,7 +59,7 @@ public record Identities(
                 .filter(_ -> keys.isEmpty() ? mode == PolicyMode.LOG : !ids.isEmpty());
     }
 
-    /** Returns what an operator should know of the policies, in a bounded number of lines. */
+    /** Returns the operator's warnings about the policies, in a bounded number of lines. */
     public List<String> warningLines() {
         List<String> lines = new ArrayList<>(logModeWarning().stream().toList());
         List<String> all =
@@ -71,8 +72,8 @@ public record Identities(
     }
 
     /**
-     * Returns the test whether somebody has an ARN, or a user a name. Without keys, everybody may
-     * call.
+     * Returns a test of whether an ARN or a user name belongs to a known principal. Without keys,
+     * every name does.
      */
     public PolicyReview.KnownPrincipals names() {
         return namesOf(keys, roles);
@@ -108,10 +109,7 @@ public record Identities(
                 .toList();
     }
 
-    /**
-     * Returns the warnings of a resource-based policy, with one for each principal that is nobody
-     * here.
-     */
+    /** Returns the warnings of a resource-based policy, with one for each unknown principal. */
     public List<String> warningsOf(Policy policy) {
         PolicyReview.KnownPrincipals known = names();
         Stream<String> unknown =
@@ -124,8 +122,8 @@ public record Identities(
     }
 
     /**
-     * Returns why a strict server refuses a valid policy for a table or a stream. No principal is a
-     * reason.
+     * Returns why a strict server refuses a valid policy for a table or a stream. An unknown
+     * principal is never a reason.
      */
     public Optional<String> refusalOf(String json) {
         return PolicyReader.review("", Policy.Kind.RESOURCE, json, rules.regions())

@@ -63,7 +63,9 @@ public record Issuer(String name, List<String> audiences, KeySource keys) {
     public record InFile(JWKSet keys) implements KeySource {}
 
     /**
-     * @param authorities empty for Java's
+     * Keys that are fetched from a URL.
+     *
+     * @param authorities the trusted certificate authorities; empty to use Java's
      */
     public record AtUrl(URI url, List<X509Certificate> authorities, Optional<Proxy> proxy)
             implements KeySource {
@@ -107,7 +109,7 @@ public record Issuer(String name, List<String> audiences, KeySource keys) {
                         entry.refuse(KEYS_FILE.key(), "is missing; give it or " + KEYS_URL.key()));
     }
 
-    /** A single text is one audience, even if it has a comma. */
+    /** Reads the audiences. A single text is one audience, even if it has a comma. */
     private static Optional<List<String>> audiences(ConfigSection entry, String key) {
         if (!(entry.valueOf(key) instanceof YamlNode.Sequence)) {
             return entry.parsed(key, CLAIM_FORM).map(List::of);
@@ -154,7 +156,7 @@ public record Issuer(String name, List<String> audiences, KeySource keys) {
     /**
      * Returns the public keys of a JSON Web Key Set that can verify a token.
      *
-     * @param source begins the message of a refusal
+     * @param source the prefix of error messages
      * @throws ConfigException if there is none
      */
     public static JWKSet publicKeys(String source, String json) {

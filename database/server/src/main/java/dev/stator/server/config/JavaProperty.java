@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The settings that are system properties. They hold for the whole JVM, so nobody passes them on.
+ * The settings that are system properties. They apply to the whole JVM, so components read them
+ * directly.
  */
 public enum JavaProperty {
     SHARDS(
@@ -122,7 +123,8 @@ public enum JavaProperty {
             "The program that 'stator poweroff-test', 'stator gameday' and 'stator recover' start. The launcher sets it.");
 
     /**
-     * The values that a start accepts. Where a text that is no number passes, the default holds.
+     * The values that a start accepts. If a numeric property accepts a text that is not a number,
+     * its default applies.
      */
     private enum ValuePattern {
         ANY("(?s).*"),

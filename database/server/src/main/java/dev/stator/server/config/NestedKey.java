@@ -56,7 +56,7 @@ public final class NestedKey<T> {
         return new NestedKey<>(key, reader, help, value, text);
     }
 
-    @SuppressWarnings("OptionalMapToOptional") // The outer one says whether the key is given.
+    @SuppressWarnings("OptionalMapToOptional") // The outer Optional is empty if the key is absent.
     NestedKey<Optional<T>> optional() {
         return new NestedKey<>(
                 key,
@@ -88,7 +88,7 @@ public final class NestedKey<T> {
         return defaultValue == null;
     }
 
-    /** Returns the default in words; empty if nothing takes the key's place. */
+    /** Returns the default as the help shows it, or an empty text if there is none. */
     public String defaultText() {
         return defaultText;
     }

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * One node of a cluster of processes.
  *
- * @param name the node that this process is
+ * @param name the name of this process's node
  * @param nodes all nodes, in the order of the file, which is the same on all hosts
  */
 public record NodeConfig(
@@ -19,12 +19,15 @@ public record NodeConfig(
         return settings.get(Setting.JOIN);
     }
 
-    /** Returns whether an empty directory may be that of a member, which the others then fill. */
+    /**
+     * Returns whether an empty directory may belong to a member, and is then rebuilt from the other
+     * nodes.
+     */
     public boolean mayBeRebuilt() {
         return settings.get(Setting.DISK_REPLACED);
     }
 
-    /** The node that this process is. */
+    /** Returns the entry of this process's node. */
     public NodeEntry self() {
         return nodes.stream().filter(node -> node.name().equals(name)).findFirst().orElseThrow();
     }

@@ -110,7 +110,8 @@ final class NodeEntries {
                 throw section.refuse(
                         HTTP.key(), "shares an address with the rpc of node " + other.name());
             }
-            boolean isWildcard = node.http().isAnyAddress(); // Each host has its own.
+            // Nodes on different hosts may share it.
+            boolean isWildcard = node.http().isAnyAddress();
             if (node.http().port() != 0 && !isWildcard && other.http().equals(node.http())) {
                 throw section.refuse(
                         HTTP.key(), node.http() + " is the address of node " + other.name());

@@ -7,11 +7,11 @@ import java.nio.file.Path;
  * A node as the configuration of a cluster lists it.
  *
  * @param name unique in the cluster
- * @param zone the availability zone it stands in
+ * @param zone its availability zone
  * @param rpc where the other nodes reach it, and where it listens for them
  * @param http where it answers clients if it is a router, and else probes only
- * @param dataDir on its own host
- * @param rack within its zone; empty where none is declared
+ * @param dataDir its data directory, on its own host
+ * @param rack its rack within the zone; empty if none is declared
  */
 public record NodeEntry(
         String name,
@@ -21,7 +21,7 @@ public record NodeEntry(
         Path dataDir,
         NodeRoles roles,
         String rack) {
-    /** One with all roles, in no rack. */
+    /** Creates an entry with all roles and no rack. */
     public NodeEntry(String name, String zone, Endpoint rpc, Endpoint http, Path dataDir) {
         this(name, zone, rpc, http, dataDir, NodeRoles.ALL, "");
     }

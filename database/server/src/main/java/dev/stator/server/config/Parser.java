@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Turns the text of a flag, or a key of the file, into a value. It refuses by a {@link
+ * Turns the text of a flag, or a key of the file, into a value. On invalid input it throws a {@link
  * ConfigException}.
  *
  * @param label stands for the value in the help
@@ -31,7 +31,7 @@ record Parser<T>(
         /**
          * Returns empty if the file gives no value.
          *
-         * @param flags for the few keys whose meaning depends on a flag
+         * @param flags the parsed flags, for the few keys whose meaning depends on a flag
          */
         Optional<T> read(ConfigSection top, String key, Settings flags);
     }
@@ -50,7 +50,7 @@ record Parser<T>(
                 List.of());
     }
 
-    /** For a list or a mapping, which no flag can give. */
+    /** Returns the parser of a list or a mapping, which only the file can give. */
     static <T> Parser<T> structured(List<NestedKey<?>> nested, KeyReader<T> reader) {
         return new Parser<>(
                 FlagForm.TEXT,
@@ -63,12 +63,12 @@ record Parser<T>(
                 nested);
     }
 
-    /** Returns the same for the flag, with another reader of the key. */
+    /** Returns a copy that reads the file's key with another reader. */
     Parser<T> inFile(KeyReader<T> reader) {
         return new Parser<>(form, label, ofFlag, reader, nested);
     }
 
-    @SuppressWarnings("OptionalMapToOptional") // The outer one says whether the key is given.
+    @SuppressWarnings("OptionalMapToOptional") // The outer Optional is empty if the key is absent.
     Parser<Optional<T>> optional() {
         return new Parser<>(
                 form,

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.event.Level;
 
-/** The forms that the values of settings have. */
+/** The parsers for the values of settings. */
 public final class Parsers {
     private static final int NAME_LENGTH_MAX = 40;
     private static final int WEBHOOKS_MAX = 8;
@@ -40,12 +40,12 @@ public final class Parsers {
     static final Parser<S3Access.Addressing> S3_STYLE =
             Parser.text("STYLE", S3Access.Addressing::parse);
 
-    /** The flag gives a port, which only this machine reaches. */
+    /** Parses a listen address. The flag takes only a port, on the loopback address. */
     static final Parser<Endpoint> LISTENER =
             Parser.text("PORT", PORT.ofFlag().andThen(port -> new Endpoint("127.0.0.1", port)))
                     .inFile((top, key, _) -> top.parsed(key, Endpoint::parse));
 
-    /** An empty list stands for no origin. */
+    /** Parses the allowed origins. An empty list allows none. */
     static final Parser<WebOrigins> ORIGINS =
             Parser.words("ORIGINS", WebOrigins::parse)
                     .inFile((top, key, _) ->
@@ -59,7 +59,11 @@ public final class Parsers {
         return number(label, "a whole number between %d and %d", min, max);
     }
 
-    /** The refusal says what is expected, with both bounds put in. */
+    /**
+     * Returns a parser of bounded integers.
+     *
+     * @param expected a format for the error, which receives both bounds
+     */
     static Parser<Integer> number(String label, String expected, int min, int max) {
         return Parser.text(
                 label,
@@ -79,7 +83,7 @@ public final class Parsers {
                 .inFile((top, key, _) -> top.parsed(key, top::path));
     }
 
-    /** For a directory that the server creates, or for a place of another kind. */
+    /** Returns the parser of a location: a directory that the server creates, or a remote store. */
     static <T> Parser<T> location(
             DirectorySetting setting, BiFunction<String, Function<String, Path>, T> parse) {
         return Parser.text("PLACE", text -> parse.apply(text, setting::parse))
@@ -116,7 +120,10 @@ public final class Parsers {
                         .toList());
     }
 
-    /** Returns the parser of a key in the configuration file. The credentials read its value. */
+    /**
+     * Returns a parser that only checks that its key is in the same file as the credentials. {@link
+     * CredentialsFile} reads the value.
+     */
     static Parser<Boolean> besideCredentials(List<NestedKey<?>> nested) {
         return Parser.structured(
                 nested,
@@ -129,7 +136,7 @@ public final class Parsers {
                 });
     }
 
-    /** A name that a node or zone may have. */
+    /** Validates the name of a node or a zone. */
     public static String name(String text) {
         if (text.length() > NAME_LENGTH_MAX || !text.matches("[a-z0-9]([a-z0-9-]*[a-z0-9])?")) {
             throw new ConfigException(
@@ -184,7 +191,7 @@ public final class Parsers {
                 return uri;
             }
         } catch (URISyntaxException _) {
-            // The refusal below names the form.
+            // The error below names the expected form.
         }
         if (text.contains("@")) {
             throw new ConfigException(
@@ -204,8 +211,8 @@ public final class Parsers {
     }
 
     /**
-     * A URL without a path is that of an Alertmanager. A refusal does not repeat it: it may hold a
-     * secret.
+     * Parses a webhook's URL. One without a path gets Alertmanager's path. The error does not quote
+     * the URL, which may hold a secret.
      */
     private static URI webhook(String text) {
         try {
@@ -216,7 +223,7 @@ public final class Parsers {
                 return isBare ? url.resolve(ALERTMANAGER_PATH) : url;
             }
         } catch (URISyntaxException _) {
-            // The refusal below names the form.
+            // The error below names the expected form.
         }
         throw new ConfigException(
                 "expected URLs such as http://10.0.0.9:9093" + UserInput.hostAdvice(text));

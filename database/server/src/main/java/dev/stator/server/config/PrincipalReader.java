@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads the tags and policies of users and roles, and the files that they name. One reader serves
- * one reading of the credentials, in which each file is read once.
+ * one load of the credentials, in which each file is read once.
  */
 final class PrincipalReader {
     private static final int TAGS_MAX = 50;
@@ -63,7 +63,9 @@ final class PrincipalReader {
     private final Set<String> warnings = new LinkedHashSet<>();
 
     /**
-     * @param onOpen is told each file before it is read
+     * Creates a reader.
+     *
+     * @param onOpen receives each file before it is read
      */
     PrincipalReader(Consumer<Path> onOpen, List<String> regions) {
         this.onOpen = onOpen;
@@ -193,7 +195,10 @@ final class PrincipalReader {
         }
     }
 
-    /** Nothing is taken from the environment, since policies have variables of their own. */
+    /**
+     * Converts an inline policy to maps, lists and texts. Environment variables are not expanded,
+     * because policies have variables of their own.
+     */
     private static Object document(YamlNode node, BiConsumer<Object, YamlNode> onConverted) {
         Object document =
                 switch (node) {

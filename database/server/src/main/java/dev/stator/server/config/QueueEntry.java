@@ -47,7 +47,7 @@ public record QueueEntry(
             String server = CallTarget.serverOf(url);
             String given = url.getRawPath().replaceFirst("/+$", "");
             String path = given.isEmpty() ? "/" + queue.owner() + "/" + queue.name() : given;
-            // What stands before the account and the name is the path of the server itself.
+            // The part before the account and the name is the server's base path.
             URI endpoint = URI.create(server + path.replaceFirst("(/[^/]*){1,2}$", "/"));
             QueueEntry entry =
                     new QueueEntry(

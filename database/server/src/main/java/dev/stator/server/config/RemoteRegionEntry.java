@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  *
  * @param secret never printed
  * @param secondSecret accepted in the calls of that region too; never printed
- * @param accounts empty for all, which only the regions of one process allow each other
+ * @param accounts the accounts that may replicate. Empty means all, which occurs only between the
+ *     regions of one process
  */
 public record RemoteRegionEntry(
         String region,
@@ -116,7 +117,10 @@ public record RemoteRegionEntry(
         return Stream.concat(Stream.of(secret), secondSecret.stream()).toList();
     }
 
-    /** The cluster's own accounts are no numbers, and are never allowed. */
+    /**
+     * Returns whether an account may replicate with this region. The cluster's internal accounts
+     * are not numeric, and are never allowed.
+     */
     public boolean allows(String accountId) {
         return accounts.isEmpty()
                 ? BucketAccounts.ACCOUNT.matcher(accountId).matches()
@@ -124,6 +128,8 @@ public record RemoteRegionEntry(
     }
 
     /**
+     * Reads the PEM file of the trusted certificate authorities.
+     *
      * @throws ConfigException if the file cannot be read
      */
     public Optional<String> authorityText() {

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The entries of the credentials as they are written, so that two readings can be compared. It
- * follows the YAML, and so covers every key that the file can have.
+ * The entries of the credentials as they are written, so that two loads can be compared. It follows
+ * the YAML, and so covers every key that the file can have.
  */
 public record Rights(SortedMap<EntryKey, SortedMap<String, FieldValue>> entries) {
     /** The section that lists the access keys. */
@@ -36,7 +36,9 @@ public record Rights(SortedMap<EntryKey, SortedMap<String, FieldValue>> entries)
     private static final int SHOWN_LENGTH_MAX = 2_048;
 
     /**
-     * @param section a key of the top level
+     * Identifies an entry.
+     *
+     * @param section a top-level key
      * @param name empty unless the section is a list
      */
     public record EntryKey(String section, String name) implements Comparable<EntryKey> {
@@ -50,9 +52,12 @@ public record Rights(SortedMap<EntryKey, SortedMap<String, FieldValue>> entries)
     }
 
     /**
-     * @param digest is equal where the content is, also that of named files; empty if it is not
-     *     known. That of a secret must stay in memory, since guesses could be tested against it
-     * @param shown empty for a secret
+     * The value of one key of an entry.
+     *
+     * @param digest a hash of the content, including the files that it refers to; empty if it is
+     *     unknown. A secret's digest must stay in memory, because guesses could be tested against
+     *     it
+     * @param shown the value for display; empty for a secret
      */
     public record FieldValue(String digest, Optional<Json> shown) {
         public boolean differsFrom(FieldValue other) {
@@ -77,7 +82,9 @@ public record Rights(SortedMap<EntryKey, SortedMap<String, FieldValue>> entries)
     }
 
     /**
-     * @param reader has read all the files that these sections name
+     * Collects the entries of the given sections.
+     *
+     * @param reader must have read all files that these sections refer to
      */
     static Rights of(ConfigSection top, List<String> sections, PrincipalReader reader) {
         SortedMap<EntryKey, SortedMap<String, FieldValue>> entries = new TreeMap<>();
@@ -105,7 +112,10 @@ public record Rights(SortedMap<EntryKey, SortedMap<String, FieldValue>> entries)
         return new Rights(entries);
     }
 
-    /** A role's name is unique only within its account. */
+    /**
+     * Returns an entry's name. That of a role includes the account, because it is unique only
+     * there.
+     */
     private static String nameOf(ConfigSection entry) {
         String account = textOf(entry, "account").orElse(Credential.DEFAULT_ACCOUNT_ID);
         return Stream.of(
@@ -145,7 +155,10 @@ public record Rights(SortedMap<EntryKey, SortedMap<String, FieldValue>> entries)
                 : SHOWN.contains(key);
     }
 
-    /** A mapping in a list is a policy, which takes nothing from the environment. */
+    /**
+     * Converts a value for display. A mapping in a list is a policy, in which environment variables
+     * are not expanded.
+     */
     private static Json shown(YamlNode node, PrincipalReader reader) {
         return switch (node) {
             case YamlNode.Scalar(String written, int _) -> {

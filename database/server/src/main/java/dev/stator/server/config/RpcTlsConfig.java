@@ -7,9 +7,9 @@ import java.util.Optional;
 /**
  * How connections between nodes are secured.
  *
- * @param keyPassword of a key that is encrypted; never printed
- * @param required false while the nodes of a running cluster change to TLS: then connections
- *     without it are taken too, and made to nodes that do not know it yet
+ * @param keyPassword the password of an encrypted key; never printed
+ * @param required false while a running cluster migrates to TLS. The node then also accepts plain
+ *     connections, and opens them to nodes without TLS
  */
 public record RpcTlsConfig(
         CertificateDirectory certificates, Optional<String> keyPassword, boolean required) {

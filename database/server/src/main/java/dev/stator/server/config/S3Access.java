@@ -5,7 +5,8 @@ import java.util.Optional;
 /**
  * How requests to an S3 server are signed and addressed, where that differs from the environment.
  *
- * @param profile of AWS's configuration files; it gives the credentials, and perhaps the region
+ * @param profile a profile in AWS's configuration files; it gives the credentials, and perhaps the
+ *     region
  */
 public record S3Access(
         Optional<String> profile, Optional<String> region, Optional<Addressing> addressing) {
@@ -40,7 +41,10 @@ public record S3Access(
                 settings.get(Setting.BUCKET_ADDRESSING));
     }
 
-    /** Checks the name of a profile or a region. Other stores than Amazon's have any regions. */
+    /**
+     * Checks the name of a profile or a region. Stores other than Amazon S3 may use any name for a
+     * region.
+     */
     static String name(String text) {
         if (!text.matches("\\p{Graph}{1,128}")) {
             throw new ConfigException(

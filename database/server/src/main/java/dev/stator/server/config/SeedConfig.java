@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * The tables and items that a cluster begins with.
+ * The initial tables and items of a cluster.
  *
  * @param path a directory
- * @param report told what becomes of each file, a line at a time, while the seed is loaded
+ * @param report receives a line about each file while the seed is loaded
  */
 public record SeedConfig(Path path, Consumer<String> report) {}

@@ -29,10 +29,10 @@ public final class Setting<T> {
         NODE
     }
 
-    /** Stands for a value that may be secret. */
+    /** Replaces a value that may be secret. */
     public static final String REDACTED = "(set, left out)";
 
-    /** The declarations below add themselves. */
+    /** All settings. Each declaration below registers itself here. */
     private static final List<Setting<?>> ALL = new ArrayList<>();
 
     // ---- The process
@@ -537,7 +537,7 @@ public final class Setting<T> {
         return declaration.flag();
     }
 
-    /** Returns what stands for the flag's value in the help. */
+    /** Returns the placeholder for the flag's value in the help. */
     public String label() {
         return parser.label();
     }
@@ -551,7 +551,7 @@ public final class Setting<T> {
         return declaration.help();
     }
 
-    /** Returns the default as the help names it; empty if nothing takes the setting's place. */
+    /** Returns the default as the help shows it, or an empty text if there is none. */
     public String defaultText() {
         return defaultText;
     }
@@ -573,7 +573,10 @@ public final class Setting<T> {
         return parser.form() == Parser.FlagForm.WORDS;
     }
 
-    /** Returns the name with as much of a given value as the declaration lets a bug report have. */
+    /**
+     * Returns the setting's line in a bug report: its name, and the parts of the value that are not
+     * secret.
+     */
     String lineOf(Object value) {
         Object given = value instanceof Optional<?> optional ? optional.orElseThrow() : value;
         return (key().isEmpty() ? flag() : key()) + ": " + declaration.show(given);
@@ -614,7 +617,7 @@ public final class Setting<T> {
         return DirectorySetting.readData(top, key, !flags.has(DATA_DIR) && !flags.has(IN_MEMORY));
     }
 
-    /** The flag of a data directory wins over this key too. */
+    /** Reads the key {@code inMemory}, which the flag {@code --data-dir} overrides. */
     private static Optional<Boolean> inMemory(ConfigSection top, String key, Settings flags) {
         Optional<Boolean> inMemory = top.bool(key);
         if (inMemory.orElse(false) && top.has(DATA_DIR.key())) {

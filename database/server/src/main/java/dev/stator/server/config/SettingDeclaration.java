@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the parts of a setting. The default comes last, and completes it. */
+/**
+ * Builds a {@link Setting}. The call that gives the default comes last, and registers the setting.
+ */
 final class SettingDeclaration<T> {
     private final String key;
     private final Parser<T> parser;
@@ -58,23 +60,23 @@ final class SettingDeclaration<T> {
         return this;
     }
 
-    /** A bug report has the value. */
+    /** Lets bug reports show the value. */
     SettingDeclaration<T> notSecret() {
         return shownAs(String::valueOf);
     }
 
-    /** A bug report says only that it is set. */
+    /** Lets bug reports show only that the value is set. */
     SettingDeclaration<T> secret() {
         return shownAs(_ -> Setting.REDACTED);
     }
 
-    /** A bug report has these parts of the value, and no others. */
+    /** Lets bug reports show only the given parts of the value. */
     SettingDeclaration<T> shownAs(Function<T, String> parts) {
         shown = parts;
         return this;
     }
 
-    @SuppressWarnings("unchecked") // Only this declaration's parser has made the value.
+    @SuppressWarnings("unchecked") // The value comes from this declaration's parser.
     String show(Object value) {
         return Objects.requireNonNull(shown).apply((T) value);
     }
@@ -84,7 +86,7 @@ final class SettingDeclaration<T> {
         return this;
     }
 
-    /** Takes the default as a flag would give it. */
+    /** Completes the setting with a default, which is parsed like a flag's value. */
     Setting<T> orElse(String text) {
         return orElse(parser.ofFlag().apply(text), text);
     }
@@ -97,7 +99,11 @@ final class SettingDeclaration<T> {
         return optional("");
     }
 
-    /** Takes the words for what holds without the setting. */
+    /**
+     * Completes an optional setting.
+     *
+     * @param text describes the behaviour without the setting
+     */
     Setting<Optional<T>> optional(String text) {
         return add(new Setting<>(this, parser.optional(), Optional.empty(), text));
     }

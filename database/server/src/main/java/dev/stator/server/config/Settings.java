@@ -16,7 +16,7 @@ public final class Settings {
     }
 
     /** Returns the value that was given, or else the default. */
-    @SuppressWarnings("unchecked") // Only the setting's own parser has made its value.
+    @SuppressWarnings("unchecked") // The value comes from the setting's own parser.
     public <T> T get(Setting<T> setting) {
         Object value = given.get(setting);
         return value == null ? setting.defaultValue() : (T) value;
@@ -33,13 +33,13 @@ public final class Settings {
     /**
      * Returns these settings with the value of a flag.
      *
-     * @throws ConfigException if the text is no value of the setting
+     * @throws ConfigException if the text is not valid for the setting
      */
     public Settings with(Setting<?> setting, String text) {
         return withValue(setting, setting.parser().ofFlag().apply(text));
     }
 
-    /** Returns a line for each setting that was given, as its declaration allows to show it. */
+    /** Returns a line for each setting that was given, with secrets redacted. */
     public String withoutSecrets() {
         return given.entrySet().stream()
                 .map(each -> each.getKey().lineOf(each.getValue()) + "\n")

@@ -34,7 +34,10 @@ final class TextFile {
         }
     }
 
-    /** UTF-8, or UTF-16 where the file begins with the mark of that, as Windows writes it. */
+    /**
+     * Decodes UTF-8, or UTF-16 if the file begins with its byte order mark, as files from Windows
+     * may.
+     */
     private static String decoded(byte[] bytes) throws CharacterCodingException {
         int prefix = bytes.length < 2 ? 0 : ((bytes[0] & 0xff) << 8) | (bytes[1] & 0xff);
         boolean hasByteOrderMark = prefix == 0xfeff || prefix == 0xfffe;

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the server's certificate and its key are, as PEM.
+ * The PEM files of the server's certificate and key.
  *
- * @param certificate the server's own first, then those that vouch for it
- * @param key in PKCS #8
- * @param keyPassword of a key that is encrypted; never printed
+ * @param certificate the server's certificate, followed by its chain
+ * @param key the private key, in PKCS #8
+ * @param keyPassword the password of an encrypted key; never printed
  */
 public record TlsFiles(Path certificate, Path key, Optional<String> keyPassword) {
     private static final NestedKey<Path> CERTIFICATE =
@@ -44,7 +44,7 @@ public record TlsFiles(Path certificate, Path key, Optional<String> keyPassword)
     }
 
     /**
-     * What is in the file now.
+     * Reads the certificate file.
      *
      * @throws ConfigException if it cannot be read
      */
@@ -53,7 +53,7 @@ public record TlsFiles(Path certificate, Path key, Optional<String> keyPassword)
     }
 
     /**
-     * What is in the file now.
+     * Reads the key file.
      *
      * @throws ConfigException if it cannot be read
      */

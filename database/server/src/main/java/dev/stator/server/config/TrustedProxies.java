@@ -7,7 +7,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** The setting {@code trustedProxies}: the addresses that may name another client. */
+/**
+ * The setting {@code trustedProxies}: the addresses whose forwarding headers are trusted to
+ * identify the client.
+ */
 public final class TrustedProxies {
     public static final TrustedProxies NONE = new TrustedProxies(List.of());
 

@@ -19,7 +19,10 @@ public record WebOrigins(boolean allowsAny, List<WebOrigin> listed) {
             Pattern.compile(
                     "(?:([a-z][a-z0-9+.-]*)://)?((?:\\*\\.)?[\\w.-]+|\\[[0-9a-f:.]+])(?::([0-9]{1,5}|\\*))?/?");
 
-    /** A scheme or port of {@code *} matches all, and a host {@code *.name} all subdomains. */
+    /**
+     * An origin or a pattern of origins. A scheme or port of {@code *} matches all, and a host
+     * {@code *.name} all subdomains.
+     */
     record WebOrigin(String scheme, String host, String port) {
         private static @Nullable WebOrigin parse(String text) {
             Matcher form = FORM.matcher(text.toLowerCase(Locale.ROOT));

@@ -22,20 +22,22 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * Reads YAML into nodes that know their lines. Scalars stay text, so that an account of zeros is
- * not taken for a number; whoever asks for a value says what it has to be. Aliases, tags and a
- * second document are refused, because a reader of the file would overlook them.
+ * not taken for a number. The caller decides each value's type. Aliases, tags and a second document
+ * are refused, because a reader of the file would overlook them.
  */
 final class YamlDocument {
     private static final int DEPTH_MAX = 16;
 
-    /** The tags that mean no more than the text does. */
+    /** Matches YAML's standard tags, which are safe to ignore. */
     private static final String PLAIN_TAGS =
             "tag:yaml.org,2002:(str|int|float|bool|timestamp|map|seq)";
 
     private final Iterator<Event> events;
     private final String fileName;
 
-    /** Names a likely cause of an error that the eye cannot see. */
+    /**
+     * A suffix for errors, which names an invisible character in the file as their likely cause.
+     */
     private final String invisibleCharHint;
 
     private YamlDocument(String text, String fileName) {
@@ -47,12 +49,12 @@ final class YamlDocument {
                 text.contains("\u00a0") ? "; the file has a no-break space (U+00A0)" : "";
     }
 
-    /** The top-level mapping; an empty document is an empty mapping. */
+    /** Returns the top-level mapping. An empty document is an empty mapping. */
     static YamlNode.Mapping parse(String text, String fileName) {
         return parseList(text, fileName, null);
     }
 
-    /** The same, where a list at the top level stands for a mapping with this one key. */
+    /** Like {@link #parse}, but wraps a top-level list in a mapping with the given key. */
     static YamlNode.Mapping parseList(String text, String fileName, @Nullable String key) {
         YamlDocument document = new YamlDocument(text, fileName);
         try {
@@ -94,7 +96,7 @@ final class YamlDocument {
         return false;
     }
 
-    /** Returns what a strict server has against a valid document. */
+    /** Returns a strict server's error for a valid document that may be truncated. */
     static Optional<String> strictErrorOf(String text, String fileName) {
         return hasExplicitEnd(text)
                 ? Optional.empty()

@@ -1,4 +1,4 @@
-/** What the operator says: small validated records, read from one YAML file and from flags. */
+/** The server's configuration: small validated records, read from one YAML file and from flags. */
 @NullMarked
 package dev.stator.server.config;
 

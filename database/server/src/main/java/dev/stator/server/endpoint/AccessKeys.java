@@ -30,7 +30,10 @@ import org.slf4j.LoggerFactory;
 public final class AccessKeys implements CredentialStore {
     private static final Logger LOG = LoggerFactory.getLogger(AccessKeys.class);
 
-    /** So many mistakes of each kind get an alarm. The next follow when they are corrected. */
+    /**
+     * The most mistakes of each kind that get an alarm. Further ones get theirs once these are
+     * corrected.
+     */
     static final int ALARMS_MAX = 20;
 
     private record LoadedKeys(
@@ -42,7 +45,10 @@ public final class AccessKeys implements CredentialStore {
     private final IssuerKeys issuerKeys = new IssuerKeys();
     private volatile LoadedKeys current;
 
-    /** The files of the last reading, up to the one at which it has failed. */
+    /**
+     * The files that the last load opened. After a failure, the list ends with the file that caused
+     * it.
+     */
     private volatile List<Path> files = List.of();
 
     private volatile List<Condition> conditions = List.of();
@@ -54,23 +60,26 @@ public final class AccessKeys implements CredentialStore {
         first.warningLines().forEach(LOG::warn);
     }
 
-    /** Tells the rights in force now, and after each reload that changes them. */
+    /** Reports the current rights to the recorder, now and after each reload that changes them. */
     void reportRightsTo(Consumer<Rights> recorder) {
         audit = recorder;
         recorder.accept(identities().rights());
     }
 
-    /** Returns a watch that is not started yet. The files may have changed since the start. */
+    /**
+     * Returns a file monitor that is not started yet. It first reloads the files, which may have
+     * changed since the process started.
+     */
     FileMonitor newMonitor(CredentialsFile source) {
         try {
             read(source);
         } catch (ConfigException refused) {
-            LOG.debug("the watch will report it: {}", refused.line());
+            LOG.debug("the file monitor will report it: {}", refused.line());
         }
         return new FileMonitor(() -> files, () -> read(source));
     }
 
-    /** Replaces everything. An invalid file throws and changes nothing. */
+    /** Reloads all keys and policies. An invalid file throws and changes nothing. */
     private void read(CredentialsFile source) {
         List<Path> opened = new ArrayList<>();
         try {
@@ -85,7 +94,8 @@ public final class AccessKeys implements CredentialStore {
             }
             conditions = List.of();
         } catch (ConfigException refused) {
-            // Only the place leaves the node: the rest may quote a part of a secret.
+            // The alarm names only the location: the rest of the message may quote a part of a
+            // secret.
             String location = refused.line().split(": ", 2)[0];
             conditions =
                     List.of(
@@ -100,7 +110,10 @@ public final class AccessKeys implements CredentialStore {
         }
     }
 
-    /** A file that is cut short looks like this. */
+    /**
+     * Warns if a key has changed its account, or lost its policies or Deny statements. A truncated
+     * file has such effects.
+     */
     private void warnIfWidened(Credential key) {
         Principal before = find(key.accessKeyId()).map(AccessKey::declared).orElse(null);
         if (before == null) {
@@ -138,8 +151,8 @@ public final class AccessKeys implements CredentialStore {
     }
 
     /**
-     * Returns what is doubtful in the credentials, whether the files are not in force as they are
-     * now, and which issuers' keys cannot be fetched.
+     * Returns the alarm conditions: suspicious credentials, files that could not be reloaded, and
+     * issuers whose keys cannot be fetched.
      */
     public List<Condition> conditions() {
         return Stream.of(conditions, current.conditions, issuerKeys.conditions())

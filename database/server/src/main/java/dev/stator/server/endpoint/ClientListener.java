@@ -44,9 +44,9 @@ public final class ClientListener implements AutoCloseable {
     private final Optional<TlsIdentity> tls;
 
     /**
-     * What is behind the listener.
+     * The components that serve the listener's requests.
      *
-     * @param regions empty unless each has a cluster of its own here
+     * @param regions empty unless this process runs a separate cluster for each region
      */
     public record Backend(
             ApiHandler handler,

@@ -139,7 +139,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     /**
-     * Lets event source mappings use these. To be called before the first request.
+     * Makes the functions and buckets available to event source mappings. Must be called before the
+     * first request.
      *
      * @param changed is run, by any thread, when a router has written a mapping
      */
@@ -156,9 +157,10 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     /**
-     * Lets requests call other regions. To be called before the first request.
+     * Lets requests call other regions. Must be called before the first request.
      *
-     * @param remoteRegions returns them for the thread that is to get the answers
+     * @param remoteRegions returns the remote regions, given the executor that is to receive their
+     *     answers
      */
     public void useRemoteRegions(Function<Executor, RemoteRegions> remoteRegions) {
         link = remoteRegions;
@@ -226,7 +228,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         return portsOf(TRIGGERS, loop);
     }
 
-    /** Returns the same for the replicator and its link. */
+    /** Returns ports like those of {@link #triggerPorts}, for the replicator and its link. */
     public Function<String, RequestPort> linkPorts(EventLoop loop) {
         return portsOf(LINK, loop);
     }
@@ -252,8 +254,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     /**
-     * Tells the routers that a MemDS node of this process has a changed table. Any thread may call
-     * it.
+     * Notifies the routers that a MemDS node of this process has a changed table. Any thread may
+     * call it.
      */
     public void tablesChanged() {
         tableChanges.incrementAndGet();
@@ -265,7 +267,10 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         router.run(call.request(), callerOf(call, access), requesterOf(call));
     }
 
-    /** Adds the remarks on this router's credentials to those of the control plane. */
+    /**
+     * Returns the receiver of a call's answer. For ListRemarks, it adds the warnings about this
+     * process's credentials and policies to those of the control plane.
+     */
     private Router.Requester requesterOf(ApiCall call) {
         if (!(call.request() instanceof OperatorRequest(var _, ListRemarks list))
                 || call.isDryRun()) {
@@ -290,7 +295,10 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         return policy;
     }
 
-    /** Runs a probe. It fails the call, or goes on without an answer to it. */
+    /**
+     * Runs a readiness probe. A failure fails the call. A success runs the callback, and leaves the
+     * call unanswered.
+     */
     public void probe(ApiCall call, Runnable onReady) {
         router(call.eventLoopIndex(), call.eventLoop())
                 .run(
@@ -310,7 +318,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                 call.connection());
     }
 
-    /** Tells whether the router of a call can ask a MemDS node. */
+    /** Reports to the callback whether the call's router can reach a MemDS node. */
     public void askMemDs(ApiCall call, Consumer<Boolean> then) {
         router(call.eventLoopIndex(), call.eventLoop()).askMemDs(then);
     }
@@ -354,8 +362,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     /**
-     * Asks for a list of tables until there is one: then the system group has a leader and the
-     * control plane has read its tables. The router bounds each attempt.
+     * Retries ListTables until it succeeds: then the system group has a leader and the control
+     * plane has read its tables. The router bounds each attempt.
      */
     public void awaitReadiness() throws InterruptedException {
         DefaultEventLoop loop = new DefaultEventLoop();
@@ -395,7 +403,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     /**
      * Loads a seed directory into the cluster through temporary routers.
      *
-     * @param regions the routers of all regions of this process, these first
+     * @param regions the routers of all regions of this process, starting with this object
      */
     public void seed(SeedConfig seed, @Nullable Path notes, String accountId, List<Routers> regions)
             throws IOException, InterruptedException, SeedException {
@@ -426,7 +434,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         }
     }
 
-    /** Tells a router that its message will certainly not arrive. Any thread may call it. */
+    /** Notifies a router that its message will certainly not arrive. Any thread may call it. */
     @Override
     public void undelivered(Envelope envelope) {
         RouterRunner router = byInstance.get(envelope.from().instance());
@@ -435,7 +443,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         }
     }
 
-    /** Tells all routers that the connection to a node was lost. Any thread may call it. */
+    /** Notifies all routers that the connection to a node was lost. Any thread may call it. */
     @Override
     public void disconnected(NodeId lost) {
         byInstance.values().forEach(router -> router.disconnected(lost));

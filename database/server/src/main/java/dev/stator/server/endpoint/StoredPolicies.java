@@ -24,12 +24,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Finds the mistakes in the resource-based policies that the routers of this process have met, also
- * when the credentials change. Only the control plane knows whether a policy is in force, so it is
- * asked after each meeting, and again while a mistake lasts. Any thread may call it.
+ * Finds mistakes in the resource-based policies that the routers of this process have used, and
+ * checks them again when the credentials change. Any thread may call it.
+ *
+ * <p>Only the control plane knows whether a policy is still in force. So each resource that a
+ * router reports is queued, and a poll fetches its policy from the control plane. Policies with a
+ * mistake are fetched again in rotation, until the mistake is gone. A poll sends no query while
+ * earlier ones are in flight.
  */
 final class StoredPolicies implements Authorizer.PolicyReview {
-    /** Beyond it, the one that was met first is forgotten until it is met again. */
+    /**
+     * Beyond this bound, the oldest review is forgotten until a router reports its policy again.
+     */
     private static final int POLICIES_MAX = 10_000;
 
     private static final int QUERIES_PER_POLL = 10;
@@ -38,10 +44,13 @@ final class StoredPolicies implements Authorizer.PolicyReview {
     private final PolicyWarnings warnings = new PolicyWarnings();
     private final SequencedSet<DescribeAccess> unchecked = new LinkedHashSet<>();
 
-    /** Those that have a mistake, or could get one by a change of the credentials. */
+    /**
+     * The reviews of the policies that have a mistake, or could get one by a change of the
+     * credentials.
+     */
     private final SequencedMap<DescribeAccess, PolicyReview> reviews = new LinkedHashMap<>();
 
-    /** The one that was confirmed longest ago comes first. */
+    /** The current mistakes by resource, the least recently confirmed first. */
     private final SequencedMap<DescribeAccess, List<PolicyMistake>> mistakes =
             new LinkedHashMap<>();
 
@@ -75,13 +84,16 @@ final class StoredPolicies implements Authorizer.PolicyReview {
                 .toList();
     }
 
-    /** Returns what is known, and asks for what is due. To be called about once a second. */
+    /**
+     * Sends the queries that are due, and returns the alarm conditions of the known mistakes. To be
+     * called about once a second.
+     */
     List<Condition> poll(BiConsumer<AdminRequest, Consumer<AdminResponse>> send) {
         due().forEach(resource -> send.accept(resource, answer -> onAnswer(resource, answer)));
         return AccessKeys.conditionsOf(mistakes());
     }
 
-    @SuppressWarnings("ReferenceEquality") // Each reload makes another one.
+    @SuppressWarnings("ReferenceEquality") // Each reload creates a new object.
     private synchronized List<DescribeAccess> due() {
         Identities now = identities.get();
         if (now != checkedWith) {
@@ -110,7 +122,9 @@ final class StoredPolicies implements Authorizer.PolicyReview {
                 .toList();
     }
 
-    /** Requests wait for the lock, so the review is made outside it. */
+    /**
+     * Reviews a fetched policy. It does so outside the lock, because requests wait for that lock.
+     */
     private void onAnswer(DescribeAccess resource, AdminResponse answer) {
         if (answer instanceof AdminResponse.Access access) {
             storeReview(
@@ -146,7 +160,10 @@ final class StoredPolicies implements Authorizer.PolicyReview {
         }
     }
 
-    /** The requests for a table whose policy cannot be read fail, and say so. */
+    /**
+     * Returns empty for a policy that cannot be parsed. The requests for its table fail with that
+     * reason.
+     */
     private Optional<PolicyReview> review(String json) {
         try {
             return Optional.of(

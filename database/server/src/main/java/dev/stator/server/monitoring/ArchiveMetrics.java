@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Metrics of the archive. Each node tells of its spool, and the node that runs the archivist of the
- * archive as a whole.
+ * Metrics of the archive. Each node reports its spool. The node that runs the archiver also reports
+ * the archive as a whole.
  */
 public final class ArchiveMetrics {
     private static final double MILLIS_PER_SECOND = 1e3;
@@ -61,7 +61,10 @@ public final class ArchiveMetrics {
         });
     }
 
-    /** Is not a number while the archivist cannot read the manifest. */
+    /**
+     * Returns the age of the latest restorable time, or NaN while the archiver cannot read the
+     * manifest.
+     */
     private static double lagSeconds(OptionalLong latestMicros) {
         double nowSeconds = System.currentTimeMillis() / MILLIS_PER_SECOND;
         return latestMicros.isEmpty()

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the replicas that the nodes of this process should have. A node that was down or has lost
- * its disk cannot know them, and a group without a leader does not invite it. So this class asks
- * the control plane for the groups until each replica has arrived. One thread updates it; any
- * thread reads it.
+ * its disk cannot know them, and a group without a leader does not ask it to create its replica. So
+ * this class asks the control plane for the groups until each replica has arrived. One thread
+ * updates it; any thread reads it.
  */
 final class ExpectedReplicas {
     static final int PAGE_GROUPS = 1_000;
@@ -30,7 +30,7 @@ final class ExpectedReplicas {
 
     private boolean isComplete;
 
-    /** No replica was missing up to this group, so the next update begins behind it. */
+    /** No replica was missing up to this group, so the next update begins after it. */
     private long completeUpTo;
 
     /**

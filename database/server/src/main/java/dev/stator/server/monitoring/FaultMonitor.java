@@ -22,8 +22,10 @@ public final class FaultMonitor implements Supplier<List<Condition>> {
     private List<Condition> metricConditions = List.of();
 
     /**
-     * @param otherMetrics adds the metrics of scrub, archive and certificates
-     * @param recorder gets each reading of the nodes' state
+     * Creates a monitor.
+     *
+     * @param otherMetrics adds the metrics of the scrub, the archive and the certificates
+     * @param recorder receives the nodes' statuses after each poll
      */
     public FaultMonitor(
             HealthMonitor health, Consumer<Scrape> otherMetrics, MetricRecorder recorder) {
@@ -51,7 +53,10 @@ public final class FaultMonitor implements Supplier<List<Condition>> {
         return all;
     }
 
-    /** While a running node does not give its state, the last conditions still hold. */
+    /**
+     * Polls the nodes if that is due. If a running node does not report its status, the previous
+     * conditions stay.
+     */
     private void read(long second) {
         if (!pacer.nextStep()) {
             recorder.record(List.of(), second);

@@ -102,7 +102,10 @@ public final class HealthMonitor implements AutoCloseable {
         return losses;
     }
 
-    /** Returns the losses of a quorum that last, and of backups. Any thread may call it. */
+    /**
+     * Returns the alarm conditions for a lost quorum, lost backups and blocked deletions. Any
+     * thread may call it.
+     */
     List<Condition> conditions() {
         return Stream.of(
                         controlPlaneQuorum.condition().or(partitionQuorum::condition),
@@ -112,7 +115,7 @@ public final class HealthMonitor implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the names of the nodes that this process does not hear. */
+    /** Returns the names of the nodes that this process cannot reach. */
     public List<String> unreachable() {
         return reachability.names(false);
     }
@@ -122,7 +125,7 @@ public final class HealthMonitor implements AutoCloseable {
         return hasQuorum;
     }
 
-    /** Returns when the last probe that got no answer was sent, or else the start. */
+    /** Returns when the last unanswered probe was sent, or else when this monitor was created. */
     long lastFailedProbeMillis() {
         return lastFailedProbeMillis;
     }
@@ -195,8 +198,8 @@ public final class HealthMonitor implements AutoCloseable {
     }
 
     /**
-     * Notes partitions without a quorum. It reads the replicas only if enough nodes are unheard for
-     * that.
+     * Detects partitions without a quorum. It reads the replicas only if enough nodes are
+     * unreachable for that.
      */
     private void checkPartitions(int unreachable) {
         long without =
@@ -234,7 +237,7 @@ public final class HealthMonitor implements AutoCloseable {
         recordEvent(name + " " + description);
     }
 
-    /** Adds an event to the journal once the control plane answers. Any thread may call it. */
+    /** Adds an event to the event log once the control plane answers. Any thread may call it. */
     public void recordEvent(String event) {
         if (unsent.size() >= UNSENT_MAX) {
             unsent.pollFirst();

@@ -15,9 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the control plane has last told this process of lost backups and windows, and of deletions
- * that wait. Every process keeps it, so the alarm outlasts a change of the leader and a time
- * without one.
+ * The control plane's latest report of lost backups, lost recovery windows and blocked deletions.
+ * Every process keeps a copy, so the alarm survives a leader change and a time without a leader.
  */
 final class KnownLosses {
     static final AdminRequest REQUEST = new ForwardedRead(new ListLosses(0));
@@ -28,7 +27,10 @@ final class KnownLosses {
     private volatile long windows = UNKNOWN;
     private volatile Optional<Condition> deletion = Optional.empty();
 
-    /** One thread calls this, and any thread the other methods. */
+    /**
+     * Stores the control plane's answer. Only one thread calls this method; any thread may call the
+     * others.
+     */
     void update(AdminResponse answer) {
         if (answer
                 instanceof AdminResponse.Answered(LossListing(var listing, boolean isComplete))) {
@@ -63,7 +65,10 @@ final class KnownLosses {
                 : Optional.empty();
     }
 
-    /** A number that is not known yet has no sample, since zero would end an alert. */
+    /**
+     * Adds the counts to a scrape. An unknown count gets no sample, because zero would end an
+     * alert.
+     */
     void addTo(Scrape all, List<NodeStatus> nodes) {
         for (NodeStatus node : nodes) {
             if (backups != UNKNOWN) {

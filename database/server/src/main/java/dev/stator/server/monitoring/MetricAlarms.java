@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.DoublePredicate;
 
-/** Finds the threats to durability in the metrics of a process, so that both say the same. */
+/**
+ * Derives the alarms about durability from the metrics of a process, so that alarms and metrics
+ * agree.
+ */
 final class MetricAlarms {
     private static final double BEHIND_SECONDS = 300;
     private static final double DISK_LOW_FRACTION = 0.2;
@@ -26,7 +29,9 @@ final class MetricAlarms {
     private static final double BYTES_PER_GIB = 1 << 30;
 
     /**
-     * @param message takes the value of the gauge
+     * Raises an alarm while a gauge meets a condition.
+     *
+     * @param message a format that receives the gauge's value
      */
     private record GaugeRule(AlarmKind kind, Metric gauge, DoublePredicate holds, String message) {
         static GaugeRule ofAny(AlarmKind kind, Metric gauge, String what) {
@@ -118,7 +123,8 @@ final class MetricAlarms {
     }
 
     /**
-     * The gauge of incomplete replicas also counts those that other rules name, and log replicas.
+     * Reports the replicas that are still being copied. The gauge of incomplete replicas also
+     * counts log replicas and those that other rules report, so these are subtracted.
      */
     private void checkIncomplete() {
         Map<String, Double> waiting = byNode(Metric.REPLICAS_INCOMPLETE);
@@ -141,7 +147,10 @@ final class MetricAlarms {
         });
     }
 
-    /** A node that is not heard has an alarm of its own. */
+    /**
+     * Reports members that are down, but only while all nodes are reachable. An unreachable node
+     * has its own alarm.
+     */
     private void checkDownMembers() {
         Map<String, Double> unreachable = byNode(Metric.NODES_UNHEARD);
         byNode(Metric.MEMBERS_ABSENT)
@@ -177,7 +186,8 @@ final class MetricAlarms {
         byNode(Metric.DISK_FREE_BYTES)
                 .forEach((node, free) -> {
                     double fraction = free / sizes.getOrDefault(node, free);
-                    // A small disk keeps up to a fifth for what was written.
+                    // A small disk reserves up to a fifth for accepted writes, so it may refuse
+                    // writes above the thresholds.
                     boolean refuses = full.getOrDefault(node, 0.0) > 0;
                     if (refuses || fraction < DISK_LOW_FRACTION) {
                         add(
@@ -208,7 +218,8 @@ final class MetricAlarms {
         }
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // Rules hold their formats.
+    // The formats come from the rules, and are not constants.
+    @SuppressWarnings("AnnotateFormatMethod")
     private void add(AlarmKind kind, String subject, String format, Object... values) {
         found.computeIfAbsent(new Condition(kind, subject, ""), _ -> new ArrayList<>())
                 .add(String.format(Locale.ROOT, format, values));

@@ -50,6 +50,8 @@ public final class MetricRecorder {
     private long cpuNanos = system.getProcessCpuTime();
 
     /**
+     * Creates a recorder.
+     *
      * @param startedNanos when the server began to start
      */
     public MetricRecorder(
@@ -61,7 +63,9 @@ public final class MetricRecorder {
     }
 
     /**
-     * @param statuses the state of those nodes that have given it in time
+     * Records one sample of the process and of its nodes.
+     *
+     * @param statuses the statuses of the nodes that answered in time
      */
     void record(List<NodeStatus> statuses, long second) {
         Map<String, Number> values = measureProcess();
@@ -98,7 +102,7 @@ public final class MetricRecorder {
         return values;
     }
 
-    /** Only Linux reports it. */
+    /** Returns the resident set size, which only Linux reports. */
     private static Optional<Long> residentBytes() {
         try {
             Matcher found =
@@ -153,7 +157,8 @@ public final class MetricRecorder {
 
     private AdminResponse describe(MonitorCall.DescribeNodeMetrics query, long uptimeSeconds) {
         List<NodeRuntime> own = health.nodes();
-        // A process with several nodes is the whole cluster, also a node that it could not start.
+        // A process with several nodes is the whole cluster, so it also answers for a node that it
+        // could not start.
         boolean isOwn =
                 health.reachability().nodes().get().nodes().stream()
                         .filter(node -> node.name().equals(query.nodeName()))

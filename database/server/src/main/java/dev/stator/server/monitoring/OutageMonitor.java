@@ -14,22 +14,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records when this process is not ready, and which share of its partitions has no leader. It needs
- * no requests of clients.
+ * Records when this process is not ready, and which share of its partitions has no leader. It polls
+ * the shards, so it also detects outages while no client sends requests.
  */
 public final class OutageMonitor implements AutoCloseable {
     private static final long CHECK_INTERVAL_MILLIS = 250;
 
-    /** Beyond 25,000 replicas the looks are rarer, or they would slow the elections down. */
+    /**
+     * Lengthens the check interval beyond 25,000 replicas. Otherwise the checks would slow
+     * elections down.
+     */
     private static final long REPLICAS_PER_MILLI = 100;
 
-    /** While nothing changes, only every fourth look takes the time of the shards. */
+    /** While nothing changes, only every fourth check queries the shards. */
     private static final int IDLE_CHECKS = 4;
 
-    /** A leader has been gone for about so long when a look first shows it. */
+    /** The approximate time between the loss of a leader and the first check that shows it. */
     private static final long DETECTION_DELAY_MILLIS = 600;
 
-    /** A node whose shards take longer is not ready. */
+    /** A node whose shards take longer to answer is not ready. */
     private static final long ANSWER_MILLIS_MAX = 2_000;
 
     private final Consumer<Outage> history;
@@ -42,6 +45,8 @@ public final class OutageMonitor implements AutoCloseable {
     }
 
     /**
+     * Starts the monitor's thread.
+     *
      * @param isRestart whether the time until the first quorum is an outage
      */
     public OutageMonitor start(
@@ -112,7 +117,10 @@ public final class OutageMonitor implements AutoCloseable {
         }
     }
 
-    /** Takes the result of a look. What a single look shows, such as a handover, is no outage. */
+    /**
+     * Records the result of a check. A state that only one check sees, such as a leadership
+     * transfer, is not an outage.
+     */
     void observe(int millionths, long sinceMillis, long nowMillis) {
         Outage before = current;
         Outage.Cause cause =

@@ -50,6 +50,8 @@ public final class ProcessMetrics {
     private final Consumer<Scrape> otherMetrics;
 
     /**
+     * Creates the metrics of a process.
+     *
      * @param otherMetrics adds the metrics {@linkplain #addNodes of the nodes}, and those that only
      *     some kinds of process have
      */
@@ -67,7 +69,7 @@ public final class ProcessMetrics {
         }
     }
 
-    /** Gathers for one caller at a time. */
+    /** Gathers all metrics, for one caller at a time. */
     public synchronized Scrape gather() {
 
         Scrape all = new Scrape();

@@ -18,17 +18,22 @@ final class QuorumLoss {
     private OptionalLong lostAtNanos = OptionalLong.empty();
     private volatile Optional<Condition> condition = Optional.empty();
 
-    /** The nodes that were not heard at some time of the present outage. */
+    /** The nodes that were unreachable at some time during the current outage. */
     private final Set<String> unreachable = new TreeSet<>();
 
     /**
+     * Creates a tracker for one quorum.
+     *
      * @param subject what has or lacks the quorum, such as "the control plane"
      */
     QuorumLoss(String subject) {
         this.subject = subject;
     }
 
-    /** Is present while there is no quorum. Any thread may call it. */
+    /**
+     * Returns the alarm condition, which is present while there is no quorum. Any thread may call
+     * it.
+     */
     Optional<Condition> condition() {
         return condition;
     }
@@ -37,7 +42,7 @@ final class QuorumLoss {
      * Records that there is no quorum at present.
      *
      * @param detail the text that follows "no quorum: "
-     * @param unreachableNow the names of the nodes that are not heard
+     * @param unreachableNow the names of the nodes that are unreachable
      */
     void onLost(String detail, List<String> unreachableNow, long nowNanos) {
         unreachable.addAll(unreachableNow);

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Tells which nodes the cluster has, and which of them this process hears. It is thread-safe.
+ * A live view of the cluster's nodes, and of which ones this process reaches. It is thread-safe.
  *
  * @param isReachable is also true for the running nodes of this process
  * @param isRelayed whether a node answers through another one, while the link to it is broken
@@ -22,7 +22,7 @@ public record Reachability(
         return nodes.get().find(node).map(ClusterNode::name).orElse(node.toString());
     }
 
-    /** Returns the names of the nodes that are heard, or of those that are not. */
+    /** Returns the names of the reachable nodes, or of the unreachable ones. */
     List<String> names(boolean reachable) {
         return nodes.get().nodes().stream()
                 .filter(node -> isReachable.test(node.node()) == reachable)
@@ -30,12 +30,12 @@ public record Reachability(
                 .toList();
     }
 
-    /** Returns whether a member is awaited by its group, or is on a node that is not heard. */
+    /** Returns whether a member's group has marked it as down, or its node is unreachable. */
     boolean isDown(Member member) {
         return member.role() == Member.Role.ABSENT || !isReachable.test(member.node());
     }
 
-    /** Returns whether more than half of the voters of a replica's group are heard. */
+    /** Returns whether more than half of the voters of a replica's group are reachable. */
     boolean reachesQuorumOf(ReplicaStatus replica) {
         int margin = 0;
         for (Member member : replica.configuration().members()) {

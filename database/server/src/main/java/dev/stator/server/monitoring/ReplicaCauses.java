@@ -13,14 +13,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Names the partitions and replicas behind one node's NoLeader and ReplicasMissing. Splits and
- * moves affect one partition after another, and their times must not add up to an alarm.
+ * Names the partitions and replicas behind one node's alarms NoLeader and ReplicasMissing. Splits
+ * and moves affect one partition after another, and their durations must not add up to an alarm.
  *
  * @param name the subject of the node's conditions
  */
 record ReplicaCauses(
         String name, NodeId id, List<ReplicaStatus> replicas, Reachability reachability) {
-    /** Returns the conditions with this node's causes, and with those that NodeUnheard covers. */
+    /**
+     * Returns the conditions with this node's causes attached. Members that are down while a node
+     * is unreachable get a separate condition, which the alarm NodeUnheard covers.
+     */
     List<Condition> addTo(List<Condition> conditions) {
         List<Condition.Key> unreachable =
                 reachability.names(false).stream()
@@ -70,7 +73,10 @@ record ReplicaCauses(
         return replica.configuration().members().stream().filter(reachability::isDown);
     }
 
-    /** Selects by the group's number, so that each reading names the same causes. */
+    /**
+     * Returns the matching replicas with the lowest group IDs, so that each poll names the same
+     * causes.
+     */
     private Stream<ReplicaStatus> oldest(Predicate<ReplicaStatus> test) {
         return replicas.stream()
                 .filter(test)

@@ -8,7 +8,7 @@ import dev.stator.server.roles.node.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Metrics of the scrub. Each node tells of the partitions of which it has a replica with items. */
+/** Metrics of the scrub. Each node reports the partitions of which it has a storage replica. */
 public final class ScrubMetrics {
     private static final double MILLIS_PER_SECOND = 1e3;
 

@@ -9,12 +9,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides in which steps a process reads the state of all its replicas. A reading takes the time of
- * the shards, so a process with many replicas skips steps. It skips none for the waiting time after
- * a condition has come or gone, since the last reading counts as true until the next one.
+ * Decides in which steps of the metric history a process polls the status of all its replicas.
+ *
+ * <p>A poll costs the shards time, so a process with many replicas skips steps. But the last result
+ * counts as true until the next poll, so a brief condition could seem to last long enough for an
+ * alarm. After a condition appears or disappears, no step is therefore skipped for the hold time of
+ * its alarm.
  */
 final class StatusPollPacer {
-    /** After a reading, one step is skipped for each so many replicas. */
+    /** After a poll, one step is skipped for every this many replicas. */
     private static final int REPLICAS_PER_STEP = 20_000;
 
     private record AlarmCause(AlarmKind kind, String subject) {
@@ -28,7 +31,7 @@ final class StatusPollPacer {
     private long stepsToConfirm;
     private long stepsToSkip;
 
-    /** Begins a step, and returns whether it has a reading. */
+    /** Begins a step, and returns whether to poll in it. */
     boolean nextStep() {
         if (stepsToConfirm > 0) {
             stepsToConfirm--;
@@ -37,7 +40,7 @@ final class StatusPollPacer {
         return stepsToSkip-- <= 0;
     }
 
-    /** Takes the result of a reading. */
+    /** Records the result of a poll. */
     void onPoll(int replicas, List<Condition> conditions) {
         Set<AlarmCause> before = causes;
         causes =
@@ -50,7 +53,7 @@ final class StatusPollPacer {
                         .filter(cause -> before.contains(cause) != causes.contains(cause))
                         .mapToLong(AlarmCause::steps)
                         .reduce(stepsToConfirm, Math::max);
-        // Another alarm may have hidden a cause, whose time then begins anew.
+        // Another alarm may have suppressed a cause, whose hold time then restarts.
         stepsToSkip =
                 causes.stream()
                         .mapToLong(cause -> cause.steps() - 1)

@@ -173,7 +173,9 @@ final class TableMetrics {
         }
     }
 
-    /** If there are more resources than the bound, those that are in use come first. */
+    /**
+     * Returns the capacities of a bounded number of tables and indexes. Those in use come first.
+     */
     private static Stream<Capacity> capacities(
             Collection<TableDescriptor> tables,
             List<MeterReading> totals,
@@ -195,7 +197,10 @@ final class TableMetrics {
                 .limit(MeterReadings.RESOURCES_MAX);
     }
 
-    /** Routers hear of a burst only while they have requests, so an older value is left out. */
+    /**
+     * Adds the remaining burst capacity. Routers learn it only while they have requests, so older
+     * values are omitted.
+     */
     private static void addBursts(Scrape all, ProcessMeter meter) {
         var asked =
                 new AdminRequest.DescribeConsumption(

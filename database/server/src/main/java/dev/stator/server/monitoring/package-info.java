@@ -1,4 +1,4 @@
-/** Watches the health of the nodes of a process, and gathers their metrics. */
+/** Monitors the health of the nodes of a process, and gathers their metrics. */
 @NullMarked
 package dev.stator.server.monitoring;
 

@@ -30,9 +30,11 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** The tables of an archive, or one backup, without the keys that damage has taken. */
+/** The tables of an archive, or one backup, without the keys that are lost to damage. */
 final class ArchivedTables implements TableSource {
-    /** Lost keys are named as segments of the finest parallel Scan. */
+    /**
+     * Lost keys are reported as segments of a parallel Scan with the maximum number of segments.
+     */
     private static final int SEGMENTS = 1_000_000;
 
     private final OfflineArchive archive;
@@ -40,7 +42,8 @@ final class ArchivedTables implements TableSource {
     private final Map<TableId, RestorePoint> restorePoints = new HashMap<>();
 
     /**
-     * What the first look has found lost. Files that were written without it do not go on with it.
+     * The key ranges that the first read found lost. They are part of the fingerprint, so a
+     * recovery never resumes files that were written with other losses.
      */
     private final Map<TableId, List<KeyRange>> knownLosses = new HashMap<>();
 

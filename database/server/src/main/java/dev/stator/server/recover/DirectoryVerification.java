@@ -5,11 +5,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads all of the directories of stopped nodes, and reports what a recovery would give. */
+/** Reads the directories of stopped nodes completely, and reports what a recovery would yield. */
 public final class DirectoryVerification {
     private DirectoryVerification() {}
 
-    /** Returns whether no file is damaged. A sound node may well lack partitions of its cluster. */
+    /**
+     * Returns true if no file is damaged. Missing partitions are not damage, because a node need
+     * not host all of them.
+     */
     public static boolean run(
             List<Path> directories,
             VerifyState.FileOptions options,

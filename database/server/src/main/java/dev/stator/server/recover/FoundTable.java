@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param record is empty if they lack it; the id may then also be that of a global index
  */
 record FoundTable(TableId id, Optional<TableRecord> record, List<KeySpan> keySpans) {
-    /** Stands for the account of a table without a record. No account has this form. */
+    /** The placeholder for the account of a table without a record. No account has this form. */
     static final String UNNAMED = "unnamed";
 
     String account() {

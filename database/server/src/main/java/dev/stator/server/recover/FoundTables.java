@@ -62,7 +62,8 @@ final class FoundTables implements TableSource {
                 tables.add(new FoundTable(table.id(), Optional.of(record), keySpans));
             }
         }
-        // Where the list is certain, the other replicas are those of deleted tables.
+        // If the list of tables is known to be complete, unlisted replicas belong to deleted
+        // tables.
         if (findings.stream().anyMatch(it -> it.isLoss() || it.kind() == Kind.UNCONFIRMED)) {
             groups.presentTables().stream()
                     .filter(id -> !named.contains(id))
@@ -75,7 +76,10 @@ final class FoundTables implements TableSource {
         transactions = new OpenTransactions(tables, ledger, progress);
     }
 
-    /** A deleted table keeps its items while the archive has none for its system backup. */
+    /**
+     * Returns whether a table that is being deleted may hold the only copy of its items. It keeps
+     * them until the archive has them for its system backup.
+     */
     private static boolean mayBeOnlyCopy(TableDescriptor table, List<KeySpan> keySpans) {
         return table.settings().recovery() != null && !keySpans.isEmpty();
     }
@@ -101,7 +105,7 @@ final class FoundTables implements TableSource {
         return read(table, sink, VerifyState.none(), progress);
     }
 
-    /** Like {@link #read}, but it goes on from the checkpoints, and keeps no item. */
+    /** Like {@link #read}, but resumes from the checkpoints, and keeps no item. */
     RecoveryReport.TableSection check(
             FoundTable table, VerifyState state, ProgressReporter progress) throws IOException {
         return read(table, (_, _) -> {}, state, progress);

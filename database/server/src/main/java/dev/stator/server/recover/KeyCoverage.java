@@ -15,7 +15,9 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Counts the keys of one table that did not come whole from the furthest copy. */
+/**
+ * Counts the keys of one table that could not be read intact and up to date from the newest copy.
+ */
 final class KeyCoverage {
     private final RangeTotals missing = new RangeTotals();
     private final RangeTotals stale = new RangeTotals();
@@ -24,7 +26,7 @@ final class KeyCoverage {
     private long undecodable;
     private long failedReads;
 
-    /** Ranges of keys, which are added in their order. */
+    /** Totals over key ranges, which must be added in key order. */
     static final class RangeTotals {
         private final SortedSet<Long> groups = new TreeSet<>();
         private byte[] end = {};
@@ -59,7 +61,7 @@ final class KeyCoverage {
         return bytes.getLong() != tableId ? 1 : (bytes.getLong() >>> 1) / 0x1p63;
     }
 
-    /** Returns the keys that no copy can give. */
+    /** Returns the keys of which no copy is intact. */
     RangeTotals missing() {
         return missing;
     }
@@ -69,7 +71,7 @@ final class KeyCoverage {
         return stale;
     }
 
-    /** Returns the keys that are damaged in the furthest copy, and whole elsewhere. */
+    /** Returns the keys that are damaged in the newest copy, and intact elsewhere. */
     RangeTotals repaired() {
         return repaired;
     }

@@ -20,9 +20,13 @@ import java.util.function.Consumer;
 /**
  * A range of a table's keys that no known split divides: usually one partition.
  *
- * <p>A child's LSNs go on above its parent's, so the keys have one sequence of entries through all
- * groups that have held them. Any copy of any of these groups gives the same items once the later
- * entries are laid over it. The copy with the highest LSN needs the fewest.
+ * <p>The nodes may have stopped on different sides of a split, so the same keys can be in a parent
+ * group in one directory and in its child in another. A child's LSNs continue above its parent's.
+ * The keys therefore have one sequence of entries through all groups that have held them, their
+ * lineage.
+ *
+ * <p>Any store copy of any of these groups yields the same items once the later entries are
+ * replayed over it. The newest copy, which has the highest LSN, needs the fewest entries.
  */
 final class KeySpan {
     /** A state in which entries write no change records. */
@@ -43,8 +47,10 @@ final class KeySpan {
     private boolean hasUndecodableEntry;
 
     /**
-     * @param lineage the groups that have held the keys, the present one last
-     * @param stores all that there are
+     * Creates a key span.
+     *
+     * @param lineage the groups that have held the keys, the current one last
+     * @param stores the stores of all directories
      */
     KeySpan(
             long tableId,
@@ -74,7 +80,7 @@ final class KeySpan {
         return StoreKey.itemsOf(tableId, range);
     }
 
-    /** Returns the copies, the furthest first. */
+    /** Returns the copies, the newest first. */
     List<KnownGroup.StoreCopy> copies() {
         return copies;
     }
@@ -93,12 +99,15 @@ final class KeySpan {
         return owner().filter(KnownGroup::isConfirmed).isPresent();
     }
 
-    /** Returns whether the furthest copy and the logs give every acknowledged write. */
+    /** Returns whether the newest copy and the logs give every acknowledged write. */
     boolean isExact() {
         return isConfirmed() && hasEntriesAbove(copies.stream().findFirst()) && hasEndOfLog();
     }
 
-    /** Returns whether the logs have every known entry above a copy, or from the first on. */
+    /**
+     * Returns whether the logs have every known entry above a copy, or all entries if no copy is
+     * given.
+     */
     boolean hasEntriesAbove(Optional<KnownGroup.StoreCopy> copy) {
         if (lineage.isEmpty() || hasUndecodableEntry) {
             return false;
@@ -116,7 +125,10 @@ final class KeySpan {
         return Math.max(lsn, last.lastLsn()) > 0 && last.hasAll(lsn, last.lastLsn());
     }
 
-    /** Returns false if the replicas had left these nodes, or the nodes' WALs are damaged. */
+    /**
+     * Returns whether a directory has the end of the log. It has not if the replicas had left these
+     * nodes, or the nodes' WALs are damaged.
+     */
     boolean hasEndOfLog() {
         for (int i = lineage.size() - 1; i >= 0; i--) {
             if (lineage.get(i).hasIntactLog()) {
@@ -141,8 +153,8 @@ final class KeySpan {
     }
 
     /**
-     * Passes what the entries above a copy, or else all entries, do to a store. The batches may
-     * also have keys of other pieces.
+     * Replays the entries above a copy, or all entries if no copy is given, as store batches. The
+     * batches may also have keys outside this span.
      */
     void replayAbove(Optional<KnownGroup.StoreCopy> copy, Consumer<StoreBatch> each)
             throws IOException {

@@ -13,12 +13,26 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Reads the items of a piece in the order of their keys. It reads the furthest copy, and for each
- * damaged range the next one. What no copy can give comes from the logs alone if these reach back
- * to the first entry. Otherwise the range is missing, and it gets the rows that are left of it.
+ * Reads the items of a key span in key order, from copies that may each be damaged in different
+ * places.
+ *
+ * <p>Each key comes from the first of these sources that has it:
+ *
+ * <ol>
+ *   <li>the store copies, newest first, each with an overlay of the log entries above it;
+ *   <li>the logs alone, if they reach back to the first entry;
+ *   <li>any remaining rows, in which case the range is reported as missing.
+ * </ol>
+ *
+ * <p>The state is a cursor and a stack of nested ranges. Damage in one source pushes the damaged
+ * range with the next source, and the range is popped when the cursor reaches its end. So the pages
+ * are contiguous, and no key is returned twice.
  */
 final class KeySpanReader {
-    /** So many overlays are in memory at once: those of a copy and of the one that fills it. */
+    /**
+     * The number of overlays in memory: one for a copy, and one for the copy that replaces its
+     * damaged ranges.
+     */
     private static final int OVERLAYS_MAX = 2;
 
     private static final long OVERLAY_BYTES_MAX =
@@ -28,7 +42,7 @@ final class KeySpanReader {
     private final KeyCoverage coverage;
     private final long overlayBytes;
 
-    /** By source, the one that was used last at the end. */
+    /** The overlays by source, the most recently used one last. */
     private final SequencedMap<Integer, LogOverlay> overlays = new LinkedHashMap<>();
 
     /** The ranges being read, the innermost first. All begin at the cursor. */
@@ -37,7 +51,9 @@ final class KeySpanReader {
     private byte[] cursor;
 
     /**
-     * @param source the index of a copy, or the number of copies where none is left
+     * A range that is read from one source.
+     *
+     * @param source the index of a copy, or the number of copies if none is left
      */
     private record SourceRange(int source, byte[] end) {}
 
@@ -53,12 +69,14 @@ final class KeySpanReader {
         open.push(new SourceRange(0, keySpan.storeKeys().to()));
     }
 
-    /** Leaves out the keys below this one. It is called before anything is read. */
+    /** Skips the keys below this one. Call it before the first read. */
     void skipTo(byte[] key) {
         cursor = key;
     }
 
-    /** Returns one item, and ends the reading in order. Ascending keys are the fastest. */
+    /**
+     * Returns one item, and abandons the sequential read. Calls are fastest in ascending key order.
+     */
     Optional<StoreValue> get(byte[] key) throws IOException {
         cursor = key;
         open.clear();
@@ -134,8 +152,8 @@ final class KeySpanReader {
     }
 
     /**
-     * Reads what the furthest copy has in its holes. Without a copy, a store may still have the
-     * rows of a replica that it has given up, or of half a snapshot.
+     * Reads the rows that the newest copy still has in its unreadable ranges. Without a copy, a
+     * store may still have the rows of an abandoned replica, or of a partial snapshot.
      */
     private IntactRows salvage(StoreRange keys) {
         if (!keySpan.copies().isEmpty()) {
@@ -156,7 +174,10 @@ final class KeySpanReader {
         return new IntactRows(List.of(), keys.to(), Optional.empty());
     }
 
-    /** After an error of the device, the store counts as damaged for the rest of the range. */
+    /**
+     * Reads rows from a store. After an I/O error, the store counts as damaged for the rest of the
+     * range.
+     */
     private IntactRows read(StoppedNode.Store store, StoreRange keys, boolean includesUnreadable) {
         try {
             return includesUnreadable ? store.rows().readStored(keys) : store.rows().read(keys);

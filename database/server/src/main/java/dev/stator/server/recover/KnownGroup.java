@@ -19,19 +19,19 @@ import java.util.OptionalLong;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 
-/** What all directories together have of one group. */
+/** The log and the store copies of one group, collected from all directories. */
 final class KnownGroup {
     private final GroupId id;
     private final List<StoppedNode> nodes;
     private final List<StoreCopy> copies = new ArrayList<>();
     private final MergedLog log;
 
-    /** Has the widest range that the group is known to have had. */
+    /** The group's descriptor, with the widest range that the group is known to have had. */
     private ReplicaDescriptor origin;
 
     private OptionalLong splitLsn = OptionalLong.empty();
 
-    /** A store that has the group's items at an LSN, but for what is damaged. */
+    /** A store that has the group's items at an LSN, except for damaged ranges. */
     record StoreCopy(GroupId group, StoppedNode.Store store, long lsn, PartitionState state) {}
 
     KnownGroup(ReplicaDescriptor origin, List<StoppedNode> nodes) {
@@ -70,7 +70,7 @@ final class KnownGroup {
         }
     }
 
-    /** Takes what another source says of the group. */
+    /** Merges a descriptor of the group from another source. */
     void mergeDescriptor(ReplicaDescriptor other) {
         if (other.range().contains(origin.range())) {
             origin = origin.withRange(other.range());

@@ -67,7 +67,9 @@ final class KnownGroups {
                 .toList();
     }
 
-    /** Cuts all keys of a table at the bounds of its groups, and returns the pieces in order. */
+    /**
+     * Divides a table's key space at the bounds of its groups, and returns the key spans in order.
+     */
     List<KeySpan> keySpansOf(long tableId) {
         List<KnownGroup> groups = new ArrayList<>(byTable.getOrDefault(tableId, List.of()));
         groups.sort(Comparator.comparing(group -> group.origin().range().from()));

@@ -8,8 +8,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The last change of each key that the entries above a copy make. If these exceed the bound, the
- * overlay ends early, and the keys behind it need another pass over the entries.
+ * The latest change of each key in the log entries that a store copy has not applied. If the
+ * changes exceed the memory bound, the overlay shrinks its key range. The higher keys then need
+ * another pass over the entries.
  */
 final class LogOverlay {
     /** What a change takes on the heap besides its key and value. */
@@ -43,7 +44,7 @@ final class LogOverlay {
         }
     }
 
-    /** A value keeps the whole array of its entry. */
+    /** Estimates a change's heap size. A value retains the whole array of its log entry. */
     private static long sizeOf(StoreWrite write) {
         int valueBytes = write instanceof StoreWrite.Put put ? put.value().array().length : 0;
         return (long) CHANGE_BYTES + write.key().length + valueBytes;

@@ -18,8 +18,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Consecutive entries of one replica's log. The entries stay in the WAL: a stretch keeps 16 bytes
- * for each record, the ballots, and the entries that split the partition or change its members.
+ * Consecutive entries of one replica's log. The entries stay in the WAL: a range keeps in memory
+ * only 16 bytes for each record, the ballots, and the entries that split the partition or change
+ * its members.
  */
 final class LogRange {
     private final WalReader wal;
@@ -27,18 +28,20 @@ final class LogRange {
     private final Optional<Ballot> baseBallot;
     private long lastLsn;
 
-    /** Each ballot by the LSN from which it holds. */
+    /** The ballots, each by the first LSN that has it. */
     private final NavigableMap<Long, Ballot> ballots = new TreeMap<>();
 
     private final NavigableMap<Long, LogEntry> controlEntries = new TreeMap<>();
 
-    /** The first LSN and the place in the WAL of each record, in the order of the LSNs. */
+    /** The first LSN and the WAL position of each record, in the order of the LSNs. */
     private long[] firstLsns = new long[1];
 
     private long[] walPositions = new long[1];
     private int records;
 
     /**
+     * Creates an empty range.
+     *
      * @param baseBallot is present if a checkpoint has named the base, which is then committed
      */
     LogRange(WalReader wal, long baseLsn, Optional<Ballot> baseBallot) {
@@ -96,7 +99,7 @@ final class LogRange {
         return baseLsn < lsn && lsn <= lastLsn;
     }
 
-    /** Returns the ballot of an entry that the stretch {@linkplain #has has}. */
+    /** Returns the ballot of an entry that the range {@linkplain #has has}. */
     Ballot ballotAt(long lsn) {
         return Objects.requireNonNull(ballots.floorEntry(lsn)).getValue();
     }

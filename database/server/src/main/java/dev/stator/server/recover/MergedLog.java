@@ -12,13 +12,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A group's log, joined from the stretches of all directories.
+ * Reconstructs a group's log from the log ranges in all directories, which may overlap, conflict or
+ * leave gaps.
  *
- * <p>It ends as a new leader's would: with the last entry of the highest ballot, then LSN. So it
- * has every acknowledged write that any of the stretches has, and it may have writes whose outcome
- * no client has learned. From that end it goes back: a stretch that has an entry also has the right
- * ones before it. Where no stretch has the wanted entry the log has a gap, below which the stretch
- * of the highest ballot goes on.
+ * <p>The log ends where a new leader's would: at the last entry with the highest ballot, then the
+ * highest LSN. So it has every acknowledged write that any range has. It may also have writes whose
+ * outcome no client has learned.
+ *
+ * <p>The log is built backwards from that end, by the log matching property: a range that has an
+ * entry also has the right entries before it. If no range has the wanted entry, the log has a gap.
+ * Below the gap it continues with the range of the highest ballot.
  */
 final class MergedLog {
     private static final Comparator<EntryId> LATER =
@@ -27,10 +30,10 @@ final class MergedLog {
     private final Deque<RangePrefix> prefixes = new ArrayDeque<>();
     private final long lastLsn;
 
-    /** An LSN and a ballot name one entry for ever. */
+    /** An LSN and a ballot, which identify an entry uniquely. */
     record EntryId(long lsn, Ballot ballot) {}
 
-    /** A stretch up to one of its entries. */
+    /** A log range up to one of its entries. */
     private record RangePrefix(LogRange range, long lastLsn) {
         EntryId end() {
             return new EntryId(lastLsn, range.ballotAt(lastLsn));
@@ -38,7 +41,9 @@ final class MergedLog {
     }
 
     /**
-     * @param applied the last entry of each store
+     * Merges the ranges.
+     *
+     * @param applied the last entry that each store has applied
      */
     MergedLog(List<LogRange> ranges, List<EntryId> applied) {
         EntryId wanted = end(ranges, applied);
@@ -53,7 +58,10 @@ final class MergedLog {
         }
     }
 
-    /** A stretch that contradicts a committed entry was abandoned, whatever its ballot. */
+    /**
+     * Chooses the log's last entry. A range that contradicts a committed entry was abandoned,
+     * whatever its ballot.
+     */
     private static EntryId end(List<LogRange> ranges, List<EntryId> applied) {
         List<EntryId> known = new ArrayList<>(applied);
         for (LogRange range : ranges) {
@@ -74,6 +82,8 @@ final class MergedLog {
     }
 
     /**
+     * Returns the latest prefix that can end at or before the wanted entry.
+     *
      * @param isExact false if the wanted entry may also have a lower ballot
      */
     private static Optional<RangePrefix> prefixUpTo(

@@ -15,8 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a node's WAL has of each group. Unlike a start, it keeps the stretches that later
- * checkpoints have cut, because a lagging store may need them, and it goes on behind damage.
+ * Collects each group's log ranges from a node's WAL. Unlike the replay at a start, it continues
+ * after damage. It also keeps the ranges that later checkpoints have truncated, because a lagging
+ * store may need them.
  */
 final class NodeLogs implements WalReader.Visitor {
     private final WalReader wal;
@@ -30,7 +31,7 @@ final class NodeLogs implements WalReader.Visitor {
         private Optional<ReplicaDescriptor> descriptor = Optional.empty();
         private boolean isHosted;
 
-        /** The WAL's interruptions at the group's last entries. */
+        /** The number of damaged places that the WAL had before the group's last entries. */
         private long interruptions;
 
         List<LogRange> ranges() {
@@ -116,7 +117,10 @@ final class NodeLogs implements WalReader.Visitor {
         log.interruptions = interruptions;
     }
 
-    /** A lost record may have replaced the preceding entry, unless that has the same ballot. */
+    /**
+     * Returns whether an entry continues the group's last range. After damage, a lost record may
+     * have replaced the preceding entry, unless that entry has the same ballot.
+     */
     private boolean continues(GroupLog log, LogEntry entry) {
         LogRange last = log.ranges.getLast();
         long before = entry.lsn() - 1;

@@ -23,19 +23,22 @@ public final class OfflineArchive implements AutoCloseable {
     private final ProgressReporter progress;
     private final OldArchive archive;
 
-    /** Is present once every object is to be checked. */
+    /** The verification's state. It is present after {@link #checkAll}. */
     private Optional<VerifyState> check = Optional.empty();
 
     /**
-     * Where the archive lies.
+     * The archive's location.
      *
      * @param directories its directory, unless it is in a bucket
-     * @param subject is the same whenever a command names this archive
+     * @param subject a stable identifier, which is the same whenever a command names this archive
      */
     public record ArchiveSource(
             Location location, OldEpoch old, List<Path> directories, String subject) {}
 
-    /** It is repeated with the next view for as long as it meets bad objects that are new. */
+    /**
+     * Reads from a view. It is retried with a new view each time that it finds another damaged
+     * object.
+     */
     public interface ViewReader<T> {
         T of(OldArchive.View view) throws IOException;
     }
@@ -52,7 +55,7 @@ public final class OfflineArchive implements AutoCloseable {
         return origin;
     }
 
-    /** Has the next reads check every object that the state does not know to be sound. */
+    /** Makes later reads check every object that the state does not list as intact. */
     public void checkAll(VerifyState state) {
         check = Optional.of(state);
         archive.resumeCheck(state::isIntact, state::markIntact);
@@ -95,7 +98,7 @@ public final class OfflineArchive implements AutoCloseable {
         return TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
     }
 
-    /** Returns an inventory that knows what the other epochs have. */
+    /** Returns an inventory that includes the content of the other epochs. */
     public Inventory inventoryOf(OldArchive.View view) throws IOException {
         try (OtherEpochs others =
                 new OtherEpochs(

@@ -36,18 +36,18 @@ import java.util.TreeSet;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Ends the transactions that were under way, as the cluster would have, and finds torn ones.
+ * Resolves the transactions that were in flight, as the cluster would have, and finds torn ones.
  *
- * <p>A prepared change is applied if the ledger says that its transaction was committed, or if
+ * <p>A prepared change is applied if the ledger records that its transaction was committed, or if
  * another item of the transaction has its timestamp. Otherwise it is left out. A committed
  * transaction is torn if one of its items is older than it and not prepared: that item's log ends
  * too early. This is checked for the transactions near the ends of the logs.
  */
 final class OpenTransactions {
-    /** So many entries at the end of each log are searched for finished transactions. */
+    /** This many entries at the end of each log are searched for finished transactions. */
     private static final int RECENT_ENTRIES = 4_096;
 
-    /** Of those transactions, the latest so many are checked. */
+    /** At most this many of those transactions are checked, the latest ones. */
     private static final int RECENT_MAX = 20_000;
 
     private static final Comparator<Participant> BY_KEY =
@@ -84,7 +84,9 @@ final class OpenTransactions {
     }
 
     /**
-     * @param ledger its pieces; none if the directories know no ledger
+     * Finds and resolves the transactions.
+     *
+     * @param ledger the ledger's key spans; none if the directories have no ledger
      */
     OpenTransactions(List<FoundTable> all, List<KeySpan> ledger, ProgressReporter progress)
             throws IOException {
@@ -165,7 +167,7 @@ final class OpenTransactions {
                     ? Optional.of(it.intent())
                     : Optional.empty();
         } catch (MalformedEncodingException e) {
-            return Optional.empty(); // The piece reports it if its items need the entry.
+            return Optional.empty(); // The key span reports this if its items need the entry.
         }
     }
 
@@ -246,7 +248,10 @@ final class OpenTransactions {
                 });
     }
 
-    /** The latest delete of a partition stands for the timestamps of its absent items. */
+    /**
+     * Returns whether an item lacks the transaction with this timestamp. An absent item counts with
+     * the timestamp of its partition's latest delete.
+     */
     private boolean lacks(Participant item, long micros) {
         return keySpanOf(item)
                 .filter(keySpan -> !keySpan.isExact())

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The folder that a recovery writes: {@code ACCOUNT/TABLE/} for each table. It is locked meanwhile,
- * and it notes which directories it is of, so that only the same recovery goes on in it.
+ * The folder that a recovery writes: {@code ACCOUNT/TABLE/} for each table. It is locked during the
+ * recovery. It stores a fingerprint of the source, so that only the same recovery can resume in it.
  */
 final class OutputFolder implements AutoCloseable {
     private static final String SOURCE_FILE = ".directories";
@@ -33,6 +33,8 @@ final class OutputFolder implements AutoCloseable {
     }
 
     /**
+     * Opens and locks the folder.
+     *
      * @param fingerprint see {@link StoppedNodes#fingerprint}
      * @throws ConfigException if the folder holds anything else
      */
@@ -73,7 +75,10 @@ final class OutputFolder implements AutoCloseable {
         return path.resolve(plain(table.account(), table)).resolve(plain(table.name(), table));
     }
 
-    /** The API allows only plain names, but the directories may come from anywhere. */
+    /**
+     * Returns a name that is safe as a file name. The API allows only such names, but the
+     * directories are untrusted input.
+     */
     private static String plain(String name, FoundTable table) {
         return PLAIN_NAME.matcher(name).matches() ? name : "@" + table.id().value();
     }

@@ -19,9 +19,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What transactions have prepared in a piece and not finished.
+ * The writes that transactions have prepared in a key span and not finished.
  *
- * @param maxDeleteMicros the latest timestamp of a delete in the piece's groups
+ * @param maxDeleteMicros the latest timestamp of a delete in the span's groups
  * @param isIntact false if every copy of the prepared rows is damaged
  */
 record PreparedWrites(

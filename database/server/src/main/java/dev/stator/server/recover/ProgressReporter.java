@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Says what a long command is doing, at most once in five seconds. */
+/** Prints what a long command is doing, at most once in five seconds. */
 public final class ProgressReporter {
     private static final long LINE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -25,6 +25,8 @@ public final class ProgressReporter {
     }
 
     /**
+     * Prints the step's progress if a line is due.
+     *
      * @param share how much of the step is done, from 0 to 1; NaN if that is unknown
      */
     void update(double share, long count) {
@@ -35,14 +37,13 @@ public final class ProgressReporter {
         }
     }
 
-    /** Says a line if one is due. */
     public void printIfDue(Supplier<String> line) {
         if (isDue()) {
             lines.accept(line.get());
         }
     }
 
-    /** Says something at once. */
+    /** Prints a line immediately. */
     void print(String line) {
         lines.accept(line);
     }

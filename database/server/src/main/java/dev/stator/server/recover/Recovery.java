@@ -23,11 +23,14 @@ import java.util.TreeSet;
  * Writes the tables of stopped nodes or of an archive into files, one table after the other. Where
  * there is a target cluster, each table is imported from its files before the next is written.
  *
- * <p>A run that goes on reads all tables again, so its report is complete. It writes and imports
- * only what is not done.
+ * <p>A resumed run reads all tables again, so its report is complete. It writes and imports only
+ * what is not done.
  */
 public final class Recovery {
-    /** After so many failed imports in a row, the fault is taken to be the cluster's. */
+    /**
+     * After this many consecutive failed imports, the recovery assumes that the cluster is at
+     * fault, and stops.
+     */
     private static final int FAILURES_IN_A_ROW_MAX = 3;
 
     private final RecoveryPlan plan;
@@ -41,8 +44,8 @@ public final class Recovery {
     /**
      * What to recover, and where to.
      *
-     * @param accounts those to recover; all if it is empty
-     * @param tables the same for the names of tables
+     * @param accounts the accounts to recover; all if it is empty
+     * @param tables the names of the tables to recover; all if it is empty
      * @param output the folder that keeps the files
      * @param scratch where the files are until their import if there is no output
      */
@@ -60,7 +63,7 @@ public final class Recovery {
         this.progress = progress;
     }
 
-    /** Returns false if an import has failed. */
+    /** Recovers the tables from the directories. Returns false if an import has failed. */
     public boolean run() throws StartException, IOException, InterruptedException {
         try (StoppedNodes nodes = StoppedNodes.open(plan.directories(), progress)) {
             Path path = pathOf(nodes.fingerprint(), plan.directories());
@@ -69,7 +72,10 @@ public final class Recovery {
         }
     }
 
-    /** Recovers what is left of a backup, or else of the tables at a moment or at their latest. */
+    /**
+     * Recovers what is left of a backup, or else of the tables at the given point in time or at
+     * their latest one.
+     */
     public boolean run(OfflineArchive archive, Optional<String> backup, Optional<Long> atMillis)
             throws IOException, InterruptedException {
         ArchivedTables found = new ArchivedTables(archive, backup, atMillis);

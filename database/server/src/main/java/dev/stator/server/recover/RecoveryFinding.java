@@ -4,17 +4,19 @@ import java.util.Locale;
 
 /** One line of the report on directories or on a table. */
 public record RecoveryFinding(Kind kind, String text) {
-    /** What a finding says, the worst first. */
+    /** The kinds of finding, the most severe first. */
     public enum Kind {
         /** A file of a directory is damaged or gone. Other directories may make up for it. */
         DAMAGED,
-        /** Some items cannot be had. */
+        /** Some items cannot be recovered. */
         MISSING,
         /** Some items are there, but no directory has all their later changes. */
         STALE,
-        /** A transaction may be there in part. */
+        /** A transaction may be partially applied. */
         TORN,
-        /** Nothing is known to be lost, but only absent nodes could tell. */
+        /**
+         * Nothing is known to be lost, but only the directories of other nodes could confirm that.
+         */
         UNCONFIRMED,
         NOTE
     }

@@ -18,7 +18,7 @@ public final class RecoveryReport {
     private boolean hasLoss;
     private String intactVerdict = "every acknowledged write is there";
 
-    /** What reading a table has found. */
+    /** The result of reading one table. */
     record TableSection(
             FoundTable table, long items, long newestMicros, List<RecoveryFinding> findings) {
         TableSection with(RecoveryFinding more) {
@@ -31,7 +31,9 @@ public final class RecoveryReport {
     }
 
     /**
-     * @param out takes lines without control characters
+     * Creates a report.
+     *
+     * @param out receives lines without control characters
      */
     public RecoveryReport(Consumer<String> out) {
         this.out = out;
@@ -66,7 +68,7 @@ public final class RecoveryReport {
         }
     }
 
-    /** Prints the totals behind a word such as "recovered". */
+    /** Prints the totals after a word such as "recovered". */
     void finish(String verb) {
         String verdict = intactVerdict;
         if (hasLoss) {

@@ -75,8 +75,10 @@ final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * @throws StartException if a node runs in the directory, a later version has written it, or it
-     *     may not be read
+     * Opens the directory and reads its WAL.
+     *
+     * @throws StartException if a node runs in the directory, a later version has written it, or
+     *     permission to read it is denied
      */
     static StoppedNode open(Path path) throws StartException {
         try {
@@ -103,7 +105,7 @@ final class StoppedNode implements AutoCloseable {
                 .anyMatch(name -> Files.exists(directory.resolve(name)));
     }
 
-    /** Returns false if the reading has met damage, which is then a finding. */
+    /** Runs a read. If it meets damage, adds a finding and returns false. */
     private boolean attempt(String what, ReadAction action) throws IOException {
         try {
             action.run();
@@ -197,7 +199,10 @@ final class StoppedNode implements AutoCloseable {
         stores.add(new Store(directory, rows, rows.positions()));
     }
 
-    /** Reads every row of the present store, those of indexes too, and notes what is damaged. */
+    /**
+     * Reads every row of the current store, including those of indexes, and adds findings for
+     * damage.
+     */
     void checkStore(VerifyState state, ProgressReporter progress) throws IOException {
         Path present = ReadOnlyStore.present(path.resolve(NodeFiles.STORE_DIRECTORY));
         if (stores.isEmpty() || !stores.getFirst().path().equals(present)) {
@@ -228,7 +233,7 @@ final class StoppedNode implements AutoCloseable {
         }
     }
 
-    /** Notes it if another node has heard of runs that this directory lacks. */
+    /** Marks this directory as a stale copy if the other node knows incarnations that it lacks. */
     void compareIncarnationsWith(StoppedNode other) {
         if (!isStaleCopy
                 && id.isPresent()

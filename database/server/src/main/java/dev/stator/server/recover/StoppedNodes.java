@@ -47,7 +47,7 @@ public final class StoppedNodes implements AutoCloseable {
     /**
      * Opens the directories and reads their WALs. No node can start in them until {@link #close}.
      *
-     * @throws ConfigException if one is no data directory, or they are of several clusters
+     * @throws ConfigException if one is not a data directory, or they belong to several clusters
      * @throws StartException see {@link StoppedNode#open}
      */
     public static StoppedNodes open(List<Path> given, ProgressReporter progress)

@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Writes one table in the layout of a dynamodump, and goes on where an earlier run has stopped.
+ * Writes one table in the layout of a dynamodump, and resumes where an earlier run has stopped.
  *
  * <pre>
  * schema.json           see TableSchemaFile; it is written last
- * data/000001.json.gz   {"Item":{…}} on each line; the folder is data.part until it is whole
+ * data/000001.json.gz   {"Item":{…}} on each line; the folder is data.part until it is complete
  * .progress             table-id(varint) files(varint) last-key(bytes) of the durable files
  * </pre>
  */
 final class TableFolder implements TableItems.ItemSink, AutoCloseable {
-    /** A file ends after so much JSON, which an interruption can cost. */
+    /** A file ends after this much JSON. An interruption loses at most one file. */
     static final long FILE_BYTES = 64L << 20;
 
     private static final int BUFFER_BYTES = 64 << 10;

@@ -13,7 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/** Reads all items of a table in the order of their keys, and tells what they may lack. */
+/** Reads all items of a table in the order of their keys, and reports what they may lack. */
 final class TableItems {
     private final List<KeySpan> keySpans;
     private final LogOverlay committed;
@@ -21,12 +21,14 @@ final class TableItems {
     private long count;
     private long newestMicros;
 
-    /** Takes the items, each with its key in the store. */
+    /** Receives the items, each with its key in the store. */
     interface ItemSink {
         void accept(byte[] key, Item item) throws IOException;
     }
 
     /**
+     * Creates a reader.
+     *
      * @param committed the changes of transactions that were committed and not finished
      */
     TableItems(List<KeySpan> keySpans, LogOverlay committed) {
@@ -34,7 +36,7 @@ final class TableItems {
         this.committed = committed;
     }
 
-    /** Reads a table in which no transaction takes part. */
+    /** Creates a reader for a table that takes part in no transaction. */
     TableItems(List<KeySpan> keySpans) {
         this(keySpans, new LogOverlay(ReadOnlyStore.ALL_KEYS, 0));
     }
@@ -43,7 +45,7 @@ final class TableItems {
         read(sink, VerifyState.none(), progress);
     }
 
-    /** The items below the checkpoints are counted, and neither read nor passed on. */
+    /** Reads the table from the saved checkpoints on. The items below them are only counted. */
     void read(ItemSink sink, VerifyState state, ProgressReporter progress) throws IOException {
         for (KeySpan keySpan : keySpans) {
             read(keySpan, sink, state, progress);

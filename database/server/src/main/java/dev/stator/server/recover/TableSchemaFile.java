@@ -27,14 +27,17 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Writes a table's {@code schema.json}. Its member {@code PowerOffTable} is a CreateTable request,
- * with the specifications of time to live and point-in-time recovery added. Its member {@code
- * Stream} has the label, the tags and the policy of an enabled stream.
+ * Writes a table's {@code schema.json}. Its member {@code "Table"} is a CreateTable request, with
+ * the specifications of time to live and point-in-time recovery added. Its member {@code "Stream"}
+ * has the label, the tags and the policy of an enabled stream.
  */
 final class TableSchemaFile {
     static final String NAME = "schema.json";
 
-    /** Holds a policy that had no effect. An import would put one within the request into force. */
+    /**
+     * The member for a policy that had no effect. It is separate because an import would enforce a
+     * policy within the request.
+     */
     static final String IGNORED_POLICY = "IgnoredResourcePolicy";
 
     private TableSchemaFile() {}
@@ -146,7 +149,8 @@ final class TableSchemaFile {
             addLimit("MaxReadRequestUnits", limits.readUnits(), to);
             addLimit("MaxWriteRequestUnits", limits.writeUnits(), to);
         }
-        // The new table is loaded on demand, and is at least as warm as that makes it.
+        // The new table is loaded in on-demand mode, which gives it at least that mode's warm
+        // throughput.
         ProvisionedThroughput warm = throughput.warm();
         ProvisionedThroughput least = Throughput.WARM_ON_DEMAND;
         if (warm.readUnits() > least.readUnits() || warm.writeUnits() > least.writeUnits()) {

@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The cluster that takes the tables. Each is loaded by a process of {@code stator import}, which is
- * in the other program.
+ * The cluster into which the tables are imported. Each is loaded by a process of {@code stator
+ * import}, which belongs to the tools' program.
  *
  * @param program runs a subcommand of the tools
  * @param flags are passed on; the first names the endpoint
- * @param credentials of the cluster, if they were given
+ * @param credentials the cluster's access keys, if they were given
  * @param hasOwnKey whether a flag or a variable gives the import a key
  */
 public record TargetCluster(
@@ -52,7 +52,7 @@ public record TargetCluster(
             } else if (hasOwnKey && accounts.size() == 1) {
                 keys.put(account, Map.of());
             } else {
-                // A cluster without credentials takes a key of twelve digits for that account.
+                // A cluster without credentials maps a key of twelve digits to that account.
                 keys.put(account, variables(new Credential(account, "any", account)));
             }
         }
@@ -60,8 +60,8 @@ public record TargetCluster(
     }
 
     /**
-     * Prefers a key without policies, which may write every table. Of those it prefers an
-     * operator's, which is less likely to be an application's too.
+     * Chooses an account's key. It prefers a key without policies, which may write every table. Of
+     * those it prefers an operator's, which is less likely to be an application's too.
      */
     private Credential credentialOf(String account) {
         return credentials.stream()

@@ -27,20 +27,21 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a verification has found sound so far, in a file from which an interrupted one goes on.
- * Damage is never noted, so the next run meets it again.
+ * Records in a file what a verification has found intact, so that an interrupted verification can
+ * resume. Damage is never recorded, so the next run finds it again.
  *
- * <p>The file has a line for each checkpoint, and the last one of a name counts. Lines are not
- * synced. Each has a checksum and stands for itself, so a lost one only has something read again.
+ * <p>The file has a line for each checkpoint, and the last line of a name wins. Lines are not
+ * synced. Each has a checksum and is independent of the others, so a lost line only causes some
+ * data to be read again.
  */
 public final class VerifyState implements AutoCloseable {
-    /** What was sound so long ago may be damaged now. */
+    /** Older checkpoints are discarded, because the data may have been damaged since. */
     static final Duration AGE_MAX = Duration.ofDays(7);
 
     private static final String HEADER = "stator verify 1\n";
     private static final int NAMES_MAX = 250_000;
 
-    /** After so many more characters the file is written anew, without the outdated lines. */
+    /** After this many appended characters, the file is rewritten without its outdated lines. */
     private static final long APPENDED_MAX = 32 << 20;
 
     private static final long CURSOR_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -50,14 +51,15 @@ public final class VerifyState implements AutoCloseable {
     /**
      * Where the file is.
      *
-     * @param file as the user has named it; otherwise it is in the folder
+     * @param file the file that the user has named; if empty, a default one in the folder is used
      * @param restarts whether the checkpoints of an earlier run are dropped
      */
     public record FileOptions(Optional<Path> file, Path folder, boolean restarts) {}
 
     /**
-     * All keys below this one are sound, and so many rows or items lie there.
+     * A checkpoint within a key range. All keys below it are intact.
      *
+     * @param count the number of rows or items below the key
      * @param measure another number about them, such as their bytes or their newest timestamp
      */
     public record Cursor(String keyHex, long count, long measure) {
@@ -74,7 +76,7 @@ public final class VerifyState implements AutoCloseable {
     private final Consumer<String> messages;
     private final Map<UUID, String> values = new HashMap<>();
 
-    /** Null where nothing is saved. */
+    /** The open file, or null if nothing is saved. */
     private @Nullable Writer out;
 
     private long appended;
@@ -85,7 +87,7 @@ public final class VerifyState implements AutoCloseable {
         this.messages = messages;
     }
 
-    /** Returns checkpoints that keep nothing. */
+    /** Returns a state that saves nothing. */
     static VerifyState none() {
         return new VerifyState(Path.of(""), _ -> {});
     }
@@ -96,7 +98,8 @@ public final class VerifyState implements AutoCloseable {
      * @param subject names what is checked
      * @param version changes when the earlier checkpoints of the subject no longer hold
      * @param checked the directories in which nothing may be written
-     * @throws ConfigException if the user's file lies in one of them, or is not of a verification
+     * @throws ConfigException if the user's file lies in one of them, or is not the state of a
+     *     verification
      */
     public static VerifyState open(
             FileOptions options,
@@ -198,7 +201,7 @@ public final class VerifyState implements AutoCloseable {
         try {
             close();
         } catch (IOException _) {
-            // It is the failure that was just told.
+            // The failure was reported above.
         }
     }
 
@@ -230,7 +233,7 @@ public final class VerifyState implements AutoCloseable {
         }
     }
 
-    /** Returns whether an object, which never changes, was found sound. */
+    /** Returns whether an object, which never changes, was found intact. */
     public boolean isIntact(String object) {
         return find("object " + object).isPresent();
     }
@@ -239,14 +242,14 @@ public final class VerifyState implements AutoCloseable {
         put("object " + object, "sound");
     }
 
-    /** Returns how far a range of keys was found sound. */
+    /** Returns how far a range of keys was found intact. */
     public Optional<Cursor> cursorOf(String range) {
         return find("range " + range)
                 .map(value -> value.split(" ", 3))
                 .map(it -> new Cursor(it[2], Long.parseLong(it[0]), Long.parseLong(it[1])));
     }
 
-    /** Returns whether a cursor in the middle of a range is worth noting: once a second. */
+    /** Returns whether a cursor in the middle of a range is worth saving: once a second. */
     public boolean isDue() {
         return out != null && System.nanoTime() - savedNanos >= CURSOR_NANOS;
     }
@@ -256,7 +259,7 @@ public final class VerifyState implements AutoCloseable {
         put("range " + range, cursor.count() + " " + cursor.measure() + " " + cursor.keyHex());
     }
 
-    /** The verification has come to its end, so the next one reads everything. */
+    /** Deletes the state of a completed verification, so that the next one reads everything. */
     public void finish() throws IOException {
         close();
         if (find(BEGAN).isPresent() && Files.isRegularFile(path)) {

@@ -11,9 +11,11 @@ import dev.stator.storagenode.partition.PartitionHost;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Tells a partition of a table that repairs an index which entries a partition of that has. */
+/**
+ * Lists the entries of an index partition, for a table partition that repairs or audits the index.
+ */
 public final class EntryListing {
-    /** The item of each entry may have to be read, while change records wait. */
+    /** A page is small, because the table may read each entry's item while change records wait. */
     private static final int ENTRIES_MAX = 200;
 
     private static final PartitionRequest.PageBounds BOUNDS =
@@ -22,7 +24,9 @@ public final class EntryListing {
     private EntryListing() {}
 
     /**
-     * @param answer given nothing where the partition does not serve all of the range here and now
+     * Lists one page.
+     *
+     * @param answer gets empty if this replica does not serve the whole range now
      */
     public static void list(
             Partition partition, ListEntries request, Consumer<Optional<EntriesListed>> answer) {

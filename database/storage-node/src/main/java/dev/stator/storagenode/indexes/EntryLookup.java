@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * they neither heat the partition nor fill the item cache.
  */
 public final class EntryLookup {
-    /** Far above the entries of a page of items, unless these have just shrunk. */
+    /**
+     * The bound on an answer. The entries of a page of items are far smaller, unless the items have
+     * just shrunk.
+     */
     private static final int BYTES_MAX = 1 << 20;
 
     private final Partition partition;
@@ -39,7 +42,7 @@ public final class EntryLookup {
     private long bytes;
 
     /**
-     * @param answer is given nothing if the partition does not serve all of the keys here and now
+     * @param answer gets empty if the partition does not serve all of the keys here and now
      */
     public EntryLookup(
             Partition partition,

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What a propagator asks of the replica beside which it works. All calls are made by the group's
- * owner thread, completions come back on it, and never from within the call.
+ * The port from a {@link FeedSender} to its replica. The shard's thread makes all calls.
+ * Completions run on it too, never from within the call.
  */
 public interface FeedHost {
     /** A page ends with the record or item that reaches this many bytes of stored form. */
@@ -24,44 +24,49 @@ public interface FeedHost {
 
     ReplicaDescriptor partition();
 
-    /** The table's indexes; empty where this replica does not lead, or does not know them yet. */
+    /**
+     * Returns the table's metadata; empty if this replica does not lead, or has not loaded it yet.
+     */
     Optional<TableMetadata> metadata();
 
-    /** Up to where the store holds the effects of the log. */
+    /** Returns the LSN up to which the store has applied the log. */
     long appliedLsn();
 
-    /** Up to where the log is committed. */
+    /** Returns the LSN up to which the log is committed. */
     long committedLsn();
 
-    /** Whether all entries above this one are in memory still. */
+    /** Returns whether all entries above this LSN are still in memory. */
     boolean isInMemoryAfter(long lsn);
 
-    /** A committed entry that is in memory. */
+    /** Returns a committed entry, which must be in memory. */
     LogEntry logEntry(long lsn);
 
     /**
-     * Reads a page of committed entries that are in memory no more from the node's files.
+     * Reads a page of truncated entries from the node's change log.
      *
-     * @param then given them without a gap; none where the files lack the first one
+     * @param then gets consecutive entries, or none if the first one is missing
      */
     void readBacklog(TableId index, long afterLsn, long toLsn, Consumer<List<LogEntry>> then);
 
-    /** The other storage replicas of the partition. */
+    /** Returns the other storage replicas of the partition. */
     List<NodeId> otherMembers();
 
-    /** Whether nobody else can lead at this moment. */
+    /** Returns whether this replica leads and holds a lease, so that no other one can lead. */
     boolean serves();
 
-    /** Has later change records kept in the log alone, if all nodes can read them there. */
+    /**
+     * Proposes to keep later change records only in the log instead of in rows, if the feature
+     * level allows it.
+     */
     void keepRecordsInLog();
 
-    /** This leader has begun to repair an index, or is done with it. */
+    /** Reports that this leader has begun or finished repairing an index. */
     void repairChanged(TableId index, boolean repairs);
 
-    /** What there is of change records at the last committed entry. */
+    /** Returns the state of the change records at the last committed entry. */
     ChangeRecords records();
 
-    /** The feed goes on once the store has what is committed. A hint only. */
+    /** Hints that a feed waits for the store to apply the committed entries. */
     void expediteStore();
 
     /**
@@ -70,23 +75,23 @@ public interface FeedHost {
      */
     void scan(StoreRange range, Collector collector, ScanEnd end);
 
-    /** The store has given a value that cannot be decoded; to be reported. */
+    /** Reports a stored value that cannot be decoded. */
     void corrupt(byte[] key, String detail);
 
-    /** Has change records removed, those up to an LSN, if the log takes it. */
+    /** Proposes to drop the change records up to an LSN. The log may refuse the proposal. */
     void truncateRecords(long upToLsn, long upToBytes);
 
-    /** Sends to the storage node that may lead the group which the message is for. */
+    /** Sends a message to the node that is assumed to lead the message's group. */
     void send(NodeId to, IndexMessage message);
 
-    /** A call identifier that was never used, by no run of this node. */
+    /** Returns a call id that no incarnation of this node has used. */
     long newCallId();
 
     /**
-     * How far an index has got with this partition; told whenever that changes.
+     * Reports an index's progress with this partition, whenever it changes.
      *
-     * @param recordedBytes of all change records that there ever were
-     * @param appliedBytes of those that the index has taken
+     * @param recordedBytes the size of all change records that the partition ever had
+     * @param appliedBytes the size of those that the index has applied
      */
     void progressed(TableId index, long recordedBytes, long appliedBytes);
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects a page of what a feed reads. Used by one thread at a time. */
 abstract class FeedPage implements Collector {
-    /** A page ends with the record or item that reaches so many, or {@link FeedHost#PAGE_BYTES}. */
+    /** A page ends at this many records or items, or at {@link FeedHost#PAGE_BYTES}. */
     private static final int COUNT_MAX = 1_000;
 
     private long bytes;
@@ -27,7 +27,7 @@ abstract class FeedPage implements Collector {
 
     abstract void add(byte[] key, byte[] value);
 
-    /** Whether the page goes on behind a row that cannot be decoded. */
+    /** Returns whether the page continues after a row that cannot be decoded. */
     abstract boolean skipsUndecodable();
 
     @Override
@@ -44,9 +44,9 @@ abstract class FeedPage implements Collector {
     }
 
     /**
-     * Fills it from the store.
+     * Fills the page from the store.
      *
-     * @param then not called where the page ends at a row that cannot be decoded
+     * @param then does not run if the page ends at a row that cannot be decoded
      */
     void read(FeedHost host, StoreRange range, Runnable then) {
         host.scan(

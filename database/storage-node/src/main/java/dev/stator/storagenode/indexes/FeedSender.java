@@ -22,37 +22,36 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the global secondary indexes of a table, as far as they follow from one of its partitions:
- * runs beside each replica, works where that one leads, and has one {@link IndexFeed} for each
- * index.
+ * Sends the changes of one partition to its table's global secondary indexes, with one {@link
+ * IndexFeed} for each index. Every replica has a sender, but only the leader's works.
  *
  * <pre>
- *   write ──► log entry with old keys and new image ──► committed: a change record
+ *  write ──► log entry with old keys and new image ──► committed: a change record
  *                                                            │ in order, from memory or files
- *             trim ◄── all indexes have it ◄── positions ◄── feeds
- *                                                  ▲           │ what follows, from-to
- *                                                  └── partitions of the index: one log entry makes
+ *         truncate ◄── all indexes have it ◄── positions ◄── feeds
+ *                                                  ▲           │ changes between two positions
+ *                                                  └── index partitions: one log entry applies
  *                                                      the changes and moves the position
  * </pre>
  *
- * <p><b>Why an index comes to hold exactly what follows from the table.</b> An entry of an index
- * belongs to one item, by its key; all changes of an item are in one partition's log; what follows
- * from them goes to each partition of the index in the order of that log, each piece once (see
- * {@code FeedReceiver}). A change deletes the entry under the old keys and puts the one under the
- * new keys, wherever each of them belongs. So once the feeds have come to the end, an index holds
- * for each item the entry of its newest image, and nothing else.
+ * <p><b>Why an index converges to its table.</b> The key of an index entry ties it to one item, and
+ * all changes of an item are in one partition's log. Each index partition applies them once, in the
+ * order of that log (see {@code FeedReceiver}). A change deletes the entry under the old keys and
+ * puts the one under the new keys. So once the feeds have caught up, the index has the entry of
+ * each item's newest image, and nothing else.
  *
- * <p>Nothing that a leader remembers is needed by the next one: positions and trims are replicated,
- * every member keeps the log above the last trim, and the next leader begins there.
+ * <p>A new leader needs nothing from its predecessor's memory. Positions and truncations are
+ * replicated, every member keeps the log above the last truncation, and the new leader begins
+ * there.
  *
- * <p>Records that are not trimmed yet are bounded by {@code PartitionLimits.RECORD_BYTES_MAX}, and
- * writes are throttled there. Single owner; pure.
+ * <p>Writes are throttled once the remaining records reach {@code
+ * PartitionLimits.RECORD_BYTES_MAX}. Only the shard's thread uses this class.
  */
 public final class FeedSender {
-    /** Records are trimmed when this many bytes of them are done with... */
+    /** Change records are truncated once all indexes have applied this many bytes of them. */
     static final long TRUNCATE_BYTES = 1L << 20;
 
-    /** ...or when any were for this long. */
+    /** Fewer bytes are truncated this long after the last truncation. */
     static final long TRUNCATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final FeedHost host;
@@ -71,9 +70,9 @@ public final class FeedSender {
     /**
      * How far an index is behind.
      *
-     * @param bytes of change records that it has not taken
-     * @param nanos what is older than this it has: at most for so long it has lacked a record
-     * @param isRepairing whether records are lost, and the index is not whole again yet
+     * @param bytes the size of the change records that it has not applied
+     * @param nanos an upper bound on the age of the oldest such record
+     * @param isRepairing whether records were lost, and the index is still being repaired
      */
     public record Lag(long bytes, long nanos, boolean isRepairing) {
         public static final Lag NONE = new Lag(0, 0);
@@ -87,7 +86,7 @@ public final class FeedSender {
         }
     }
 
-    /** Forgets everything: the replica leads no more, or from now on. */
+    /** Drops all feeds, because the replica has gained or lost the leadership. */
     public void reset() {
         feeds.values().forEach(IndexFeed::close);
         feeds.clear();
@@ -97,10 +96,10 @@ public final class FeedSender {
     }
 
     /**
-     * Does what can be done. To be called when entries were committed, when the store has them, and
-     * as time passes.
+     * Advances the feeds. Call it when entries are committed, when the store has applied them, and
+     * at ticks.
      *
-     * @return whether there is something under way
+     * @return whether there is still work
      */
     public boolean advance() {
         Optional<TableMetadata> metadata = host.metadata();
@@ -143,12 +142,15 @@ public final class FeedSender {
         });
     }
 
-    /** Tells the host how far the indexes have got. */
+    /** Reports the progress of all indexes to the host. */
     public void reportProgress() {
         feeds.values().forEach(IndexFeed::reportProgress);
     }
 
-    /** Of the change records that some index has not taken; as of the last {@link #advance}. */
+    /**
+     * Returns the size of the change records that the slowest index lacked at the last {@link
+     * #advance}.
+     */
     public long unappliedBytes() {
         long recordedBytes = host.records().recordedBytes();
         return feeds.values().stream()
@@ -157,7 +159,7 @@ public final class FeedSender {
                 .orElse(0);
     }
 
-    /** How far each index is behind. */
+    /** Returns how far each index is behind. */
     public SequencedMap<TableId, Lag> lags() {
         if (feeds.isEmpty()) {
             return Collections.emptySortedMap();
@@ -177,7 +179,8 @@ public final class FeedSender {
         if (!feeds.isEmpty()) {
             lsn = Long.MAX_VALUE;
             for (IndexFeed feed : feeds.values()) {
-                if (feed.doneLsn() < lsn) { // A feed needs entries that are no records, too.
+                // A feed also needs the entries that are not change records.
+                if (feed.doneLsn() < lsn) {
                     bytes = feed.doneBytes();
                     lsn = feed.doneLsn();
                 }
@@ -189,14 +192,15 @@ public final class FeedSender {
             for (SecondaryIndex.Global index : metadata.kept()) {
                 IndexFeed feed = feeds.get(index.placement().id());
                 long indexLsn = feed == null ? -1 : Math.min(feed.doneLsn(), host.committedLsn());
-                Invariants.check(lsn <= indexLsn, "every index has what is trimmed", lsn, indexLsn);
+                Invariants.check(
+                        lsn <= indexLsn, "every index has what is truncated", lsn, indexLsn);
             }
             truncatedAtNanos = host.nowNanos();
             host.truncateRecords(lsn, bytes);
         }
     }
 
-    /** The indexes that hold all that was in the partition before they were made. */
+    /** Returns the indexes whose backfill from this partition is complete. */
     public List<TableId> backfilled() {
         List<TableId> backfilled = new ArrayList<>();
         feeds.forEach((id, feed) -> {
@@ -207,17 +211,17 @@ public final class FeedSender {
         return backfilled;
     }
 
-    /** Whether it is known how far each index has got. */
+    /** Returns whether every index partition has reported its position. */
     public boolean knowsPositions() {
         return feeds.values().stream().allMatch(IndexFeed::knowsPositions);
     }
 
-    /** Whether any index is known to be in repair. */
+    /** Returns whether any index is known to be in repair. */
     public boolean isRepairing() {
         return feeds.values().stream().anyMatch(IndexFeed::isRepairing);
     }
 
-    /** A partition of an index has answered, or another member. */
+    /** Takes an answer from an index partition or from another member. */
     public void onAnswer(NodeId from, IndexMessage answer) {
         for (IndexFeed feed : feeds.values()) {
             feed.onAnswer(from, answer);
@@ -229,7 +233,7 @@ public final class FeedSender {
 
     /**
      * Returns the indexes that the scrub can compare with the items: all but those that are being
-     * made.
+     * created.
      */
     public NavigableSet<TableId> auditable() {
         advance();

@@ -24,15 +24,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition of an index, as a feed sees it: where it is, and the one message on its way there.
- * A message is repeated until it is answered, at one member after the other where nobody is known
- * to lead.
+ * One partition of an index, as a feed sees it: its position, and the one message in flight to it.
+ * The message is retried until it is answered, at one member after the other while the leader is
+ * unknown.
  */
 final class FeedTarget {
-    /** After this a message or its answer is taken for lost. */
+    /** After this time a message or its answer counts as lost. */
     static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Before one that cannot take anything now is asked again. */
+    /** The pause before a refused message is sent again. */
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private final FeedHost host;
@@ -45,13 +45,13 @@ final class FeedTarget {
     private @Nullable FeedPosition expectedPosition;
     private long sendAtNanos;
 
-    /** What came of an answer. */
+    /** What an answer means for the feed. */
     enum SendResult {
-        /** It is not about what is under way. */
+        /** The answer is not for the message in flight. */
         STALE,
-        /** The target is where it was to be. */
+        /** The target has reached the expected position. */
         REACHED,
-        /** The target is elsewhere: what was to be sent must be made anew. */
+        /** The target is at another position, so the page must be built again. */
         MISMATCH
     }
 
@@ -62,7 +62,7 @@ final class FeedTarget {
         updateMembers(partition);
     }
 
-    /** The partition has these members now. */
+    /** Takes the partition's current members. */
     void updateMembers(PartitionDescriptor partition) {
         List<NodeId> present = new ArrayList<>();
         for (Member each : Members.of(partition)) {
@@ -81,7 +81,7 @@ final class FeedTarget {
         return range;
     }
 
-    /** Null where it is not known yet. */
+    /** Returns null until the target has reported its position. */
     @Nullable FeedPosition position() {
         return position;
     }
@@ -94,13 +94,13 @@ final class FeedTarget {
         begin(FeedPosition.START, null, Bytes.EMPTY);
     }
 
-    /** Sends what leads from the known position to another one. */
+    /** Sends the changes that take the target from its known position to another one. */
     void send(FeedPosition to, List<Change> changes) {
         FeedPosition from = position;
         if (from == null) {
-            throw new IllegalStateException("nobody knows where the index is");
+            throw new IllegalStateException("the index's position is unknown");
         }
-        // A position that a split has left behind has the range from before it.
+        // A position from before a split still has the parent's range.
         FeedPosition own = to.withCleanupRange(to.cleanupRange().flatMap(range::intersect));
         Command command = new Command.IndexChanges(host.partition().group(), own, changes);
         begin(from, own, Bytes.wrap(CommandCodec.encode(command)));
@@ -123,7 +123,7 @@ final class FeedTarget {
         transmit(inFlight);
     }
 
-    /** Whether this is the answer to {@link #list} or {@link #find}. */
+    /** Returns whether this is the answer to {@link #list} or {@link #find}. */
     boolean onListed(EntriesListed answer) {
         boolean isAwaited = inFlight != null && answer.callId() == inFlight.callId();
         if (isAwaited) {
@@ -144,7 +144,7 @@ final class FeedTarget {
         host.send(members.get(member), message);
     }
 
-    /** Repeats what was not answered. */
+    /** Resends an unanswered message to the next member, if that is due. */
     void tick() {
         IndexMessage message = inFlight;
         if (message != null && host.nowNanos() - sendAtNanos >= 0) {
@@ -153,7 +153,7 @@ final class FeedTarget {
         }
     }
 
-    /** What is under way is of no interest any more; it may be taken all the same. */
+    /** Stops waiting for the message in flight. The target may still apply it. */
     void cancel() {
         inFlight = null;
         expectedPosition = null;
@@ -181,8 +181,8 @@ final class FeedTarget {
             member = leader;
             transmit(message);
         } else {
-            // The next tick goes on to the next member; where one leads and is only busy, its
-            // neighbours say so.
+            // The retry goes to the next member. If this one leads and is only busy, that member
+            // redirects back to it.
             sendAtNanos = host.nowNanos() + RETRY_NANOS;
         }
     }

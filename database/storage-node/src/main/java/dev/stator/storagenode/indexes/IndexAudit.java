@@ -27,15 +27,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Compares one page of a partition with a global index, as a backfill or a {@link IndexCleanup}
+ * Compares one page of a partition with a global index, as a backfill or an {@link IndexCleanup}
  * that writes nothing. A page of items shows missing and stale entries, and a page of entries shows
  * those that are left over.
  *
  * <p><b>Why a difference is no lag.</b> The audit begins at a committed LSN, and notes the items
  * that later entries write. It reads nothing before the store and the index both have that LSN. At
- * the end this replica still serves, so the index has taken no change that the audit has not noted.
- * An item that was not written is therefore the same in all that was read, and its entry must
- * follow from it.
+ * the end this replica still serves, so the index has applied no change that the audit has not
+ * noted. An item that was not written is therefore the same in all that was read, and its entry
+ * must follow from it.
  */
 public final class IndexAudit {
     /** An audit gives up once this many keys were written meanwhile. */
@@ -110,7 +110,7 @@ public final class IndexAudit {
                 .forEach(each -> targets.put(each.range().from(), new FeedTarget(host, each)));
     }
 
-    /** Notes the batch of an entry that the replica has taken. */
+    /** Notes the keys that a committed entry writes. */
     public void onBatch(StoreBatch batch) {
         if (written.size() > WRITTEN_MAX) {
             close();
@@ -124,7 +124,7 @@ public final class IndexAudit {
         state = AuditState.FAILED;
     }
 
-    /** Does what can be done, and returns whether the audit is over. */
+    /** Advances the audit, and returns whether it is over. */
     public boolean advance() {
         if (feed.isClosed() || !host.partition().equals(partition)) {
             close();
@@ -233,7 +233,7 @@ public final class IndexAudit {
         for (Item entry : page.keys()) {
             Optional<PlacementKey> key = entries.placementOf(entry).filter(range::contains);
             if (key.isEmpty() || !hasTableKey(entry)) {
-                close(); // Its attributes do not say where it lies, so no cursor can pass it.
+                close(); // The entry's attributes do not give its key, so no cursor can pass it.
                 return;
             }
             items.put(key.get(), tableKey.placementKey(entry));

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One step of a repair: finds among a page of an index's entries those of this partition's keys
- * that their items have no more. The deletes of these entries were among the lost change records.
+ * Finds the leftover entries in one page of an index: those of this partition's keys that no longer
+ * match an item. In a repair, their deletes were among the lost change records.
  */
 final class IndexCleanup {
     private final FeedHost host;
@@ -30,7 +30,7 @@ final class IndexCleanup {
         this.entries = entries;
     }
 
-    /** What is left of a range after a page of it. */
+    /** Returns the part of a range that follows a page. */
     Optional<KeyRange> rest(KeyRange remaining, EntriesListed page) {
         if (!page.more()) {
             return Optional.empty();
@@ -39,7 +39,7 @@ final class IndexCleanup {
         return remaining.intersect(new KeyRange(last.next(), null));
     }
 
-    /** Reads one item after the other. */
+    /** Reads each entry's item in turn, and then passes on the deletes of the leftover entries. */
     void check(Iterator<Item> listed, Consumer<List<Change>> then) {
         while (listed.hasNext()) {
             Item entry = listed.next();

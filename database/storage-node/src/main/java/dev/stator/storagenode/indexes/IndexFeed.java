@@ -35,39 +35,39 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one global secondary index is told by one partition of its table.
+ * Sends the changes of one table partition to one global secondary index. Each partition of the
+ * index, a <i>target</i>, stores its position in this feed.
  *
  * <pre>
- *  ASKING ──all positions are known──► IDLE ──there is more──► READING ──read──► SENDING
- *     ▲                                 ▲                                          │  │
- *     │                                 └───────────all targets have it────────────┘  │
- *     └─ a new leader begins here       ▲                                             │
- *                                       └─────a target is elsewhere: read it anew─────┘
+ *  ASKING  ──all positions are known──────────► IDLE    (a new leader begins in ASKING)
+ *  IDLE    ──there is more to send────────────► READING
+ *  READING ──the page is read─────────────────► SENDING
+ *  SENDING ──all targets have applied it──────► IDLE
+ *  SENDING ──a target is at another position──► IDLE    (the page is read again)
  * </pre>
  *
- * <p>One page is under way at a time, of change records or, while the index is being made or
- * repaired, of items (backfill), in turn. A target whose position is past a record or an item is
- * not told of it again.
+ * <p>One page is in flight at a time. While the index is being created or repaired, pages of change
+ * records alternate with pages of items (backfill). A target gets no record or item that its
+ * position has passed.
  *
- * <p>Records are taken from the log as soon as they are committed, while it is in memory, and else
- * by a {@link RecordFinder}. What is committed stays so whoever leads: an index never gets ahead of
+ * <p>Records come from the log in memory as soon as they are committed, and otherwise from a {@link
+ * RecordFinder}. Committed records survive any change of leader, so an index never gets ahead of
  * its table.
  *
- * <p><b>Why backfill and changes do not disturb each other.</b> A page of items is read when all
- * change records up to some LSN are in the index, and is sent before any later one. So what it says
- * of an item is as new as what the index has, or newer; the records in between are sent after it,
- * and each deletes what the image before it had put. For that no record is sent meanwhile which the
- * store lacks still. A page that comes late, from a leader that was deposed, finds its target at
- * another position, unless no record since then concerns that target. And a leader that was
- * deposed, and learns where the index has got to without it, reads no items while its store lags
- * behind that.
+ * <p><b>Why backfill and changes do not conflict.</b> A page of items is read when the index has
+ * all change records up to some LSN, and is sent before any later record. During a backfill no
+ * record is sent before the store has applied it. So the page's items are at least as new as the
+ * index. The records in between follow the page, and each deletes the entry of the image before it.
+ * A late page from a deposed leader finds its target at another position, unless no record since
+ * then concerns that target. A deposed leader that learns the new position reads no items while its
+ * store is behind it.
  *
- * <p><b>Repair.</b> Where no member has the next records, each target is moved past all that is
- * committed, to a position that says so. It then gets all items as in a backfill, and a {@link
- * IndexCleanup} deletes what is left over; pages of both stand among the records as above. The
- * positions are all that the next leader needs. Items are read for a repair only under the lease:
- * every later leader then finds the repair, and does not split the partition before it is done.
- * Else a late page could undo what a child has told the index.
+ * <p><b>Repair.</b> If no member has the next records, each target is moved past all committed
+ * entries, to a position that is flagged as in repair. It then gets all items as in a backfill, and
+ * an {@link IndexCleanup} deletes the leftover entries. The pages of both alternate with records as
+ * above. The next leader needs only the positions to continue. A repair reads items only under the
+ * lease, so every later leader finds the repair, and does not split the partition before it is
+ * done. Otherwise a late page could undo a change that a child has sent.
  */
 final class IndexFeed {
     private final FeedHost host;
@@ -76,7 +76,7 @@ final class IndexFeed {
     private final RecordFinder finder;
     private final TableId id;
 
-    /** Records up to this one are not for the index. */
+    /** The records up to this LSN predate the index, and are skipped. */
     private final long sinceLsn;
 
     private final List<FeedTarget> targets = new ArrayList<>();
@@ -86,25 +86,25 @@ final class IndexFeed {
     private FeedState state = FeedState.ASKING;
     private boolean closed;
 
-    /** Whether the host was told that a repair has begun, and not yet that it is done. */
+    /** Whether the last report to the host was that a repair has begun. */
     private boolean isRepairReported;
 
-    /** What follows from the records up to here is in the index. */
+    /** The index has applied the records up to this LSN. */
     private long doneLsn;
 
     private long doneBytes;
 
     private final LagMeter lag = new LagMeter();
 
-    /** What the host was told last. */
+    /** The progress that was last reported to the host. */
     private long reportedRecordedBytes;
 
     private long reportedDoneBytes;
 
-    /** No page of items that the index may have says anything of a later entry than this one. */
+    /** No page of items that the index may have reflects an entry above this LSN. */
     private long itemsLsn;
 
-    /** What {@link #doneLsn} and {@link #doneBytes} will be when the present page is taken. */
+    /** What {@link #doneLsn} and {@link #doneBytes} will be when the present page is applied. */
     private long pageLsn;
 
     private long pageBytes;
@@ -133,12 +133,15 @@ final class IndexFeed {
         redefine(index);
     }
 
-    /** Whether the index has other partitions now: then another feed asks where they are. */
+    /**
+     * Returns whether the index has split since this feed was created. A new feed must then replace
+     * it.
+     */
     boolean wasSplit(SecondaryIndex.Global index) {
         return index.placement().partitions().size() != targets.size();
     }
 
-    /** The index became what it is now. */
+    /** Takes the index's current status and members. */
     void redefine(SecondaryIndex.Global index) {
         backfills = index.state().status() == IndexStatus.CREATING;
         for (int i = 0; i < targets.size(); i++) {
@@ -146,13 +149,13 @@ final class IndexFeed {
         }
     }
 
-    /** What comes back is of no interest any more. */
+    /** Ends the feed. The results of reads in flight are ignored. */
     void close() {
         closed = true;
         host.progressed(id, 0, 0);
     }
 
-    /** Tells the host how far the index has got, where that has changed. */
+    /** Reports the index's progress to the host, if it has changed. */
     void reportProgress() {
         long recordedBytes = host.records().recordedBytes();
         if (recordedBytes != reportedRecordedBytes || doneBytes != reportedDoneBytes) {
@@ -175,14 +178,14 @@ final class IndexFeed {
                 .withRepair(isRepairing());
     }
 
-    /** Of all records up to {@link #doneLsn}. */
+    /** Returns the size of all change records up to {@link #doneLsn}. */
     long doneBytes() {
         return doneBytes;
     }
 
     /**
-     * Whether the index holds what was there before, and everything that was recorded until that
-     * was read: so it has an item once, and does not go back to what the item was.
+     * Returns whether the index has all existing items, and all changes up to the time at which
+     * they were read. From then on it has each item once, and never returns to an older image.
      */
     boolean isBackfilled() {
         boolean isCurrent = doneLsn >= itemsLsn || doneBytes == host.records().recordedBytes();
@@ -190,8 +193,8 @@ final class IndexFeed {
     }
 
     /**
-     * Returns whether the index holds exactly what follows from the first change records of this
-     * size, or from more.
+     * Returns whether the index is complete, and has applied at least this many bytes of change
+     * records.
      */
     boolean hasApplied(long recordedBytes) {
         return knowsPositions()
@@ -228,9 +231,7 @@ final class IndexFeed {
         return true;
     }
 
-    /**
-     * @return whether there is something under way
-     */
+    /** Advances the feed, and returns whether it still has work. */
     boolean advance() {
         targets.forEach(FeedTarget::tick);
         finder.tick();
@@ -240,7 +241,7 @@ final class IndexFeed {
         endPage();
         if (state == FeedState.IDLE) {
             readNext();
-            endPage(); // It may be of no interest to anybody.
+            endPage(); // The page may concern no target.
         }
         reportProgress();
         lag.update(host.records().recordedBytes(), doneBytes, host.nowNanos());
@@ -251,7 +252,7 @@ final class IndexFeed {
         return state != FeedState.IDLE || isRepairReported;
     }
 
-    /** For the end of a read: nothing happens where the feed was closed meanwhile. */
+    /** Returns the completion of a read. It does nothing if the feed was closed meanwhile. */
     private <T> Consumer<T> thenSends(Consumer<T> send) {
         return read -> {
             if (!closed) {
@@ -297,7 +298,8 @@ final class IndexFeed {
     private void readNext() {
         ChangeRecords records = host.records();
         if (doneBytes == records.truncatedBytes()) {
-            doneLsn = Math.max(doneLsn, records.truncatedLsn()); // The log may be cut up to there.
+            // The log may be truncated up to there.
+            doneLsn = Math.max(doneLsn, records.truncatedLsn());
         }
         boolean hasRecords = records.recordedBytes() > doneBytes;
         boolean isRepairing = isRepairing();
@@ -319,8 +321,8 @@ final class IndexFeed {
     }
 
     /**
-     * Whether this store has all that the index has taken. Where it has not, another replica leads
-     * by now, and what items say here is older than the index.
+     * Returns whether this store has every entry that the index has applied. If not, another
+     * replica leads by now, and the items here are older than the index.
      */
     private boolean isAsNewAsIndex() {
         for (FeedTarget target : targets) {
@@ -415,7 +417,7 @@ final class IndexFeed {
         return new Change.Put(entry.key(), stored);
     }
 
-    // ---- Items that were there before
+    // ---- Backfill
 
     private void readItems() {
         state = FeedState.READING;
@@ -427,7 +429,7 @@ final class IndexFeed {
             beginCleanup();
             return;
         }
-        // A partition that was split since may end below it.
+        // After a split the partition may end below that key.
         KeyRange rest =
                 own.intersect(new KeyRange(least, null))
                         .orElse(new KeyRange(own.from(), own.from()));

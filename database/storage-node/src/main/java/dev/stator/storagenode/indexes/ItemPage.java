@@ -26,7 +26,7 @@ final class ItemPage extends FeedPage {
         return items;
     }
 
-    /** Such an item is reported, and gets no entry; the other items get theirs. */
+    /** An undecodable item is reported and gets no entry. The other items get theirs. */
     @Override
     boolean skipsUndecodable() {
         return true;

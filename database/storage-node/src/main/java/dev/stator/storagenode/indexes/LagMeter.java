@@ -3,23 +3,22 @@ package dev.stator.storagenode.indexes;
 import dev.stator.storagenode.indexes.FeedSender.Lag;
 
 /**
- * How far one index is behind. In time that is known from marks: so many bytes were recorded by
- * then, and when the index has taken them, it has all that is older. One mark at a time is enough
- * for a bound.
+ * Measures how far an index lags. It samples the size of the change records at some time. Once the
+ * index has applied that many bytes, it has every change from before that time. One sample at a
+ * time is enough for an upper bound.
  */
 final class LagMeter {
     private boolean behind;
 
-    /** All that was recorded by this time is in the index. */
+    /** The index has every change that was recorded by this time. */
     private long currentAtNanos;
 
-    /** So many bytes were recorded... */
+    /** The size of all change records at {@link #sampleNanos}. */
     private long sampleBytes;
 
-    /** ...at this time. */
     private long sampleNanos;
 
-    /** To be told often: as records come, and as the index takes them. */
+    /** Takes the current sizes. Call it whenever records are added or applied. */
     void update(long recordedBytes, long doneBytes, long nowNanos) {
         if (recordedBytes == doneBytes) {
             behind = false;

@@ -16,13 +16,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the next change records of a feed where the log in memory has them no more: in this node's
- * files, else with another member. A member that came by a snapshot has no log from before it.
- * Records from before {@link dev.stator.protocol.format.Command.RecordsInLog} are rows of the
+ * Finds the next change records of a feed once the log in memory is truncated: in this node's
+ * files, or else at another member. A member that was built from a snapshot has no log from before
+ * it. Records from before {@link dev.stator.protocol.format.Command.RecordsInLog} are rows of the
  * store.
  */
 final class RecordFinder {
-    /** Members that do not answer are waited for about as long as a restart takes. */
+    /** How long to wait for members that do not answer: about the time of a restart. */
     static final long ASK_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final FeedHost host;
@@ -57,7 +57,7 @@ final class RecordFinder {
     /**
      * Fills an empty page.
      *
-     * @param then given the page, or nothing where no member has its first entry
+     * @param then gets the page, or empty if no member has its first entry
      */
     void read(RecordPage page, long toLsn, Consumer<Optional<RecordPage>> then) {
         long rowsToLsn = host.records().rowsToLsn();
@@ -99,19 +99,20 @@ final class RecordFinder {
         return Optional.of(page);
     }
 
-    /** Asks again who has not answered, or gives up. */
+    /** Retries the members that have not answered, or gives up. */
     void tick() {
         MemberQuery open = query;
         if (open == null) {
             return;
         }
         if (!host.serves()) {
-            open.sinceNanos = host.nowNanos(); // It may be this leader that is cut off.
+            open.sinceNanos = host.nowNanos(); // This leader may be the one that is unreachable.
         }
         List<NodeId> left = new ArrayList<>(host.otherMembers());
         left.removeAll(open.lacking);
         boolean isOver = left.isEmpty() || host.nowNanos() - open.sinceNanos >= ASK_NANOS_MAX;
-        if (isOver && host.serves()) { // Else a successor may have had them, and trimmed them.
+        // Without the lease, a successor may have sent and truncated the records.
+        if (isOver && host.serves()) {
             query = null;
             open.then.accept(Optional.empty());
         } else if (host.nowNanos() - open.askAtNanos >= 0) {

@@ -6,16 +6,16 @@ import dev.stator.replication.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Change records that follow each other, and how far the log is read with them. */
+/** A page of consecutive change records, and the LSN up to which it covers the log. */
 final class RecordPage extends FeedPage {
     private final List<ChangeRecord> found = new ArrayList<>();
     private long lsn;
     private long recordedBytes;
 
     /**
-     * An empty page.
+     * Creates an empty page.
      *
-     * @param recordedBytes of all change records up to the LSN behind which it begins
+     * @param recordedBytes the size of all change records up to {@code afterLsn}
      */
     RecordPage(long afterLsn, long recordedBytes) {
         this.lsn = afterLsn;
@@ -26,12 +26,12 @@ final class RecordPage extends FeedPage {
         return found;
     }
 
-    /** It has all records up to this entry. */
+    /** Returns the LSN up to which the page has all records. */
     long lsn() {
         return lsn;
     }
 
-    /** Of all change records up to there. */
+    /** Returns the size of all change records up to {@link #lsn}. */
     long recordedBytes() {
         return recordedBytes;
     }
@@ -47,12 +47,12 @@ final class RecordPage extends FeedPage {
                 });
     }
 
-    /** The rows were read up to an LSN, or until the page was full. */
+    /** Notes that the scan of the rows has reached an LSN, unless it stopped at a full page. */
     void rowsEndAt(long toLsn) {
         lsn = full() ? lsn : toLsn;
     }
 
-    /** The index would lack a change for good. */
+    /** Returns false, because the index would lack a skipped change forever. */
     @Override
     boolean skipsUndecodable() {
         return false;

@@ -1,6 +1,6 @@
 /**
- * What follows from the changes of a table: its global secondary indexes. The leader of each
- * partition reads the change records of its own group and sends what follows from them on.
+ * Maintains global secondary indexes. The leader of each table partition reads its change records,
+ * and sends the resulting changes to the indexes.
  */
 @NullMarked
 package dev.stator.storagenode.indexes;

@@ -4,11 +4,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Arrays in slots, side by side in memory. A generational garbage collector looks at every stretch
- * of old memory in which a reference has changed; references that change often cost it least where
- * they are together, and not each in an object of its own.
+ * Keeps references to byte arrays side by side in one array. A generational garbage collector scans
+ * each part of the old generation in which a reference has changed. So references that change often
+ * cost less together than in separate objects.
  *
- * <p>Single owner.
+ * <p>Not thread-safe.
  */
 final class ArraySlots {
     private static final int INITIAL_SLOTS = 64;
@@ -17,15 +17,14 @@ final class ArraySlots {
     private int[] free = new int[INITIAL_SLOTS];
     private int freeCount;
 
-    /** Slots from here on have never been taken. */
+    /** The slots from this index on have never been allocated. */
     private int end;
 
-    /** How many slots are taken. */
     int allocatedCount() {
         return end - freeCount;
     }
 
-    /** A free slot, from now on taken and empty. */
+    /** Allocates an empty slot, and returns its index. */
     int allocate() {
         if (freeCount > 0) {
             return free[--freeCount];
@@ -37,7 +36,7 @@ final class ArraySlots {
         return end++;
     }
 
-    /** What a taken slot holds; null where it is empty. */
+    /** Returns the array in an allocated slot, or null if the slot is empty. */
     byte @Nullable [] get(int slot) {
         return arrays[slot];
     }

@@ -38,7 +38,10 @@ final class CachedVectors {
 
     private @Nullable SearchPage building;
 
-    /** What the store had applied when that page began; negative if its blocks are unwanted. */
+    /**
+     * The store's applied LSN when {@link #building} began; negative if its blocks must be
+     * discarded.
+     */
     private long buildingLsn;
 
     /** Bounded by {@link PartitionLimits#SCANS_MAX}. */

@@ -19,12 +19,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the leader of a partition adds to its commands where the table has a stream, its items
- * expire, or it is global.
+ * Adds the stream record, the expiry time and the version to a write's command, as far as the table
+ * needs them.
  *
- * @param viewType of the stream; null where there is none
- * @param expiry null where items do not expire
- * @param global null where the table is in one region
+ * @param viewType null if the table has no stream
+ * @param expiry null if items do not expire
+ * @param global null if the table is in one region
  */
 record ChangeTracking(
         @Nullable KeySchema key,
@@ -54,9 +54,9 @@ record ChangeTracking(
     }
 
     /**
-     * Returns the command with what is to follow from it; the same where nothing is.
+     * Returns the command with these additions, or unchanged if it needs none.
      *
-     * @param stamp null where the table is in one region
+     * @param stamp null if the table is in one region
      */
     byte[] command(
             byte[] change,
@@ -77,7 +77,8 @@ record ChangeTracking(
         if (command.length <= CommandCodec.COMMAND_BYTES_MAX || before == null) {
             return command;
         }
-        // Two images of items whose stored form is several times their size, which no log takes.
+        // Two images whose stored form is several times their size do not fit into an entry, so
+        // only the old keys are kept.
         return encode(
                 change,
                 record.map(full -> new StreamRecord(Optional.of(keysOf(before)), expired)),
@@ -85,7 +86,7 @@ record ChangeTracking(
                 logged);
     }
 
-    /** Without peers, no write is kept for sending. */
+    /** Without remote regions, no write is kept for sending. */
     private VersionStamp forRemoteRegions(VersionStamp stamp) {
         return global != null && global.remoteIds().isEmpty()
                 ? new VersionStamp(stamp.version(), stamp.round(), false)

@@ -18,13 +18,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sizes of the item collections to which writes are under way at the leader, where the table
- * has local secondary indexes.
+ * Tracks the sizes of the item collections with writes in flight, at the leader of a table with
+ * local secondary indexes.
  *
- * <p>A collection is open for as long as the queue of any of its keys is. Its size is read when it
- * is opened, before any write to it is evaluated, and is from then on the one that the newest write
- * proposed to any of its keys has made: so each write is evaluated on the size that exactly the log
- * below it gives, as on the image of its item.
+ * <p>A collection is open while any of its keys has a queue. Its size is read when it is opened,
+ * before any write to it is evaluated. Each proposed write then updates the size. So a write is
+ * evaluated on exactly the size that the log below it gives.
  */
 final class CollectionSizes {
     private final LocalIndexes indexes;
@@ -32,7 +31,6 @@ final class CollectionSizes {
     private final PartitionHost host;
     private final SequencedMap<PlacementKey, ItemCollection> open = new LinkedHashMap<>();
 
-    /** One item collection. */
     static final class ItemCollection {
         private final PlacementKey key;
         private final List<KeyQueue> waiting = new ArrayList<>(1);
@@ -49,14 +47,14 @@ final class CollectionSizes {
             return bytes;
         }
 
-        /** The newest write to the collection that was proposed while it is open. */
+        /** Returns the newest write to the collection that was proposed while it is open. */
         @Nullable PendingWrite newest() {
             return newest;
         }
 
         void proposed(PendingWrite write, long bytesAfter) {
             Invariants.check(!reading, "a size that is not known yet");
-            Invariants.check(bytesAfter >= 0, "a collection below nothing", key, bytesAfter);
+            Invariants.check(bytesAfter >= 0, "a collection has a negative size", key, bytesAfter);
             newest = write;
             bytes = bytesAfter;
         }
@@ -69,10 +67,10 @@ final class CollectionSizes {
     }
 
     /**
-     * Opens the collection of a key.
+     * Adds a key's queue to its collection, and opens that if necessary.
      *
-     * @param onSizeKnown called with the queue when the size is known, perhaps from within the call
-     * @param refused called with it and the answer where the size cannot be read
+     * @param onSizeKnown gets the queue when the size is known, perhaps from within the call
+     * @param refused gets the queue and the answer if the size cannot be read
      */
     void join(
             KeyQueue queue,
@@ -128,7 +126,7 @@ final class CollectionSizes {
         }
     }
 
-    /** What a change does to local indexes; empty where the table has none. */
+    /** Returns what a change does to local indexes; empty if the table has none. */
     Optional<CollectionEffect> effect(KeyQueue queue, @Nullable StoredItem after) {
         ItemCollection collection = queue.collection();
         return collection == null
@@ -136,7 +134,9 @@ final class CollectionSizes {
                 : Optional.of(indexes.effect(queue.image(), after, collection.bytes()));
     }
 
-    /** Whether a change lets a collection grow beyond what is allowed; shrinking always is. */
+    /**
+     * Returns whether a change grows a collection beyond its limit. Shrinking is always allowed.
+     */
     boolean isTooLarge(KeyQueue queue, CollectionEffect effect) {
         ItemCollection collection = queue.collection();
         return collection != null
@@ -144,7 +144,7 @@ final class CollectionSizes {
                 && effect.collectionBytes() > host.collectionBytesMax();
     }
 
-    /** The queue of a key is gone. */
+    /** Notes that a key's queue has closed. The collection closes with its last queue. */
     void leave(ItemCollection collection) {
         collection.queues--;
         if (collection.queues == 0) {
@@ -152,7 +152,7 @@ final class CollectionSizes {
         }
     }
 
-    /** Leadership was lost. */
+    /** Closes all collections, because the leadership is lost. */
     void abandon() {
         open.clear();
     }

@@ -8,12 +8,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The single items of a replica as its log has left them: all that is committed, whether or not the
- * store has it yet, and nothing else. What the shard's {@link ItemCache} does not know is read from
- * the store.
+ * Reads single items as of the last committed entry, whether or not the store has applied it. An
+ * item comes from the shard's {@link ItemCache}, or else from the store.
  *
- * <p>A value from the store is remembered only where no entry was committed while it was read:
- * otherwise it may be older than one that has come and gone meanwhile.
+ * <p>A value from the store is cached only if no entry was committed during the read. Otherwise a
+ * newer value might have been cached and evicted meanwhile.
  */
 final class CommittedItems implements ItemCache.Owner {
     private final ItemCache cache;
@@ -25,7 +24,7 @@ final class CommittedItems implements ItemCache.Owner {
     /** While positive, the store may show wrong rows until it has applied this LSN. */
     private long repairedAtLsn;
 
-    /** Rises when the store has healed rows. A read that began before is not remembered. */
+    /** Rises when the store has repaired rows. A read that began before is not cached. */
     private int repairCount;
 
     CommittedItems(ItemCache cache, PartitionHost host, long appliedLsn) {
@@ -36,7 +35,7 @@ final class CommittedItems implements ItemCache.Owner {
     }
 
     /**
-     * Reads one item, as it is at the call or later; null where there is none. The completion comes
+     * Reads one item, as it is at the call or later; null if there is none. The completion comes
      * from within the call where the item is in memory.
      */
     void read(byte[] key, Consumer<@Nullable StoreValue> then, Runnable damaged) {
@@ -48,12 +47,15 @@ final class CommittedItems implements ItemCache.Owner {
         }
     }
 
-    /** Returns an item until the next call, or null if the store has its last write. */
+    /**
+     * Returns the cached image, which is valid until the next call. After null, the store has the
+     * item's last write.
+     */
     ItemCache.@Nullable Image cached(byte[] key) {
         return cache.find(this, Bytes.wrap(key));
     }
 
-    /** Reads an item that is not {@linkplain #cached remembered}. */
+    /** Reads an item that is not in the cache. */
     void readStore(byte[] key, Consumer<@Nullable StoreValue> then, Runnable damaged) {
         long lsn = committedLsn;
         int repairCountBefore = repairCount;
@@ -116,7 +118,9 @@ final class CommittedItems implements ItemCache.Owner {
         return appliedLsn == committedLsn;
     }
 
-    /** From now on the store may hold anything, and this replica reads it no more. */
+    /**
+     * Drops the cached items and caches no more, because the replica's rows may now be replaced.
+     */
     void close() {
         closed = true;
         cache.evictLater(this);

@@ -24,7 +24,7 @@ import java.util.Optional;
  * store's position. An entry that cannot be applied leaves the state as it was.
  */
 public final class CommittedState {
-    /** With the range that the partition began with. */
+    /** The descriptor with the range that the partition had before any split. */
     private final ReplicaDescriptor origin;
 
     private final LocalIndexes local;
@@ -38,7 +38,7 @@ public final class CommittedState {
     /** The last of these entries that was not the scrub's. */
     private long changedLsn;
 
-    /** What follows from one committed entry. */
+    /** The result of one committed entry. */
     record Transition(EntryEffects effects, StoreBatch batch, boolean changesState) {}
 
     CommittedState(
@@ -55,7 +55,7 @@ public final class CommittedState {
     /**
      * Advances to the next committed entry.
      *
-     * @throws UnappliableEntryException if this replica cannot; nothing was done
+     * @throws UnappliableEntryException if this replica cannot apply it; the state is unchanged
      */
     Transition apply(LogEntry entry) {
         EntryEffects effects;
@@ -100,7 +100,7 @@ public final class CommittedState {
         return lsn;
     }
 
-    /** Returns the last entry that was taken, apart from those of the scrub. */
+    /** Returns the LSN of the last entry that was not the scrub's. */
     public long changedLsn() {
         return changedLsn;
     }
@@ -136,8 +136,8 @@ public final class CommittedState {
     }
 
     /**
-     * The last entry that was taken, without its content; empty where no stream can tell of the
-     * partition. With it the change log knows how far it has everything.
+     * Returns the last committed entry without its content, which shows the change log how far it
+     * is complete. It is empty if the partition cannot have a stream.
      */
     public Optional<LogEntry> endOfChanges() {
         return lsn > 0 && state.records().ownRows()
@@ -150,7 +150,7 @@ public final class CommittedState {
                 : Optional.empty();
     }
 
-    /** Returns the batch that gives a range these rows, at the last entry that was taken. */
+    /** Returns the batch that replaces a range by these rows, at the last committed entry. */
     public StoreBatch replacing(StoreRange range, List<StoreWrite> rows) {
         return new StoreBatch(
                 origin.group().value(), lsn, encodedState, rows, List.of(new RangeDelete(range)));

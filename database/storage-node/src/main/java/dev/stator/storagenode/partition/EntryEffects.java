@@ -31,16 +31,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an entry of the log does to the store and to the state of its partition. It follows from the
- * entry and the state alone, so that it is the same at every replica.
+ * The effects of a log entry on the store and on the partition's state. They depend only on the
+ * entry and that state, so they are the same at every replica.
  *
- * @param items changes of what is read one by one: items, sizes of item collections, and tombstones
- * @param rows changes of all else: entries of local indexes, and what the group keeps for itself
- * @param maxPutMicros the latest timestamp of an item that the entry writes; zero for none
- * @param maxDeleteMicros the latest timestamp of a delete in the entry; zero where there is none
- * @param tracked what else follows from a change of an item; null where nothing does
- * @param stateCommand the command, where it makes or declines a split, logs the scrub, bounds the
- *     timestamps or drops the tombstones; else null
+ * @param items the writes that pass through the item cache: items, sizes of item collections, and
+ *     tombstones
+ * @param rows all other writes: entries of local indexes, and the group's own rows
+ * @param maxPutMicros the latest timestamp of a put in the entry, or zero
+ * @param maxDeleteMicros the latest timestamp of a delete in the entry, or zero
+ * @param tracked the change's stream record, expiry time and version; null if it has none
+ * @param stateCommand the command if it makes or declines a split, logs the scrub, bounds the
+ *     timestamps or drops the tombstones; otherwise null
  */
 record EntryEffects(
         List<StoreWrite> items,
@@ -54,10 +55,13 @@ record EntryEffects(
 
     private static final byte[] EMPTY_VALUE = {};
 
-    /** Between two trims there are as many entries as a second brings, or less. */
+    /** A longer truncation uses a range delete. A usual one covers at most a second's entries. */
     private static final long ROW_DELETES_MAX = 32_768;
 
-    /** The bound in the state rises in steps of about a second, so that most entries leave it. */
+    /**
+     * The bound in the state rises in steps of about a second, so that most entries leave it
+     * unchanged.
+     */
     private static final long BOUND_STEP_MICROS = 1 << 20;
 
     private EntryEffects(
@@ -89,7 +93,7 @@ record EntryEffects(
         return of(new LoggedCommand(entry.lsn(), command), partition, local, before);
     }
 
-    /** Most entries change nothing of it, and cost no new object. */
+    /** Returns the state after the entry. Most entries leave it unchanged, and allocate nothing. */
     PartitionState stateAfter(PartitionState before, LogEntry entry) {
         long maxDelete = Math.max(before.maxDeleteMicros(), maxDeleteMicros);
         long bound = boundAfter(before.timestampBoundMicros());
@@ -130,7 +134,7 @@ record EntryEffects(
     }
 
     /**
-     * @param state of the partition after the entry
+     * @param state the partition's encoded state after the entry
      */
     StoreBatch toBatch(ReplicaDescriptor partition, LogEntry entry, byte[] state) {
         StoreBatch batch =
@@ -248,7 +252,9 @@ record EntryEffects(
         return new EntryEffects(items, rows, List.of(), changes, after);
     }
 
-    /** Where items expire no more, it is forgotten when they would. */
+    /**
+     * Stores the table's metadata. If time to live is disabled, it also deletes all expiry times.
+     */
     private static EntryEffects defined(
             ReplicaDescriptor partition,
             Command.TableDefined defined,
@@ -299,8 +305,8 @@ record EntryEffects(
     }
 
     /**
-     * Row by row, also where an entry has none: a store that has many ranges deleted reads slowly
-     * after each write.
+     * Deletes the rows of truncated records one by one, even for entries that have none. A store
+     * with many range deletes reads slowly after each write.
      */
     private static EntryEffects truncated(
             GroupId group, ChangeRecords before, ChangeRecords after) {
@@ -331,7 +337,7 @@ record EntryEffects(
                 stateCommand);
     }
 
-    /** The same with what follows for the stream, for expiry, and for other regions. */
+    /** Returns these effects plus those on the stream, on expiry, and for other regions. */
     private EntryEffects with(ReplicaDescriptor partition, Command.TrackedChange change) {
         GroupId group = partition.group();
         List<StoreWrite> all = new ArrayList<>(rows);
@@ -411,17 +417,17 @@ record EntryEffects(
         return stateCommand instanceof Command.Scrubbed;
     }
 
-    /** Whether a stream of the table tells of the entry. */
+    /** Returns whether the entry belongs in the change log. */
     boolean isForStream() {
         return tracked != null && tracked.isKept();
     }
 
-    /** When the item expires from now on, in seconds since 1970; zero where that is as it was. */
+    /** Returns the item's new expiry time in seconds since 1970, or zero if it gets no new one. */
     long newExpirySeconds() {
         return tracked == null ? 0 : tracked.expiry().toSeconds();
     }
 
-    /** All that is written. */
+    /** Returns the writes of both items and rows. */
     List<StoreWrite> writes() {
         if (rows.isEmpty()) {
             return items;

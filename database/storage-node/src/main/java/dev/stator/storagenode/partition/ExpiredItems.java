@@ -1,10 +1,10 @@
 package dev.stator.storagenode.partition;
 
 /**
- * Items of a partition whose time to live has passed, and that are still there.
+ * The items of a partition that have expired and are not deleted yet.
  *
- * @param count as far as they are counted: 10,000 a second
- * @param oldestSeconds when the first of them expired, since 1970; zero where there is none
+ * @param count the number found so far; at most 10,000 are counted a second
+ * @param oldestSeconds the earliest expiry time in seconds since 1970, or zero without such items
  */
 public record ExpiredItems(long count, long oldestSeconds) {
     public static final ExpiredItems NONE = new ExpiredItems(0, 0);

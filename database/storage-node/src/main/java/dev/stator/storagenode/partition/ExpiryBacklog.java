@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many items of a partition have expired and are still there. They are counted along the order
- * of their times, a bounded part at a time; what is deleted is subtracted. What clients delete
- * meanwhile counts until nothing is left that has expired.
+ * Counts the expired items that are not deleted yet. It scans their expiry times in order, a
+ * bounded number at a time, and subtracts those that expiry deletes. An item that a client deletes
+ * stays in the count until the backlog is empty.
  */
 final class ExpiryBacklog {
-    /** What is counted at a time, and how often. */
+    /** The most items that one scan counts. */
     static final int COUNTED_MAX = 10_000;
 
     private static final long COUNT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -25,12 +25,12 @@ final class ExpiryBacklog {
     private long items;
     private long oldestSeconds;
 
-    /** What lies before is counted. */
+    /** The expiry times before this one are counted. */
     private Expiry countedTo = OLDEST;
 
     private long countAtNanos;
 
-    /** Items begin to expire here: the first count is due at once. */
+    /** Makes the first count due at once. It is called when expiry starts. */
     void countFrom(long nowNanos) {
         countAtNanos = nowNanos;
     }
@@ -39,7 +39,7 @@ final class ExpiryBacklog {
         return oldestSeconds == 0 ? ExpiredItems.NONE : new ExpiredItems(items, oldestSeconds);
     }
 
-    /** No item has expired, or this replica is not the one to know. */
+    /** Resets the count: no item has expired, or this replica has stopped expiring them. */
     void clear() {
         items = 0;
         oldestSeconds = 0;
@@ -47,7 +47,7 @@ final class ExpiryBacklog {
     }
 
     /**
-     * These are the first ones that have expired.
+     * Takes the oldest expired items.
      *
      * @param more whether there may be others
      */
@@ -59,7 +59,7 @@ final class ExpiryBacklog {
         }
     }
 
-    /** What may have expired and is to be counted now, if anything. */
+    /** Returns the range of expiry times to count now, if a count is due. */
     Optional<StoreRange> uncounted(GroupId group, long nowSeconds, long nowNanos) {
         if (countedTo.seconds() >= nowSeconds || countAtNanos - nowNanos > 0) {
             return Optional.empty();

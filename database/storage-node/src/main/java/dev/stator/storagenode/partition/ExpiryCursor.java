@@ -10,10 +10,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where in the order of their times it is looked for items that have expired. A store goes slowly
- * over what was deleted not long ago; so a look begins where the last one ended, or at an earlier
- * time that the store was given since. Now and then one begins with the oldest time, so that
- * nothing is left behind for good.
+ * The position at which the next scan for expired items begins. The store is slow to skip recently
+ * deleted rows. So a scan begins where the last one ended, or at an earlier expiry time that was
+ * written since. Once a minute a scan begins at the oldest time, so that no item is missed forever.
  */
 final class ExpiryCursor {
     static final long OLDEST_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -23,10 +22,10 @@ final class ExpiryCursor {
     private Expiry next = OLDEST;
     private long oldestAtNanos;
 
-    /** Where the last look ended. */
+    /** The end of the last scan's range. */
     private long toSeconds;
 
-    /** The earliest time that has come into the store since the last look began. */
+    /** The earliest time that has come into the store since the last scan began. */
     private long addedSeconds = Long.MAX_VALUE;
 
     /** Times that are committed, and not yet in the store. */
@@ -34,12 +33,12 @@ final class ExpiryCursor {
 
     private record AddedTime(long lsn, long seconds) {}
 
-    /** An item expires at a time, in seconds since 1970, from this entry on. */
+    /** Notes that a committed entry gives an item this expiry time, in seconds since 1970. */
     void committed(long lsn, long seconds) {
         committed.add(new AddedTime(lsn, seconds));
     }
 
-    /** The store has the log up to here. */
+    /** Notes that the store has applied the log up to this LSN. */
     void applied(long lsn) {
         AddedTime first = committed.peek();
         while (first != null && first.lsn() <= lsn) {
@@ -49,12 +48,12 @@ final class ExpiryCursor {
         }
     }
 
-    /** The next look is to begin with the oldest time. */
+    /** Makes the next scan begin at the oldest time. */
     void restart() {
         next = OLDEST;
     }
 
-    /** A look begins, at what lies before the present second. */
+    /** Begins a scan, and returns its range, which ends before the current second. */
     StoreRange begin(GroupId group, long nowSeconds, long nowNanos) {
         if (next.equals(OLDEST) || oldestAtNanos - nowNanos <= 0) {
             next = OLDEST;
@@ -77,9 +76,9 @@ final class ExpiryCursor {
     }
 
     /**
-     * Nothing is left to be done of what the look found.
+     * Moves past the items of the last scan, which are all handled.
      *
-     * @param more whether there was more than it could take
+     * @param more whether that scan stopped at its limit
      */
     void passed(List<Expiry> found, boolean more) {
         next =

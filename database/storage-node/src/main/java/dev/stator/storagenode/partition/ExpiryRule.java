@@ -8,19 +8,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When items expire (developer guide, time to live): once the time in an attribute has passed, in
- * seconds since 1970, unless that was more than five years ago. Any other value means never.
+ * Decides when items expire (developer guide, time to live): once the time in an attribute has
+ * passed, in seconds since 1970, unless that was more than five years ago. Any other value means
+ * never.
  *
- * @param attributeName on the top level of an item
+ * @param attributeName the name of a top-level attribute
  */
 record ExpiryRule(String attributeName) {
     private static final long MAX_AGE_DAYS = 5 * 365;
     private static final long MAX_AGE_SECONDS = TimeUnit.DAYS.toSeconds(MAX_AGE_DAYS);
 
-    /** Far above every time that can pass. */
+    /** A bound far above any time that a clock will reach. */
     private static final BigDecimal MAX_SECONDS = BigDecimal.valueOf(Long.MAX_VALUE >> 1);
 
-    /** The whole second after which an item expires; zero for never. */
+    /** Returns the whole second after which an item expires; zero for never. */
     long secondsOf(@Nullable Item item) {
         if (item == null || !(item.get(attributeName) instanceof AttributeValue.N(var number))) {
             return 0;
@@ -41,7 +42,7 @@ record ExpiryRule(String attributeName) {
         return seconds >= oldestSeconds(nowSeconds) && seconds < nowSeconds;
     }
 
-    /** What expired before this time stays. */
+    /** Returns the oldest expiry time that counts. An item with an earlier one is never deleted. */
     static long oldestSeconds(long nowSeconds) {
         return Math.max(1, nowSeconds - MAX_AGE_SECONDS);
     }

@@ -23,43 +23,44 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the items of a partition whose time to live has passed, where this replica leads.
+ * Deletes a partition's expired items, while this replica leads.
  *
  * <pre>
- *  STARTING ──it is known how far──► SEARCHING ──all items──► WAITING ⇄ DELETING
- *             items were searched    for their times          for the next time
+ *  STARTING ──the search's cursor is read──► SEARCHING ──all items are seen──► WAITING ⇄ DELETING
  * </pre>
  *
- * <p>The store keeps for each item when it expires, in the order of these times: a change of an
- * item changes that with it. Items that are older than the table's time to live are searched once
- * for theirs. What is kept may be out of date for an item that changed during that search; so an
- * item is deleted only if it has expired when the delete is evaluated, and what was out of date is
- * removed.
+ * <p>The store has a row for each item's expiry time, sorted by time, and each write updates it.
+ * When time to live is enabled, one search adds the rows of the existing items. A row may be
+ * outdated if its item changed during that search. So an item is deleted only if it has expired
+ * when the delete is evaluated, and otherwise the outdated row is removed.
  */
 final class ExpiryWorker {
-    /** Items that are deleted at a time, and how often at most. */
+    /** The most items that one round deletes. */
     static final int DELETES_MAX = 128;
 
     static final long DELETES_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /**
-     * For how many times as long as a round took no other one begins on a busy shard, so that most
-     * of the time is the clients'. With less load the pause shrinks by its square.
+     * On a fully busy shard, the pause after a round is this many times its duration, which leaves
+     * most of the time to clients. The pause shrinks with the square of the load.
      */
     static final int PAUSE_FACTOR = 150;
 
     private static final int PAUSE_FACTOR_MIN = 3;
 
-    /** For each such time that items are late, as much of the time again: a table must keep up. */
+    /**
+     * Each time the deletes fall behind by this much, their share of the time grows by its initial
+     * value, so that a table keeps up.
+     */
     static final long LATE_SECONDS = TimeUnit.MINUTES.toSeconds(30);
 
-    /** A round that took longer counts as one of this time. */
+    /** A longer round counts as this long. */
     private static final long ROUND_MILLIS_MAX = 20;
 
-    /** How often it is looked whether a time has passed. */
+    /** The interval between checks for expired items. */
     static final long CHECK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** What is read at a time in search of items that expire. */
+    /** The size of one page of the search for expiry times. */
     private static final int SEARCHED_BYTES = 256 << 10;
 
     private static final int SEARCHED_ITEMS = 1_000;
@@ -73,30 +74,33 @@ final class ExpiryWorker {
     private final ExpiryCursor cursor = new ExpiryCursor();
     private final ExpiryBacklog backlog = new ExpiryBacklog();
 
-    /** What was deleted up to this entry is still in the store until that has it. */
+    /**
+     * The last LSN of the previous round. The store shows that round's items until it has applied
+     * it.
+     */
     private long awaitedLsn;
 
     private @Nullable ExpiryRule rule;
     private long enabledAtMillis;
 
-    /** Counts what ends all that is under way. */
+    /** Rises with each {@link #stop}, so that earlier completions are ignored. */
     private long generation;
 
     private boolean busy;
     private @Nullable ExpirySearch search;
     private long nextNanos;
 
-    /** One item that seems to have expired; to be submitted as the write of a client is. */
+    /** The delete of an item that seems to have expired. It is submitted like a client's write. */
     record Deletion(PartitionRequest.Expire request, PartitionHost.InternalCaller caller) {}
 
-    /** The writes of the partition, as far as they are needed here. */
+    /** The part of the partition's write path that expiry needs. */
     interface Deletions {
         void submit(Deletion deletion);
 
-        /** The last write of this leader. */
+        /** Returns the LSN of this leader's last proposed write. */
         long lastLsn();
 
-        /** Up to where the store has the log. */
+        /** Returns the LSN up to which the store has applied the log. */
         long appliedLsn();
     }
 
@@ -111,12 +115,15 @@ final class ExpiryWorker {
         this.writes = writes;
     }
 
-    /** The partition was split; when the child's items expire is forgotten as it comes up. */
+    /**
+     * Takes the range after a split. The expiry times of the child's items are removed as they
+     * become due.
+     */
     void narrow(ReplicaDescriptor narrowed) {
         partition = narrowed;
     }
 
-    /** The replica leads no more, or has to begin anew. */
+    /** Abandons all work, because the leadership has ended or the setting has changed. */
     void stop() {
         generation++;
         busy = false;
@@ -128,25 +135,26 @@ final class ExpiryWorker {
         backlog.clear();
     }
 
-    /** An item expires at this time from a committed entry on, in seconds since 1970. */
+    /** Notes that a committed entry gives an item this expiry time, in seconds since 1970. */
     void committed(long lsn, long seconds) {
         cursor.committed(lsn, seconds);
     }
 
-    /** The store has the log up to this entry. */
+    /** Notes that the store has applied the log up to this LSN. */
     void applied(long lsn) {
         cursor.applied(lsn);
     }
 
-    /** What has expired and is still there, where this replica leads. */
+    /** Returns the expired items that are not deleted yet. Only the leader knows them. */
     ExpiredItems backlog() {
         return backlog.size();
     }
 
     /**
-     * Does what is due.
+     * Does the work that is due.
      *
-     * @return for how long nothing is to be done; {@code Long.MAX_VALUE} where items do not expire
+     * @return the nanoseconds until the next work; {@code Long.MAX_VALUE} if time to live is
+     *     disabled
      */
     long advance(Optional<TableMetadata> metadata, long nowNanos) {
         if (metadata.isPresent()) {
@@ -189,7 +197,7 @@ final class ExpiryWorker {
         }
     }
 
-    // ---- How far items were searched
+    // ---- The search's cursor
 
     private void start(long nowNanos) {
         long startedIn = generation;
@@ -246,7 +254,7 @@ final class ExpiryWorker {
                 () -> {
                     Optional<PlacementKey> next = Optional.ofNullable(page.next());
                     propose(page.found, new ExpirySearch(enabledAtMillis, next));
-                    if (!busy) { // As where the disk is full.
+                    if (!busy) { // The log has refused the proposal, for example on a full disk.
                         nextNanos = nowNanos + CHECK_EVERY_NANOS;
                     }
                 });
@@ -439,7 +447,10 @@ final class ExpiryWorker {
                     / (1 + Math.max(0, lateSeconds) / LATE_SECONDS);
         }
 
-        /** What was refused is tried again; not at once where that was everything. */
+        /**
+         * Schedules the next round, which retries refused deletes. It comes later if all were
+         * refused.
+         */
         private void ended() {
             if (refused < due.size()) {
                 nextNanos = beganNanos + Math.max(DELETES_EVERY_NANOS, pauseNanos());
@@ -478,7 +489,7 @@ final class ExpiryWorker {
                     @Override
                     public void damaged() {
                         if (startedIn == generation) {
-                            busy = false; // The next look tries again.
+                            busy = false; // The next check retries.
                         }
                     }
                 });
@@ -488,7 +499,7 @@ final class ExpiryWorker {
         private byte @Nullable [] corruptKey;
         private String corruptDetail = "";
 
-        /** Returns whether the next one is wanted. */
+        /** Takes a row, and returns whether the scan should continue. */
         abstract boolean add(byte[] key, byte[] value);
 
         @Override
@@ -498,7 +509,7 @@ final class ExpiryWorker {
             } catch (MalformedEncodingException e) {
                 corruptKey = key;
                 corruptDetail = String.valueOf(e.getMessage());
-                return true; // The items behind it expire all the same.
+                return true; // The items after it must still expire.
             }
         }
     }

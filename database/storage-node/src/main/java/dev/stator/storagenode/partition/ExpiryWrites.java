@@ -45,7 +45,7 @@ final class ExpiryWrites {
             Written answer = new Written(Optional.empty(), Optional.empty(), before.sizeBytes(), 0);
             itemWrites.propose(queue, caller, new WriteOutcome.Changed(null, 0, answer), expire);
         } else if (rules.expiresAt(before, expire.seconds())) {
-            // The clock went back, or the item was kept. A later look finds it again.
+            // The clock went back, or the item was kept. A later scan finds it again.
             queues.answerUnchanged(queue, caller, WriteOutcome.NO_ITEM.answer());
         } else {
             Command.Expiry outdated = new Command.Expiry(expire.seconds(), queue.key());

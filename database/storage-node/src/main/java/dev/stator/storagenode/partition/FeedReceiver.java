@@ -18,19 +18,19 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * What the leader of a partition of a global secondary index does: takes what follows from the
- * changes of each partition of the table, each piece exactly once and in order.
+ * Applies the feeds of a table's partitions at the leader of an index partition, each change
+ * exactly once and in order.
  *
- * <p>A piece says from where to where it leads, and is taken only if the index is exactly there. So
- * it does no harm that a piece comes twice, late, or from a leader of the table's partition that
- * was deposed: what follows from committed changes is the same, whoever sends it. The position is
- * changed by the very entry that makes the changes, and told once that is committed.
+ * <p>A request names the positions before and after its changes, and is applied only if the index
+ * is exactly at the first. So a request does no harm if it comes twice, late, or from a deposed
+ * leader: every sender derives the same changes from the committed log. One entry both applies the
+ * changes and moves the position. The new position is reported once that entry is committed.
  */
 final class FeedReceiver {
     private final PartitionHost host;
     private final InternalCommands commands;
 
-    /** What the partition began with. */
+    /** The range that the partition had before any split. */
     private final KeyRange origin;
 
     private final Consumer<PlacementKey> written;
@@ -39,7 +39,7 @@ final class FeedReceiver {
     private final Set<GroupId> inFlight = new TreeSet<>();
 
     /**
-     * @param written told of each entry that is taken
+     * @param written gets the key of each index entry whose change is proposed
      */
     FeedReceiver(
             PartitionHost host,
@@ -53,7 +53,10 @@ final class FeedReceiver {
         this.written = written;
     }
 
-    /** Pieces for other keys wait from now on until their senders know of the split. */
+    /**
+     * Takes the range after a split. Requests with other keys are refused until their senders learn
+     * of it.
+     */
     void narrow(KeyRange narrowed) {
         range = narrowed;
     }
@@ -62,7 +65,7 @@ final class FeedReceiver {
         return positions;
     }
 
-    /** A new leader has read its rows. */
+    /** Takes the positions that a new leader has read from the store. */
     void load(Map<GroupId, FeedPosition> found) {
         positions.clear();
         positions.putAll(found);
@@ -70,7 +73,9 @@ final class FeedReceiver {
     }
 
     /**
-     * @param answer given where the index is then, or nothing where the piece could not be taken
+     * Proposes a request's changes if they continue at the current position.
+     *
+     * @param answer gets the resulting position, or empty if the sender must retry
      */
     void apply(ApplyChanges request, Consumer<Optional<FeedPosition>> answer) {
         GroupId source = request.source();
@@ -88,7 +93,7 @@ final class FeedReceiver {
         try {
             changes = check(source, command);
         } catch (MalformedEncodingException e) {
-            host.evaluationFailed(e); // Not to be put in a log, where it would stop all replicas.
+            host.evaluationFailed(e); // In the log this command would stop all replicas.
             answer.accept(Optional.empty());
             return;
         }

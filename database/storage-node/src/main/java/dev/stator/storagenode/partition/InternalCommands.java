@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The commands under way that a leader proposes for other reasons than a client's write. */
+/** Tracks the commands that a leader proposes for its own work, as opposed to clients' writes. */
 final class InternalCommands {
     private final PartitionHost host;
     private final ArrayDeque<PendingCommand> proposed = new ArrayDeque<>();
@@ -20,15 +20,15 @@ final class InternalCommands {
 
     private record PendingCommand(long lsn, byte[] command, Callback callback) {}
 
-    /** What becomes of a command: it is committed, or lost. */
+    /** Receives the outcome of a command: it is committed, or lost. */
     interface Callback {
-        /** It stands, whoever leads. */
+        /** Reports that the command is committed. */
         default void committed() {}
 
-        /** And this leader's store has its effects. */
+        /** Reports that this leader's store has applied the command. */
         default void applied() {}
 
-        /** Leadership was lost. The command may be committed all the same. */
+        /** Reports that the leadership is lost. The command may still be committed. */
         default void lost() {}
     }
 
@@ -36,17 +36,17 @@ final class InternalCommands {
         this.host = host;
     }
 
-    /** The last one of this ballot. */
+    /** Returns the LSN of the last command proposed in this ballot, or zero. */
     long lastLsn() {
         return lastLsn;
     }
 
-    /** While it is paused no command is taken. */
+    /** Sets whether all proposals are refused. */
     void pause(boolean pauses) {
         paused = pauses;
     }
 
-    /** Returns false where the log does not take it. */
+    /** Proposes a command. Returns false if it is refused. */
     boolean propose(byte[] command, Callback callback) {
         OptionalLong lsn = paused ? OptionalLong.empty() : host.propose(command);
         if (lsn.isEmpty()) {
@@ -57,7 +57,7 @@ final class InternalCommands {
         return true;
     }
 
-    /** Returns whether a committed entry is the next one of these. */
+    /** Takes a committed entry, and returns whether it holds the oldest pending command. */
     boolean committed(LogEntry entry) {
         PendingCommand next = proposed.peek();
         if (next == null || next.lsn() != entry.lsn()) {

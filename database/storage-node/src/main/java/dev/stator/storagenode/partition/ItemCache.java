@@ -13,34 +13,33 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Items of all partitions of a shard as the log has left them: those that are committed and not yet
- * in the store, and beyond these, up to a number of bytes, those that were lately written or read.
+ * Caches the committed items of all partitions of a shard. It holds every item whose last write the
+ * store has not applied yet and, up to a size, recently written or read ones.
  *
- * <p>What is not here is in the store: an item leaves only once the store has applied its last
- * write. That an item does not exist is remembered like any other value.
+ * <p>The invariant is that the store has the last write of every item that is not cached. The
+ * absence of an item is cached like any other value.
  *
- * <p>Items leave in the order in which they came, but one that was used since then gets a second
- * chance. So a use changes no reference, a write only one, and neither makes an object that lives
- * long: that is what a garbage collector takes least time for.
+ * <p>Eviction is FIFO with a second chance for items that were used. So a read changes no
+ * reference, a write changes one, and neither creates a long-lived object, which is cheapest for
+ * the garbage collector.
  *
- * <p>A full cache admits few new items. One that is written and not admitted only passes through:
- * it leaves as soon as the store has it, unless it was used meanwhile.
+ * <p>A full cache admits few new items. A written item that is not admitted is evicted as soon as
+ * the store has it, unless it was used meanwhile.
  *
- * <p>Single owner; pure. The order in which items leave follows from the calls alone.
+ * <p>Only the shard's thread uses this class. The order of evictions is deterministic.
  */
 public final class ItemCache {
     /** What an item takes besides its key and value: objects, references, the arrays' headers. */
     private static final int OVERHEAD_BYTES = 144;
 
-    /**
-     * Given for each item that leaves: where all have been used, none of them costs a long walk.
-     */
+    /** The most second chances per eviction. It bounds the search when all items were used. */
     private static final int SECOND_CHANCES_MAX = 32;
 
     /**
-     * A full cache takes one of so many items. An item that is used often soon gets in, and a large
-     * table does not replace the whole cache between two young collections, which would copy it. A
-     * prime, so that clients that use a few items in turn do not meet it with the same one.
+     * A full cache admits one in this many items. An item that is used often soon gets in, and a
+     * large table does not replace the whole cache between two young collections, which would copy
+     * it. The number is prime, so that a client which cycles through a few items does not always
+     * get the same one admitted.
      */
     static final int ADMITTED_EVERY = 11;
 
@@ -50,28 +49,29 @@ public final class ItemCache {
     private final long bytesMax;
     private final Map<Bytes, Image> images = new HashMap<>();
 
-    /** The admitted ones, in the order in which they came or got their last chance. */
+    /** The admitted items, in the order of their admission or last second chance. */
     private final Queue<Image> byAge = new ArrayDeque<>();
 
     /**
-     * The others, in the order in which they came. Their values are those of the store's batches.
+     * The items that were not admitted, oldest first. They share their values with the store's
+     * batches.
      */
     private final Queue<Image> unadmitted = new ArrayDeque<>();
 
-    /** What the values lie in: the only references that change with each write. */
+    /** The arrays of the values. These are the only references that a write changes. */
     final ArraySlots arrays = new ArraySlots();
 
-    /** What the admitted items take. */
+    /** The memory of the admitted items. */
     private long bytes;
 
     private long offeredWhileFull;
 
-    /** Never iterated. */
+    /** The partitions whose items the next cleanup evicts. It is never iterated. */
     private final Set<Owner> closedOwners = new HashSet<>();
 
     /** The partition that an image belongs to. */
     interface Owner {
-        /** Up to where the store holds the effects of the log. */
+        /** Returns the LSN up to which the store has applied the log. */
         long appliedLsn();
     }
 
@@ -80,19 +80,24 @@ public final class ItemCache {
         private final Bytes key;
         private Owner owner;
 
-        /** Of the entry that made it, or one that the store had applied when it was read. */
+        /**
+         * The LSN of the entry that wrote the image, or the LSN at which it was read from the
+         * store.
+         */
         private long lsn;
 
         /**
-         * Of what the value lies in, and little else does, so that its whole length is counted;
-         * empty where there is no such item.
+         * The slot of the value's array; empty if the item does not exist. The array holds little
+         * else, so its whole length is counted.
          */
         private final int slot = arrays.allocate();
 
         private int from;
         private int length;
 
-        /** What it takes in all: to look at the array for that would be a wait for memory. */
+        /**
+         * The image's memory. Reading the array's length instead would miss the processor's cache.
+         */
         private int bytes;
 
         private boolean used;
@@ -103,7 +108,7 @@ public final class ItemCache {
             this.owner = owner;
         }
 
-        /** As in the store; null where there is no such item. */
+        /** Returns the value in its stored form, or null if the item does not exist. */
         @Nullable StoreValue value() {
             byte[] array = arrays.get(slot);
             return array == null ? null : new StoreValue(array, from, length);
@@ -123,15 +128,15 @@ public final class ItemCache {
     }
 
     /**
-     * @param bytesMax how much to remember, in bytes of heap, of what the store holds as well
+     * @param bytesMax the most heap for items that the store has too
      */
     public ItemCache(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
     /**
-     * The last committed image of an item, until the next call; null where only the store knows.
-     * What a partition remembers of keys that it has split off counts for nobody.
+     * Returns an item's last committed image, valid until the next call, or null if it is not
+     * cached. A child of a split does not see the images of its parent.
      */
     @Nullable Image find(Owner owner, Bytes key) {
         Image image = images.get(key);
@@ -142,7 +147,7 @@ public final class ItemCache {
         return image;
     }
 
-    /** The entry of this LSN, committed and on its way to the store, changes an item. */
+    /** Caches a write of a committed entry that is on its way to the store. */
     void committed(Owner owner, long lsn, StoreWrite write) {
         Bytes key = Bytes.wrap(write.key());
         Image known = images.get(key);
@@ -156,14 +161,15 @@ public final class ItemCache {
         };
     }
 
-    /** The store, which has applied the log up to this LSN, was read. */
+    /** Offers a value that was read from the store at this LSN. */
     void loaded(Owner owner, long lsn, Bytes key, @Nullable StoreValue value) {
         if (!admits()) {
             return;
         }
         Image known = images.get(key);
         if (known == null
-                || known.inStore()) { // Else it is a child's, and this a late read of its parent.
+                // Otherwise the image is a child's, and this is a late read by its parent.
+                || known.inStore()) {
             put(known == null ? add(key, owner, true) : use(known, owner), lsn, value);
             evict();
         }
@@ -205,10 +211,7 @@ public final class ItemCache {
         bytes += image.admitted ? image.bytes - before : 0;
     }
 
-    /**
-     * Forgets what has not been used for longest, until the rest has room, or the next to go is
-     * still on its way to the store.
-     */
+    /** Evicts items until the rest fits, or until the next one is not in the store yet. */
     void evict() {
         evictUnadmitted();
         int chances = SECOND_CHANCES_MAX;
@@ -250,20 +253,22 @@ public final class ItemCache {
         arrays.free(image.slot);
     }
 
-    /** Forgets at once those items of a partition that the store has. */
+    /** Evicts at once those items of a partition that the store has. */
     void evictStored(Owner owner) {
         removeIf(image -> image.owner.equals(owner) && image.inStore());
     }
 
     /**
-     * All of a partition is to go with the next {@link #cleanUp}, on its way to the store or not.
+     * Makes the next {@link #cleanUp} evict all items of a partition, even those that the store
+     * lacks.
      */
     void evictLater(Owner owner) {
         closedOwners.add(owner);
     }
 
     /**
-     * One walk for all partitions that have gone since the last one: a table may have thousands.
+     * Evicts the items of all closed partitions in one pass, because a deleted table may have
+     * thousands of partitions.
      */
     public void cleanUp() {
         if (closedOwners.isEmpty()) {

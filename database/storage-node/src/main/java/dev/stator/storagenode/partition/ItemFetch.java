@@ -18,17 +18,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a page of a local index from the items of its entries, where attributes are wanted that the
- * entries lack. The items are in the same partition; each is charged for itself.
+ * Builds a page of a local index from the table's items, for a request that needs attributes which
+ * the index does not project. The items are in the same partition, and each is charged separately.
  *
- * <p>An item is read after its entry, as it is then. Where it is not in the index any more, or at
- * another place of it, it is left out, as if the entry had been read at the same later moment. The
- * page ends with the entry at which the items have as many bytes as a page may.
+ * <p>An item is read after its entry, and may have changed. If it has left the index or moved
+ * within it, it is omitted, as if the entry had been read at that later time. The page ends when
+ * the items reach its size limit.
  *
- * <p>Single owner. A few items are asked for at a time.
+ * <p>Only the shard's thread uses this class.
  */
 final class ItemFetch {
-    /** Items that are asked for at a time. */
+    /** The most item reads in flight. */
     private static final int FETCHES_MAX = 32;
 
     private final PartitionHost host;
@@ -68,7 +68,7 @@ final class ItemFetch {
         this.entries = entries;
     }
 
-    /** What is to be read of the index before the items are fetched: the entries as they are. */
+    /** Returns the request that reads the index's entries, without filter or projection. */
     static Range entriesOf(Range request) {
         return new Range(
                 request.range(),
@@ -88,7 +88,7 @@ final class ItemFetch {
         advance();
     }
 
-    /** Completions may come from within the call that asks, and are not to nest. */
+    /** Fetches in a loop, because a read may complete within its call and must not recurse. */
     private void advance() {
         if (advancing) {
             return;
@@ -137,7 +137,7 @@ final class ItemFetch {
         }
     }
 
-    /** Takes what has arrived; gives the page where that ends it. */
+    /** Adds the fetched items, and returns the page if it is complete. */
     private Optional<Page> takeFetched() {
         for (int i = 0; i < values.size() && failed == null; i++) {
             Item entry = entries.items().get(next);

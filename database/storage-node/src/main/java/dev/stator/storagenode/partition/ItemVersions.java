@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions of a global table's keys, as the leader of a partition gives and compares them. A
+ * The versions of a global table's keys, as the leader of a partition assigns and compares them. A
  * key has the version of its item or, without an item, of its tombstone. That version never falls,
  * except by a purge.
  *
@@ -60,10 +60,9 @@ record ItemVersions(
     /** How far another region's clock may be ahead when it expires an item. */
     static final long EXPIRY_SKEW_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
-    /** By how often it was kept, the time for which an item stays before it expires again. */
+    /** The time before a kept item may expire again, indexed by how often it was kept. */
     private static final List<Integer> KEPT_SECONDS = List.of(0, 0, 10, 100, 1_000, 10_000, 86_400);
 
-    /** Returns whether the table is global. */
     boolean isGlobal() {
         return rules.global() != null;
     }
@@ -73,7 +72,8 @@ record ItemVersions(
     }
 
     /**
-     * Gives the queue of a missing item its tombstone. Calls neither if it is abandoned meanwhile.
+     * Reads the tombstone of a missing item into its queue. It does not run {@code then} if the
+     * queue is abandoned meanwhile.
      */
     void readTombstone(KeyQueue queue, Runnable then, Consumer<PartitionResponse> refused) {
         byte[] key = StoreKey.of(StoreKey.tombstones(tableId), queue.key());
@@ -116,7 +116,10 @@ record ItemVersions(
                 WriteOutcome.evaluate(prepare, queue.image(), rules));
     }
 
-    /** Another region may have the item that a delete does not find here. */
+    /**
+     * Makes the delete of a missing item write a tombstone, because another region may have the
+     * item.
+     */
     private WriteOutcome withTombstone(@Nullable Change change, WriteOutcome result) {
         return isGlobal() && change instanceof Change.Delete && result.equals(WriteOutcome.NO_ITEM)
                 ? WriteOutcome.BLIND_DELETE
@@ -154,7 +157,10 @@ record ItemVersions(
                 && !rules.isExpired(item.item(), host.wallClockMillis() + EXPIRY_SKEW_MILLIS);
     }
 
-    /** Regions that go on disagreeing pass an item back and forth ever more slowly. */
+    /**
+     * Returns whether a kept item's backoff is over. Regions that keep disagreeing thus exchange it
+     * ever more slowly.
+     */
     boolean mayExpire(StoredItem item) {
         int timesKept = isGlobal() ? item.version(global().region()).timesKept() : 0;
         long seconds = KEPT_SECONDS.get(Math.min(timesKept, KEPT_SECONDS.size() - 1));
@@ -164,7 +170,8 @@ record ItemVersions(
     }
 
     /**
-     * Regions may expire an item in different rounds. All keep the later one, and purge together.
+     * Returns whether a remote write replaces the key's version. Regions may expire an item in
+     * different rounds; all keep the later round, so that they purge together.
      */
     private boolean wins(KeyQueue queue, Change.Replicated change) {
         VersionedItem write = change.write();
@@ -186,7 +193,7 @@ record ItemVersions(
                 && timestamps.hasPassed(version.micros());
     }
 
-    /** Returns the stamp of a change, or null where the table is in one region. */
+    /** Returns the stamp of a change, or null if the table is in one region. */
     @Nullable VersionStamp stampOf(
             KeyQueue queue, OnItem<?> cause, long timestampMicros, boolean isDelete) {
         if (!isGlobal()) {

@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes to one key that are under way at the leader, evaluated strictly one after the other.
+ * The writes to one key that are in flight at the leader, evaluated strictly one after the other.
  *
  * <pre>
  *            the item was read
@@ -37,7 +37,7 @@ final class KeyQueue {
     /** A write that waits for the item to be read. */
     record WaitingWrite(Caller caller, OnItem<?> request) {}
 
-    /** Null where the table has no local secondary indexes. */
+    /** Null if the table has no local secondary indexes. */
     private CollectionSizes.@Nullable ItemCollection collection;
 
     KeyQueue(PlacementKey key) {
@@ -61,7 +61,7 @@ final class KeyQueue {
     }
 
     void await(Caller caller, OnItem<?> request) {
-        Invariants.check(reading, "a write waits for nothing");
+        Invariants.check(reading, "a write waits although its item is read");
         waiting.add(new WaitingWrite(caller, request));
     }
 
@@ -78,7 +78,7 @@ final class KeyQueue {
         return waiting.poll();
     }
 
-    /** The item was read. */
+    /** Takes the item that was read, and ends READING. */
     void read(@Nullable StoredItem stored) {
         Invariants.check(reading, "an item was read twice");
         reading = false;
@@ -105,13 +105,13 @@ final class KeyQueue {
         return image == null ? unreadBoundMicros : image.timestampMicros();
     }
 
-    /** The newest image. */
+    /** Returns the newest image. */
     @Nullable StoredItem image() {
         Invariants.check(!reading, "an image that is not known yet");
         return image;
     }
 
-    /** The newest tombstone, where the table is global and the key has no item. */
+    /** Returns the newest tombstone, where the table is global and the key has no item. */
     @Nullable Tombstone tombstone() {
         return tombstone;
     }
@@ -125,7 +125,7 @@ final class KeyQueue {
         return after == null ? new Change.Delete(key, timestampMicros) : new Change.Put(key, after);
     }
 
-    /** The newest write that is proposed and not committed; its image is the image. */
+    /** Returns the newest uncommitted write, which has produced {@link #image}, or null. */
     @Nullable PendingWrite newest() {
         return newest;
     }
@@ -141,13 +141,13 @@ final class KeyQueue {
         image = itsImage;
     }
 
-    /** The newest write changes the image. */
+    /** Takes the image that the newest write produces. */
     void changed(@Nullable StoredItem itsImage) {
         unreadBoundMicros = Long.MIN_VALUE;
         image = itsImage;
     }
 
-    /** Leadership was lost: what was being read is not to be used. */
+    /** Notes that the leadership is lost, so that the read in flight is ignored. */
     void abandon() {
         abandoned = true;
     }

@@ -15,7 +15,7 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a {@link KeyQueue} for each key with a write under way, and answers the callers that wait.
+ * Keeps a {@link KeyQueue} for each key with a write in flight, and answers the callers that wait.
  *
  * <p>A caller waits either for its item to be read, or for a commit. Answers leave in the order of
  * the log. A change is answered when it is committed. A write that changes nothing, such as one
@@ -42,7 +42,7 @@ final class KeyQueues {
         return keys.isEmpty();
     }
 
-    /** Returns null if nothing is under way for the key. */
+    /** Returns null if nothing is in flight for the key. */
     @Nullable KeyQueue find(PlacementKey key) {
         return keys.get(key);
     }
@@ -75,7 +75,7 @@ final class KeyQueues {
         return next;
     }
 
-    /** Nothing is under way for the key any more. */
+    /** Removes the queue of a key that has no more writes in flight. */
     void close(KeyQueue queue) {
         keys.remove(queue.key());
         CollectionSizes.ItemCollection collection = queue.collection();

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
  * Reads the {@link LeadershipRows} for a new leader.
  *
  * <p>The rows hold all that earlier leaders committed only when the store has the first entry of
- * the new ballot. So the loader waits for that entry, then scans the rows, and then hands them
- * over. It retries a scan that meets damage. Most groups have no such rows, and need no scan.
+ * the new ballot. So the loader waits for that entry, then scans the rows, and then passes them on.
+ * It retries a scan that meets damage. Most groups have no such rows, and need no scan.
  *
  * <p>A scan may outlast the leadership that began it. Its result is then ignored.
  */

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The rows that a leader must know before it evaluates anything, as they are read. */
+/**
+ * Collects the rows that a new leader needs before it evaluates writes: the table's metadata, the
+ * feeds' positions, and the intents.
+ */
 final class LeadershipRows implements PartitionHost.Collector {
     private final Map<GroupId, FeedPosition> positions = new TreeMap<>();
     private final List<Command.Prepared> prepared = new ArrayList<>();
@@ -62,7 +65,7 @@ final class LeadershipRows implements PartitionHost.Collector {
         return metadata;
     }
 
-    /** Null where everything read was sound. */
+    /** Returns null if all rows could be decoded. */
     PageCollector.@Nullable CorruptRow corrupt() {
         return corrupt;
     }

@@ -25,14 +25,12 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local secondary indexes of the table that a partition belongs to. Their entries lie in the
- * partition's part of the store, beside the items, and change in the batch in which the item
- * changes; so does the size of the item collection.
+ * Maintains the local secondary indexes of a partition. Their entries are stored beside the items.
+ * An item, its entries and the size of its item collection change in one batch.
  *
- * <p>What an entry of the log does to them follows from the entry alone: the leader, which has the
- * item as it was before it, says under which keys the old entries are, which indexes are touched at
- * all, and what the collection's size is then. The indexes are those of the replica's descriptor,
- * the same for as long as the table exists.
+ * <p>A replica applies a log entry without reading the store. The leader knows the old image, so it
+ * logs the old keys, the affected indexes and the collection's new size. The indexes come from the
+ * replica's descriptor, and never change.
  *
  * <p>Immutable.
  */
@@ -56,12 +54,15 @@ final class LocalIndexes {
         }
     }
 
-    /** Whether there is any: else nothing is kept of item collections. */
+    /**
+     * Returns whether the table has a local index. Otherwise the sizes of item collections are not
+     * tracked.
+     */
     boolean exist() {
         return !indexes.isEmpty();
     }
 
-    /** Whether an item must not be stored, because of its size or that of its entries. */
+    /** Returns whether an item must not be stored, because of its size or that of its entries. */
     boolean isTooLarge(Item item, int itemBytes) {
         return schema.isPresent()
                 ? schema.get().isTooLarge(item, itemBytes)
@@ -73,12 +74,12 @@ final class LocalIndexes {
                 .orElse(IndexCosts.NONE);
     }
 
-    /** The keys of the table and of its local indexes. */
+    /** Returns the key attributes of the table and of its local indexes. */
     SequencedSet<String> keyNames() {
         return keyNames;
     }
 
-    /** What stands before the entries of an index in store keys; empty where there is none such. */
+    /** Returns the prefix of an index's store keys; empty if there is no such index. */
     OptionalLong storePrefix(String index) {
         for (int ordinal = 0; ordinal < indexes.size(); ordinal++) {
             if (indexes.get(ordinal).name().equals(index)) {
@@ -88,7 +89,7 @@ final class LocalIndexes {
         return OptionalLong.empty();
     }
 
-    /** Where an item's entry stands in an index; empty where it has none. */
+    /** Returns the key of an item's entry in an index; empty if it has none. */
     Optional<PlacementKey> placementOf(String index, Item item) {
         for (NamedIndex local : indexes) {
             if (local.name().equals(index)) {
@@ -98,22 +99,22 @@ final class LocalIndexes {
         return Optional.empty();
     }
 
-    /** Where the item of an entry lies. */
+    /** Returns the store key of an entry's item. */
     byte[] storeKeyOf(Item entry) {
         return StoreKey.of(tableId, schema.orElseThrow().key().placementKey(entry));
     }
 
-    /** The row with the size of an item collection. */
+    /** Returns the store key of an item collection's size. */
     byte[] sizeKey(PlacementKey collection) {
         return StoreKey.of(StoreKey.collectionSizes(tableId), collection);
     }
 
     /**
-     * What a change does.
+     * Returns the effect of a change on the indexes and the item collection.
      *
-     * @param before null where there was no item
-     * @param after null where there is none any more
-     * @param collectionBytes the size of the item collection before
+     * @param before null if there was no item
+     * @param after null if the item is deleted
+     * @param collectionBytes the collection's size before the change
      */
     CollectionEffect effect(
             @Nullable StoredItem before, @Nullable StoredItem after, long collectionBytes) {
@@ -143,7 +144,7 @@ final class LocalIndexes {
         return entry.isPresent() ? entry.get().sizeBytes() : 0;
     }
 
-    /** The new sizes of the collections that a committed command changes. */
+    /** Returns the new sizes of the collections that a committed command changes. */
     List<StoreWrite> sizes(CollectionChanges command) {
         List<Change> changes = command.changes().changes();
         List<StoreWrite> writes = new ArrayList<>(changes.size());
@@ -158,7 +159,7 @@ final class LocalIndexes {
         return writes;
     }
 
-    /** What a committed command does to entries. */
+    /** Returns a committed command's writes to the indexes. */
     List<StoreWrite> entries(CollectionChanges command) {
         List<Change> changes = command.changes().changes();
         List<StoreWrite> writes = new ArrayList<>(changes.size() * indexes.size());

@@ -5,7 +5,7 @@ import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.replication.LogEntry;
 
-/** Tells once more what entries that a replica has applied did to its store. */
+/** Recomputes the store batches of entries that a replica has already applied. */
 public final class LogReplay {
     private final ReplicaDescriptor descriptor;
     private final LocalIndexes local;
@@ -16,7 +16,7 @@ public final class LogReplay {
     }
 
     /**
-     * @param stateBefore of the partition at the LSN before the entry
+     * @param stateBefore the partition's encoded state at the LSN before the entry
      */
     public StoreBatch batchOf(LogEntry entry, byte[] stateBefore) {
         PartitionState before = PartitionState.decode(stateBefore);

@@ -31,11 +31,11 @@ public final class MetadataProposer {
     }
 
     /**
-     * Takes over what the table is like.
+     * Proposes a new definition of the table.
      *
-     * @param version of the table's record that says so
-     * @param then called when the partition knows them, or a later version; not where it cannot
-     *     take them now
+     * @param version the version of the table record
+     * @param then runs when the partition has applied this version or a later one; never if it
+     *     cannot propose now
      */
     public void defineTable(long version, TableDefinition definition, Runnable then) {
         if (!serving.servesAll() || !rules.isApplied()) {
@@ -53,11 +53,11 @@ public final class MetadataProposer {
     }
 
     /**
-     * Ends the last shard of the table's stream, and begins another one.
+     * Ends the partition's current stream shard, and begins the next.
      *
-     * @param shard as auto-admin knows it
-     * @param nextLsn what is proposed next has this LSN
-     * @param then called when there is a later shard than that; not where none can be made now
+     * @param shard the current shard, as auto-admin knows it
+     * @param nextLsn the LSN that the next proposal will get
+     * @param then runs when a later shard exists; never if the partition cannot propose now
      */
     public void endStreamShard(StreamBounds shard, long nextLsn, Runnable then) {
         if (!serving.servesAll() || !rules.isApplied()) {
@@ -94,7 +94,7 @@ public final class MetadataProposer {
 
     /**
      * Proposes which change records are kept, or where, if this replica leads and nothing of the
-     * kind is under way.
+     * kind is in flight.
      */
     public void changeRecords(Command command) {
         if (changesRecords || !serving.servesAll()) {
@@ -124,7 +124,7 @@ public final class MetadataProposer {
                         });
     }
 
-    /** Forgets the proposal under way, because the leadership is lost. */
+    /** Forgets the proposal in flight, because the leadership is lost. */
     void abandon() {
         changesRecords = false;
     }

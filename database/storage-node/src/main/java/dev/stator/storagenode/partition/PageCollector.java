@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one page of a range read. Used by one thread at a time: by one that reads the store, then,
- * when that is done, by the partition's owner.
+ * Builds one page of a range read. A reader thread of the store fills it, and the shard's thread
+ * uses it afterwards.
  */
 final class PageCollector implements PartitionHost.Collector {
     private final Range request;
@@ -27,7 +27,7 @@ final class PageCollector implements PartitionHost.Collector {
     private @Nullable CorruptRow corrupt;
     private @Nullable Throwable failure;
 
-    /** A value that nobody can have written, where it stands and what is wrong with it. */
+    /** A row that cannot be decoded: its store key, and the reason. */
     record CorruptRow(byte[] key, String detail) {}
 
     PageCollector(Range request) {
@@ -68,7 +68,7 @@ final class PageCollector implements PartitionHost.Collector {
         return request.projection().isPresent() ? request.projection().get().apply(item) : item;
     }
 
-    /** The key attributes of an item or entry. */
+    /** Returns the key attributes of an item or entry. */
     static Item keyOf(Item item, List<String> names) {
         AttributesBuilder key = new AttributesBuilder(names.size());
         for (int i = 0; i < names.size(); i++) {
@@ -80,12 +80,12 @@ final class PageCollector implements PartitionHost.Collector {
         return key.toItem();
     }
 
-    /** Null where everything read was sound. */
+    /** Returns null if all rows could be decoded. */
     @Nullable CorruptRow corrupt() {
         return corrupt;
     }
 
-    /** What kept the filter or the projection from being evaluated; null where nothing did. */
+    /** Returns the exception that the filter or the projection has thrown, or null. */
     @Nullable Throwable failure() {
         return failure;
     }

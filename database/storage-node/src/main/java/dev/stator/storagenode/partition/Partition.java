@@ -44,17 +44,17 @@ import org.jspecify.annotations.Nullable;
  *       applied what was committed at the call, for ranges. Whatever earlier leaders have
  *       acknowledged lies below its ballot's first entry, and it serves nothing before that is
  *       applied.
- *   <li>A read is let through at a moment at which this replica serves, and sees what is committed
- *       then or later. As it held the lease then, nobody else has acknowledged anything that it
- *       does not see. What it sees is committed, so no later read at any leader sees less. It may
- *       be answered after the lease ran out: what matters is the moment at which it was let
- *       through, which lies between call and answer.
+ *   <li>A read is admitted while this replica serves, and sees what is committed then or later. As
+ *       it held the lease then, no other leader has acknowledged anything that it does not see.
+ *       What it sees is committed, so no later read at any leader sees less. It may be answered
+ *       after the lease ran out: what matters is the time of its admission, which lies between call
+ *       and answer.
  *   <li>A write that changes nothing is a read of the image on which it was evaluated, while this
  *       replica served. Where that image is not committed yet, the answer waits until it is.
  * </ul>
  *
- * <p>Single owner; pure. A violated invariant, as {@link Invariants.Violation}, means that this
- * replica must be stopped.
+ * <p>Only the shard's thread uses this class. A violated invariant, as {@link
+ * Invariants.Violation}, means that this replica must be stopped.
  */
 public final class Partition {
     private final ServingState serving;
@@ -76,9 +76,11 @@ public final class Partition {
     private @Nullable Urgency urgency;
 
     /**
-     * @param cache of the shard
-     * @param appliedLsn up to where the store holds the effects of the log; zero for none
-     * @param state what {@link StoreBatch#state} was in the batch of that LSN; empty for none
+     * Opens a partition at the store's position.
+     *
+     * @param cache the shard's cache
+     * @param appliedLsn the LSN up to which the store has applied the log, or zero
+     * @param state the {@link StoreBatch#state} of that LSN's batch; empty if there is none
      * @throws MalformedEncodingException if the state is damaged or of an unknown version
      */
     public Partition(
@@ -118,7 +120,7 @@ public final class Partition {
         narrow();
     }
 
-    /** A replica that has applied nothing. */
+    /** Creates a partition that has applied nothing. */
     public Partition(ReplicaDescriptor descriptor, PartitionHost host, ItemCache cache) {
         this(descriptor, host, cache, 0, PartitionState.INITIAL.encode());
     }
@@ -143,10 +145,10 @@ public final class Partition {
     }
 
     /**
-     * Takes what follows for this partition of an index from changes of its table.
+     * Applies a feed's changes to this index partition.
      *
-     * @param answer where the index is with the source then; nothing where it cannot be told or
-     *     taken here and now
+     * @param answer gets the feed's resulting position, or empty if this replica cannot serve the
+     *     request now
      */
     public void applyChanges(ApplyChanges request, Consumer<Optional<FeedPosition>> answer) {
         if (!serving.servesAll()) {
@@ -157,9 +159,9 @@ public final class Partition {
     }
 
     /**
-     * Returns a time, the wanted one at most, up to which all changes lie at or below {@link
-     * #committedLsn}; see {@link Timestamps}. It is empty where another leader may take writes for
-     * these keys: without a lease, and while a split is proposed.
+     * Closes and returns a timestamp, the wanted one at most, up to which all changes lie at or
+     * below {@link #committedLsn}; see {@link Timestamps}. It is empty if another leader may take
+     * writes for these keys: without a lease, and while a split is proposed.
      */
     public OptionalLong closeTimestamp(long wantedMicros) {
         boolean isSoleLeader = serving.servesAll() && !splitProposer.isProposed();
@@ -173,7 +175,7 @@ public final class Partition {
     // ---- Leadership
 
     /**
-     * This replica leads.
+     * Begins a leadership.
      *
      * @param ballotStartLsn the first entry of its ballot; nothing is evaluated or read before that
      *     is applied
@@ -190,10 +192,7 @@ public final class Partition {
         writes.beginLeadership(rows.prepared());
     }
 
-    /**
-     * This replica leads no more, or is to be closed. Every write that waits is answered. Reads
-     * that were let through go on.
-     */
+    /** Ends the leadership, and answers every waiting write. Admitted reads go on. */
     public void stopLeading() {
         if (serving.leading()) {
             serving.stop();
@@ -207,9 +206,9 @@ public final class Partition {
     }
 
     /**
-     * The end of this object, to be called before its part of the store is removed or replaced, and
-     * where the replica stops. Every write that waits is answered now, every read when the store
-     * has come back to it; both that nothing was done, or that it is not known.
+     * Closes the partition. Call it when the replica stops, and before its rows are removed or
+     * replaced. Waiting writes are answered at once, and reads when the store returns. Each answer
+     * is a refusal or an unknown outcome.
      */
     public void close() {
         stopLeading();
@@ -220,10 +219,10 @@ public final class Partition {
     // ---- The log and the store
 
     /**
-     * Takes the next committed entry. The store is to take the batch, after those of the entries
-     * before it, and {@link #applied} to be called then.
+     * Applies the next committed entry, and returns its batch. The caller gives the batches to the
+     * store in order, and then calls {@link #applied}.
      *
-     * @throws UnappliableEntryException if this replica cannot; nothing was done
+     * @throws UnappliableEntryException if this replica cannot apply it; the partition is unchanged
      */
     public StoreBatch apply(LogEntry entry) {
         CommittedState.Transition transition = committed.apply(entry);
@@ -249,7 +248,7 @@ public final class Partition {
                 writes.committed(entry);
             }
             if (!serving.ready() || !rules.isApplied()) {
-                urgency = Urgency.NOW; // Somebody may wait for this leader, or for a new index.
+                urgency = Urgency.NOW; // A client may wait for this leader, or for a new index.
             }
         }
         if (effects.decidesSplit()) {
@@ -265,16 +264,18 @@ public final class Partition {
         expiry.narrow(descriptor);
     }
 
-    /** How soon the store is to have the entry that was taken last; null where nobody waits. */
+    /** Returns how soon the store should apply the last batch, or null if nothing waits for it. */
     public @Nullable Urgency urgency() {
         return urgency;
     }
 
-    /** The store holds everything up to this LSN; several entries may be reported at once. */
+    /**
+     * Notes that the store has applied the log up to this LSN. One call may cover several entries.
+     */
     public void applied(long lsn) {
         Invariants.check(
                 lsn >= serving.appliedLsn() && lsn <= committed.lsn(),
-                "applied what was not taken",
+                "the store has applied an LSN that it was not given",
                 lsn,
                 committed.lsn());
         serving.applied(lsn);
@@ -296,9 +297,9 @@ public final class Partition {
     // ---- Expiry
 
     /**
-     * Deletes items whose time to live has passed.
+     * Deletes expired items.
      *
-     * @return for how long nothing is to be done; {@code Long.MAX_VALUE} for ever
+     * @return the nanoseconds until the next work, or {@code Long.MAX_VALUE} if there is none
      */
     public long expireItems(long nowNanos) {
         if (!serving.leading()) {
@@ -309,7 +310,7 @@ public final class Partition {
                 : ExpiryWorker.CHECK_EVERY_NANOS;
     }
 
-    /** What has expired and is still there, where this replica leads. */
+    /** Returns the expired items that are not deleted yet. Only the leader knows them. */
     public ExpiredItems expiredItems() {
         return expiry.backlog();
     }
@@ -345,17 +346,17 @@ public final class Partition {
         return splitProposer;
     }
 
-    /** With what splits have left of the range, at the last committed entry. */
+    /** Returns the descriptor with the range that remains after the committed splits. */
     public ReplicaDescriptor descriptor() {
         return committed.descriptor();
     }
 
-    /** The last committed entry that this replica was given. */
+    /** Returns the last committed entry that this replica was given. */
     public long committedLsn() {
         return committed.lsn();
     }
 
-    /** Up to where the store holds the effects of the log. */
+    /** Returns the LSN up to which the store has applied the log. */
     public long appliedLsn() {
         return serving.appliedLsn();
     }
@@ -365,12 +366,12 @@ public final class Partition {
         return serving.hasLoadedRows();
     }
 
-    /** Whether this replica may answer consistent reads at this moment. */
+    /** Returns whether this replica may answer consistent reads now. */
     public boolean serves() {
         return serving.refusal() == null;
     }
 
-    /** What is known of the table, where this replica leads and knows it. */
+    /** Returns the table's metadata, if this replica leads and has loaded it. */
     public Optional<TableMetadata> tableMetadata() {
         return serving.hasLoadedRows() ? rules.metadata() : Optional.empty();
     }

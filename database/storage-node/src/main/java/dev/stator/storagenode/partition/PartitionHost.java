@@ -16,27 +16,31 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a partition's replica asks of the node that hosts it. All calls are made by the group's
- * owner thread, and every completion comes back on it, exactly once. Nothing comes back from within
- * a call: neither a completion from within the call that asked, nor another request from within an
- * answer.
+ * The port from a partition to the replica that hosts it.
+ *
+ * <p>The shard's thread makes all calls, and each completion runs on it exactly once. Nothing is
+ * re-entrant: no completion runs within the call that asked for it, and no request arrives within
+ * an answer.
  */
 public interface PartitionHost {
-    /** At once, rather than after other replicas were asked: SDKs repeat it for a while. */
+    /**
+     * The answer to a write on a full disk. The router tries no other replica; SDKs retry for a
+     * while.
+     */
     PartitionResponse DISK_FULL =
             new PartitionResponse.Refused(
                     new ApiError.ServiceUnavailable(
                             "The disk of the server is full. Nothing was written; writes are accepted again when there is free space. Reads are not affected."),
                     0);
 
-    /** The answer to a write that was not taken for any other reason. */
+    /** The answer to a write that the log has refused for any other reason. */
     PartitionResponse NOT_PROPOSED = Refusals.NOT_PROPOSED;
 
     /**
      * Proposes a command to the group's log.
      *
-     * @return the LSN it will have if it is committed, higher than all before; empty where the
-     *     group does not take it (not leading, or too much is in flight), and then nothing was done
+     * @return the LSN that it will have if it commits, above all earlier ones; empty, with no
+     *     effect, if this replica does not lead or too much is in flight
      */
     OptionalLong propose(byte[] command);
 
@@ -46,31 +50,31 @@ public interface PartitionHost {
     /** Returns the feature level that is in force. */
     int featureLevel();
 
-    /** What a client is told whose write was not taken. */
+    /** Returns the answer to a write that the log has refused. */
     PartitionResponse notProposed();
 
-    /** Whether this replica leads, and holds a lease at this moment. */
+    /** Returns whether this replica leads, and holds a lease now. */
     boolean holdsLease();
 
     /**
-     * Whether this replica has held, recently enough to answer eventually consistent reads, all
-     * that its leader had committed.
+     * Returns whether this replica was up to date recently enough to answer eventually consistent
+     * reads.
      */
     boolean servesEventualReads();
 
-    /** The node that leads the group, as far as this replica knows. */
+    /** Returns the node that leads the group, as far as this replica knows. */
     Optional<NodeId> leader();
 
     /**
-     * Reads one value of the store, as it is at the call or later; null where there is none. The
-     * array is the reader's.
+     * Reads one value of the store, as of the call or later.
      *
-     * @param damaged called instead of {@code then} where the store finds its content damaged; the
-     *     host knows of it then
+     * @param then gets the value, which it may keep, or null if there is none
+     * @param damaged runs instead of {@code then} if the store is damaged there; the host has noted
+     *     the damage
      */
     void read(byte[] key, Consumer<byte @Nullable []> then, Runnable damaged);
 
-    /** Makes the reads on one other thread, or none of them if the caller has given up by then. */
+    /** Runs the reads on one other thread, or none of them if the caller has timed out by then. */
     void read(ChainedReads reads, Caller caller, Runnable then, Runnable damaged);
 
     VectorCache vectorCache();
@@ -85,24 +89,24 @@ public interface PartitionHost {
     void scan(byte[] from, byte @Nullable [] to, boolean forward, Collector collector, ScanEnd end);
 
     /**
-     * Somebody waits until the store has all that is committed: what is on its way there is not to
-     * wait for long until more has come together. A hint only.
+     * Hints that work waits for the store to apply the committed entries, so the store should not
+     * wait to fill a larger batch.
      */
     void expediteStore(Urgency urgency);
 
-    /** How soon what is committed is to be in the store. */
+    /** How soon the store should apply the committed entries. */
     enum Urgency {
-        /** A client waits for it, or for the leader that needs it. */
+        /** A client waits for them, or for a leader that needs them. */
         NOW,
 
-        /** Work behind the scenes goes on with it, such as feeding an index. */
+        /** Background work waits for them, such as the feed of an index. */
         SOON
     }
 
     /** Calls back after a short while if this leadership lasts: damage may be repaired by then. */
     void retryLater(Runnable again);
 
-    /** How a scan ends: one of the two is called. */
+    /** The completion of a scan. Exactly one of {@code done} and {@code damaged} is called. */
     interface ScanEnd {
         /** Returns the account whose share of the readers the scan takes. */
         default long account() {
@@ -111,73 +115,79 @@ public interface PartitionHost {
 
         void done();
 
-        /** The store found its content damaged; the host knows of it. */
+        /** Reports that the scan has met damage, which the host has noted. */
         void damaged();
     }
 
     /**
-     * How large an item collection of a table with local secondary indexes may become, in bytes.
+     * Returns how large an item collection of a table with local secondary indexes may become, in
+     * bytes.
      */
     long collectionBytesMax();
 
-    /** The entries of the log above this one are in memory. */
+    /** Returns the LSN above which the log's entries are in memory. */
     long baseLsn();
 
-    /** A committed entry that is in memory. */
+    /** Returns a committed entry, which must be in memory. */
     LogEntry logEntry(long lsn);
 
     /**
-     * Reads what the node's change log has of the group, in the order of the log.
+     * Reads the group's entries from the node's change log, in order.
      *
-     * @param page takes the entries; used by one other thread until the read has ended
-     * @param then is told up to which LSN entries are missing; zero for none
+     * @param page takes the entries; one other thread uses it until the read has ended
+     * @param then gets the LSN up to which entries are missing, or zero
      */
     void readChangeLog(long afterLsn, long toLsn, StreamPageBuilder page, LongConsumer then);
 
-    /** The partition has taken a request for a key, or an entry of its index. */
+    /** Counts a request for a key, or a change of an index entry, towards the partition's heat. */
     void accessed(PlacementKey key, boolean writes);
 
-    /** How busy the calls to all its partitions keep the shard, from 0 to 1. */
+    /** Returns how busy calls keep the whole shard, from 0 to 1. */
     double load();
 
-    /** The wall clock in milliseconds since 1970, for the timestamps of items. */
+    /** Returns the wall clock in milliseconds since 1970, for the timestamps of items. */
     long wallClockMillis();
 
-    /** Returns the latest time that a leader may have settled by now; zero without an archive. */
+    /**
+     * Returns the latest timestamp that any leader may have closed by now; zero without an archive.
+     */
     long maxClosedMicros();
 
-    /** Returns null where entries are not dated: without an archive, or below its feature level. */
+    /**
+     * Returns null if entries get no time records: without an archive, or below their feature
+     * level.
+     */
     @Nullable ClockJumps clockJumps();
 
-    /** Whether the deadline of the call has passed, so that nobody waits for its answer. */
+    /** Returns whether the call's deadline has passed. */
     boolean hasTimedOut(Caller caller);
 
     /** Answers the call that {@code caller} stands for. */
     void answer(Caller caller, PartitionResponse response);
 
     /**
-     * The store has given a value that passes its checksum and cannot be decoded. Other replicas
-     * have the same bytes, so it is reported and nothing is repaired.
+     * Reports a value that passes its checksum but cannot be decoded. Other replicas have the same
+     * bytes, so a repair would not help.
      *
-     * @param key in the store
+     * @param key the store key
      */
     void corrupt(byte[] key, String detail);
 
     /**
-     * A client's expression could not be evaluated, because of a mistake in this program. Its
-     * request was refused and nothing was done.
+     * Reports that a bug has made the evaluation of a client's expression fail. The request was
+     * refused without effect.
      */
     void evaluationFailed(Throwable cause);
 
-    /** This leader has deleted an item whose time to live had passed. */
+    /** Counts an item that this leader has deleted for its time to live. */
     void itemExpired();
 
     /** Takes values of a scan one after the other. */
     interface Collector {
         /**
-         * @param key the collector's from now on
-         * @param value the collector's from now on
-         * @return whether the next one is wanted
+         * Takes a row, and may keep both arrays.
+         *
+         * @return whether the scan should continue
          */
         boolean collect(byte[] key, byte[] value);
     }
@@ -197,7 +207,7 @@ public interface PartitionHost {
         }
     }
 
-    /** The partition itself; the host gives it the answer. */
+    /** A caller within the shard, which gets its answer by a call instead of a message. */
     interface InternalCaller extends Caller {
         void answered(PartitionResponse response);
     }

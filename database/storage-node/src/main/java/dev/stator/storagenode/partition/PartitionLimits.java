@@ -3,22 +3,22 @@ package dev.stator.storagenode.partition;
 import dev.stator.protocol.format.CommandCodec;
 
 /**
- * How much one partition holds at a time. At each of them a request is answered {@code
- * Unavailable}, and nothing was done.
+ * The bounds on what one partition holds at a time. A request that meets a full queue is answered
+ * {@code Unavailable}, and has no effect.
  */
 public final class PartitionLimits {
     /** Writes that are proposed and not yet committed. */
     static final int PENDING_WRITES_MAX = 2_048;
 
-    /** Bytes of their commands; the last one taken may exceed it. */
+    /** The size of the pending writes' commands. The last accepted one may exceed it. */
     static final int PENDING_BYTES_MAX = 16 << 20;
 
     /** Writes that wait for the item of one key to be read. */
     static final int WAITING_WRITES_PER_KEY_MAX = 256;
 
     /**
-     * Writes that wait for an item to be read, or evaluated without a change and waiting for what
-     * they were evaluated on.
+     * Writes that wait for an item to be read, or that change nothing and wait for the commit of
+     * the image that they saw.
      */
     static final int WAITING_WRITES_MAX = 2_048;
 
@@ -35,13 +35,13 @@ public final class PartitionLimits {
     static final int PAGE_BYTES_MAX = 1 << 20;
 
     /**
-     * A page of a stream ends with the change that exceeds this, where the log in memory has it:
-     * the shard's own thread decodes it, and all other groups of the shard wait.
+     * The size at which a stream's page ends if it comes from the log in memory. The shard's thread
+     * decodes that page, and all its other groups wait meanwhile.
      */
     static final int MEMORY_CHANGES_BYTES_MAX = 256 << 10;
 
     /**
-     * Bytes of change records that an index of the table has not taken. From here on writes are
+     * Bytes of change records that an index of the table has not applied. From here on writes are
      * throttled, as the service does where an index cannot keep up.
      */
     public static final long RECORD_BYTES_MAX = 64L << 20;
@@ -50,8 +50,8 @@ public final class PartitionLimits {
     static final int PREPARED_ITEMS_MAX = 10_000;
 
     /**
-     * The longest command that prepares an item: room is left for what its commit says of the item
-     * as it was.
+     * The longest command that prepares an item. It leaves space for the old image, which the
+     * commit may add.
      */
     static final int PREPARE_BYTES_MAX = CommandCodec.COMMAND_BYTES_MAX - (512 << 10);
 
@@ -59,14 +59,18 @@ public final class PartitionLimits {
     static final long PREPARE_SKEW_MILLIS = 10_000;
 
     /**
-     * How long an item may be prepared until somebody is to look after its transaction: as long as
-     * a client of the service is to wait for that (API reference, TransactionInProgressException).
+     * The age at which an intent counts as stalled, so that a router recovers its transaction.
+     * Clients of the service are advised to wait as long (API reference,
+     * TransactionInProgressException).
      */
     static final long STALLED_MILLIS = 5_000;
 
     private PartitionLimits() {}
 
-    /** An item that just fits in its own region takes more here: its version, and older keys. */
+    /**
+     * Returns the longest command. An item that just fits in another region needs more here, for
+     * its version and its old keys.
+     */
     static int commandBytesMax(boolean isOfReplication) {
         return CommandCodec.COMMAND_BYTES_MAX + (isOfReplication ? 512 << 10 : 0);
     }

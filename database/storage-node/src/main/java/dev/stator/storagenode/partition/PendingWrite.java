@@ -16,7 +16,7 @@ final class PendingWrite {
     private boolean committed;
     private long timestampMicros = Long.MAX_VALUE;
 
-    /** An answer that waits, and whom it is for. */
+    /** A deferred answer and its caller. */
     record Answer(Caller caller, Served response) {}
 
     PendingWrite(long lsn, KeyQueue queue, byte[] command, Caller caller, Served response) {
@@ -59,7 +59,7 @@ final class PendingWrite {
         dependent.add(new Answer(caller, response));
     }
 
-    /** It is committed, and all that waited for it is answered. */
+    /** Marks the write as committed, after its dependents have been answered. */
     void commit() {
         committed = true;
         dependent = null;

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The items that transactions have prepared, as the leader of a partition knows them (ATC'23,
- * section 3.3). Each is a row of the group's own, so that items are what they were until the
- * transaction is committed; a new leader reads the rows before it evaluates anything.
+ * section 3.3). Each intent is a separate row, so the item is unchanged until the transaction is
+ * committed; a new leader reads the rows before it evaluates anything.
  *
  * <pre>
  *        prepare proposed             finish proposed               finish committed
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <ul>
- *   <li>PREPARED: writes of others are refused, and reads of transactions.
+ *   <li>PREPARED: other writes and transactional reads are refused.
  *   <li>FINISHING: writes are evaluated on the image that the pending finish makes; reads of
  *       transactions are refused, since what they would see is not that image yet.
  * </ul>
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class PreparedItems {
     private final SequencedMap<PlacementKey, PreparedItem> items = new LinkedHashMap<>();
 
-    /** What a transaction has prepared. */
+    /** An item's intent, and the change that its commit will make. */
     static final class PreparedItem {
         private final TransactionIntent intent;
         private final Optional<Command.Change> change;
@@ -80,7 +80,7 @@ final class PreparedItems {
         }
     }
 
-    /** A new leader has read its rows. */
+    /** Takes the intents that a new leader has read from the store. */
     void load(List<Command.Prepared> found, long nowMillis) {
         items.clear();
         found.forEach(prepared ->
@@ -89,7 +89,7 @@ final class PreparedItems {
                         new PreparedItem(prepared.intent(), prepared.change(), nowMillis)));
     }
 
-    /** What is prepared in a range, where nothing is under way. */
+    /** Returns the intents in a range. No write may be in flight. */
     List<Command.Prepared> in(KeyRange range) {
         return items.entrySet().stream()
                 .filter(each -> range.contains(each.getKey()))
@@ -99,12 +99,12 @@ final class PreparedItems {
                 .toList();
     }
 
-    /** Another partition has these keys from now on. */
+    /** Drops the intents of a range that now belongs to a child. */
     void splitOff(KeyRange range) {
         items.keySet().removeIf(range::contains);
     }
 
-    /** Leadership was lost. */
+    /** Drops all intents from memory, because the leadership is lost. */
     void abandon() {
         items.clear();
     }
@@ -130,19 +130,21 @@ final class PreparedItems {
         return items.size() >= PartitionLimits.PREPARED_ITEMS_MAX;
     }
 
-    /** What is said to a write of somebody else; null where nothing stands against it. */
+    /** Returns the conflict that refuses a write of the key, or null if there is none. */
     @Nullable Conflict conflictOfWrite(PlacementKey key, long nowMillis) {
         PreparedItem present = items.get(key);
         return present == null || present.finishing() ? null : present.conflict(nowMillis);
     }
 
-    /** What is said to a read of a transaction; null where nothing stands against it. */
+    /**
+     * Returns the conflict that refuses a transactional read of the key, or null if there is none.
+     */
     @Nullable Conflict conflictOfRead(PlacementKey key, long nowMillis) {
         PreparedItem present = items.get(key);
         return present == null ? null : present.conflict(nowMillis);
     }
 
-    /** What is prepared, where a finish of it is not under way yet. */
+    /** Returns the key's intent, or null if it has none or its finish is proposed. */
     @Nullable PreparedItem unfinished(PlacementKey key) {
         PreparedItem present = items.get(key);
         return present == null || present.finishing() ? null : present;
@@ -163,7 +165,7 @@ final class PreparedItems {
         finished.finishLsn = lsn;
     }
 
-    /** An entry that concerns the key is committed. */
+    /** Frees the key if this committed entry finishes its transaction. */
     void committed(PlacementKey key, long lsn) {
         PreparedItem present = items.get(key);
         if (present != null && present.finishLsn == lsn) {

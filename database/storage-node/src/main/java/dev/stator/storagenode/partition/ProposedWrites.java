@@ -74,9 +74,10 @@ final class ProposedWrites {
     }
 
     /**
-     * Proposes a command of a key, with the answer once it is committed. The image is not changed.
+     * Proposes a command for one key, whose answer is sent once it is committed. The image is not
+     * changed.
      *
-     * @return null where the log does not take it; the caller was told then
+     * @return null if the command is refused, in which case the caller has been answered
      */
     @Nullable PendingWrite propose(KeyQueue queue, Caller caller, byte[] command, Served answer) {
         if (isFull()) {
@@ -84,7 +85,7 @@ final class ProposedWrites {
             return null;
         }
         if (!propose(command)) {
-            // A coordinator takes any word but this for the end of what is prepared.
+            // A coordinator would take the refusal for a full disk to mean that the intent is gone.
             host.answer(
                     caller,
                     answer instanceof Finished ? Refusals.NOT_PROPOSED : host.notProposed());
@@ -105,7 +106,7 @@ final class ProposedWrites {
         return write;
     }
 
-    /** The command that was proposed changes the item, and its collection with it. */
+    /** Records the new image and collection size of a write that was just proposed. */
     void changed(
             PendingWrite write,
             @Nullable StoredItem image,
@@ -156,7 +157,7 @@ final class ProposedWrites {
         List<PendingWrite> lost = List.copyOf(writes);
         writes.clear();
         bytes = 0;
-        lastLsn = 0; // The next leader may give these LSNs away once more.
+        lastLsn = 0; // The next leader may assign these LSNs again.
         return lost;
     }
 }

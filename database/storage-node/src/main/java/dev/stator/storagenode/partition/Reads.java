@@ -31,8 +31,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads of a replica, of committed state only. That a consistent one may be answered is decided
- * when it comes; see {@link Partition} for why that is the moment that counts.
+ * Serves a replica's reads, from committed state only. A consistent read is admitted on arrival;
+ * {@link Partition} explains why that is enough.
  */
 final class Reads {
     private static final Got NOTHING = new Got(Optional.empty(), 0);
@@ -48,8 +48,9 @@ final class Reads {
     private int scans;
 
     /**
-     * Scans that wait until the store has what was committed when they came: consistent ones, and
-     * the others too, whose clients would hardly ever see what they had just written.
+     * The scans that wait until the store has applied what was committed at their arrival.
+     * Eventually consistent scans wait too, or clients would rarely see what they have just
+     * written.
      */
     private final ArrayDeque<WaitingScan> waitingScans = new ArrayDeque<>();
 
@@ -74,7 +75,10 @@ final class Reads {
         this.ownRange = partition.range();
     }
 
-    /** What is read of other keys from now on is not to be answered: the store may lose them. */
+    /**
+     * Takes the range after a split. Reads in flight of other keys are refused, since the store may
+     * drop these.
+     */
     void narrow(KeyRange narrowed) {
         ownRange = narrowed;
         dropVectors();
@@ -92,7 +96,7 @@ final class Reads {
         }
     }
 
-    /** Why what was read is not to be answered; null where it is. */
+    /** Returns the refusal of a read that a close or a split has overtaken, or null. */
     private @Nullable PartitionResponse refusalAfterRead(boolean isInRange) {
         if (closed) {
             return Refusals.CLOSED;
@@ -126,9 +130,9 @@ final class Reads {
     }
 
     /**
-     * Reads an item for a transaction, where this replica serves and nobody has prepared the item.
+     * Reads an item for a transaction. This replica must serve, and the item must have no intent.
      *
-     * @param maxDeleteMicros the latest timestamp of a committed delete, whenever asked
+     * @param maxDeleteMicros supplies the latest timestamp of a committed delete
      */
     void version(Caller caller, ReadVersion read, LongSupplier maxDeleteMicros) {
         if (closed) {
@@ -167,7 +171,8 @@ final class Reads {
             boolean nothingDeleted,
             long deletedMicros) {
         if (value == null) {
-            // An item that came and went while it was read must not look as if it never was.
+            // An item that was created and deleted during the read must not appear never to have
+            // existed.
             return nothingDeleted
                     ? new GotVersion(Optional.empty(), false, 0, deletedMicros)
                     : Refusals.CHANGED_WHILE_READ;
@@ -178,7 +183,9 @@ final class Reads {
                 : got;
     }
 
-    /** From now on the store may hold anything: what is read of it is not to be answered. */
+    /**
+     * Refuses all reads, including those in flight, because the replica's rows may now be replaced.
+     */
     void close() {
         closed = true;
         dropVectors();
@@ -189,7 +196,7 @@ final class Reads {
         waitingScans.clear();
     }
 
-    /** The store holds everything up to this LSN. */
+    /** Starts the scans that have waited for the store to apply this LSN. */
     void applied(long lsn) {
         WaitingScan next = waitingScans.peek();
         while (next != null && next.lsn() <= lsn) {
@@ -232,7 +239,7 @@ final class Reads {
     /**
      * Reads a page.
      *
-     * @param part of the asked range that is of this partition
+     * @param part the part of the requested range that lies in this partition
      */
     void range(Caller caller, Range range, KeyRange part) {
         PartitionResponse refusal = refusal(range.consistent());
@@ -316,7 +323,7 @@ final class Reads {
     /**
      * Reads a page of items and tombstones from a key of this partition on.
      *
-     * @param global as far as this replica knows
+     * @param global the definition that this replica knows, or null
      */
     void versioned(Caller caller, KeyRange requested, GlobalTable.@Nullable Definition global) {
         PartitionResponse refusal = closed ? Refusals.CLOSED : serving.refusalUntilLoaded();
@@ -361,7 +368,7 @@ final class Reads {
         };
     }
 
-    /** What stands before the keys of what is read; empty where there is no such index. */
+    /** Returns the prefix of the store keys to read; empty if the index does not exist. */
     private OptionalLong storePrefix(Range range) {
         return range.index().isPresent()
                 ? indexes.storePrefix(range.index().get().name())

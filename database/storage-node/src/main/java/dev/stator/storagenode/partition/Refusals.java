@@ -5,7 +5,7 @@ import dev.stator.protocol.items.PartitionResponse.NotHere;
 import dev.stator.protocol.items.PartitionResponse.Refused;
 import dev.stator.protocol.items.PartitionResponse.Unavailable;
 
-/** The answers by which nothing was done. */
+/** The answers to requests that have had no effect. */
 final class Refusals {
     static final NotHere NOT_HERE = new NotHere();
     static final Unavailable NO_LEASE =
@@ -29,7 +29,7 @@ final class Refusals {
             new Unavailable("the partition was split during the read");
     static final Unavailable CLOSED = new Unavailable("the replica is being removed or rebuilt");
 
-    /** Nothing was done, and to ask again would fail the same way. */
+    /** A retry would fail in the same way. */
     static final Refused EVALUATION_FAILED =
             new Refused(new ApiError.InternalServerError("Internal server error"), 0);
 
@@ -40,7 +40,7 @@ final class Refusals {
                             "A stored item cannot be decoded. Nothing was done"),
                     0);
 
-    /** The words of the service where an index cannot take what is written to its table. */
+    /** The service's message for an index that cannot keep up with its table. */
     static final Refused INDEXES_TOO_FAR_BEHIND =
             new Refused(
                     new ApiError.ProvisionedThroughputExceeded(
@@ -51,7 +51,7 @@ final class Refusals {
                                     + " UpdateTable API"),
                     0);
 
-    /** The partition's catalog may be behind, or the replica was removed. */
+    /** The partition's table metadata may be behind, or the replica was removed. */
     static final Refused UNKNOWN_REPLICA =
             new Refused(
                     new ApiError.ServiceUnavailable(

@@ -60,7 +60,10 @@ record RequestDispatcher(
         }
     }
 
-    /** Whoever asks for more than the partition began with knows where that ends. */
+    /**
+     * Clips a read to the partition's original range. A router that asks for more knows where that
+     * range ends.
+     */
     private void readRange(Caller caller, PartitionRequest.Range range) {
         KeyRange wanted = range.range();
         Optional<KeyRange> part =
@@ -103,7 +106,10 @@ record RequestDispatcher(
         }
     }
 
-    /** Null where this replica may evaluate the request. What is prepared can always be ended. */
+    /**
+     * Returns null if this replica may evaluate the request. A lagging index never blocks the
+     * finish of a transaction.
+     */
     private @Nullable PartitionResponse refusalOf(PartitionRequest.OnItem<?> request) {
         PartitionResponse refusal = serving.refusalUntilLoaded();
         if (refusal != null || request instanceof PartitionRequest.Finish) {

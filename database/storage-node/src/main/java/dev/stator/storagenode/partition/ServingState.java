@@ -5,9 +5,9 @@ import dev.stator.replication.Invariants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this replica may evaluate writes and answer consistent reads at this moment: it leads,
- * the first entry of its ballot is applied here, and it holds a lease. All but single reads also
- * need the {@link LeadershipRows}.
+ * Decides whether this replica may evaluate writes and answer consistent reads now: it leads, the
+ * first entry of its ballot is applied here, and it holds a lease. All but single reads also need
+ * the {@link LeadershipRows}.
  */
 final class ServingState {
     private final PartitionHost host;
@@ -21,7 +21,7 @@ final class ServingState {
         this.appliedLsn = appliedLsn;
     }
 
-    /** Null where this replica may serve; else why not. */
+    /** Returns the reason why this replica may not serve, or null if it may. */
     @Nullable PartitionResponse refusal() {
         if (!leading) {
             return new PartitionResponse.NotLeader(host.leader());
@@ -29,13 +29,13 @@ final class ServingState {
         return appliedLsn >= ballotStartLsn && host.holdsLease() ? null : Refusals.NO_LEASE;
     }
 
-    /** The same for what needs the rows of a leadership. */
+    /** Returns the {@link #refusal} of a request that also needs the {@link LeadershipRows}. */
     @Nullable PartitionResponse refusalUntilLoaded() {
         PartitionResponse refusal = refusal();
         return refusal != null || hasLoadedRows ? refusal : Refusals.NO_LEASE;
     }
 
-    /** Whether this replica may serve everything. */
+    /** Returns whether this replica may serve everything. */
     boolean servesAll() {
         return refusalUntilLoaded() == null;
     }
@@ -44,7 +44,7 @@ final class ServingState {
         hasLoadedRows = true;
     }
 
-    /** Whether it leads and has read what it must know for that. */
+    /** Returns whether this replica leads and has loaded the {@link LeadershipRows}. */
     boolean hasLoadedRows() {
         return hasLoadedRows;
     }
@@ -64,7 +64,7 @@ final class ServingState {
         appliedLsn = lsn;
     }
 
-    /** Whether it leads and has applied all that earlier leaders committed. */
+    /** Returns whether it leads and has applied all that earlier leaders committed. */
     boolean ready() {
         return leading && appliedLsn >= ballotStartLsn;
     }

@@ -48,7 +48,7 @@ final class SharedEntry {
         return !writes.isEmpty() && writes.getLast().queue().equals(queue);
     }
 
-    /** Returns the members, and begins an empty entry. */
+    /** Returns the writes, and begins an empty entry. */
     List<BatchedWrite> take() {
         List<BatchedWrite> taken = writes;
         writes = List.of();

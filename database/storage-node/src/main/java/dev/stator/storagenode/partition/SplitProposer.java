@@ -22,23 +22,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * Makes or declines a split, where this replica leads.
+ * Makes or declines a split, at the leader.
  *
  * <pre>
- *         nothing stands against it             nothing is under way           the store has it
+ *         no obstacle is in the way             nothing is in flight           the store has it
  * IDLE ───────────────────────────► DRAINING ────────────────────► PROPOSED ──────────────► IDLE
  *   │                            (writes wait)                (all requests wait)
  *   └──► it is declined ◄── after a while ┘
  * </pre>
  *
- * <p>The entry is proposed when every member holds all that is below it and every index has taken
+ * <p>The entry is proposed when every member holds all that is below it and every index has applied
  * every change record. So no write of the child's keys is committed above it, no record of the
  * parent reaches an index after one of the child, and no member needs a snapshot to get to it. From
  * the proposal on nothing is read of the child's keys: the child may have a leader as soon as
  * another member knows the entry to be committed.
  */
 public final class SplitProposer {
-    /** In near zones, writes wait at most this long for the work under way to drain. */
+    /** In near zones, writes wait at most this long for the work in flight to drain. */
     static final long DRAIN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** The last writes commit, two messages in turn commit at an index, and all members answer. */
@@ -88,7 +88,7 @@ public final class SplitProposer {
     private SplitPhase phase = SplitPhase.IDLE;
     private long deadlineNanos;
 
-    /** The LSN of the entry that makes or declines the split, or zero if none is under way. */
+    /** The LSN of the entry that makes or declines the split, or zero if none is in flight. */
     private long proposedLsn;
 
     private String obstacle = "";
@@ -130,9 +130,9 @@ public final class SplitProposer {
     }
 
     /**
-     * Does what can be done; to be called again and again, and not from within another call.
+     * Advances the split. Call it repeatedly, and never from within another call.
      *
-     * @return what the log says, once it does
+     * @return the decision, once the log has one
      */
     public Optional<SplitDecided> advance(SplitPartition order, GroupView group, long nowNanos) {
         if (!waiting.isEmpty() && !host.holdsLease()) {

@@ -38,8 +38,8 @@ final class SplitRows {
     }
 
     /**
-     * The child's log begins above the entry, in no ballot. It has no change records, and looks
-     * through its items for the times at which they expire.
+     * Returns the child's first batch. Its log begins above the split's entry, without a ballot. It
+     * has no change records, and must search its items for their expiry times.
      */
     static StoreBatch firstBatch(Command.SplitOff split, long lsn, PartitionState parent) {
         GroupId child = split.child();

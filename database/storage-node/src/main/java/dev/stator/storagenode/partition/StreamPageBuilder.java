@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A page of changes for a stream, as it fills: entries are offered in the order of the log, and
- * those that the stream tells of are taken.
+ * Builds one page of a stream. It is offered entries in log order, and keeps those with a record
+ * for this reader.
  */
 public final class StreamPageBuilder {
-    /** A page ends once it has passed over this much of what the stream keeps for others. */
+    /**
+     * A page ends once it has skipped this many bytes of entries that are kept for other readers.
+     */
     private static final int SKIPPED_BYTES_MAX = 1 << 20;
 
     private final boolean ofWrites;
@@ -25,7 +27,7 @@ public final class StreamPageBuilder {
     private final List<ItemChange> changes = new ArrayList<>();
     private long readToLsn;
 
-    /** More than this the node cannot tell. */
+    /** The LSN above which this node's change log has a gap. */
     private long endLsn = Long.MAX_VALUE;
 
     private long bytes;
@@ -49,15 +51,13 @@ public final class StreamPageBuilder {
         this.readToLsn = request.afterLsn();
     }
 
-    /**
-     * @return whether the next one is wanted
-     */
+    /** Takes an entry, and returns whether the page wants the next one. */
     public boolean offer(LogEntry entry) {
         if (full()) {
             return false;
         }
         if (entry.lsn() > untilLsn) {
-            readToLsn = Math.max(readToLsn, untilLsn); // The stream tells of nothing in between.
+            readToLsn = Math.max(readToLsn, untilLsn); // The stream has no record in between.
             return false;
         }
         if (bytes + entry.payload().length > strictBytes && StreamEntry.isFor(entry, ofWrites)) {
@@ -76,7 +76,7 @@ public final class StreamPageBuilder {
         return !full();
     }
 
-    /** Something is missing above this entry. */
+    /** Notes that entries are missing above this LSN. */
     public void endsAt(long lsn) {
         endLsn = lsn;
     }
@@ -89,10 +89,10 @@ public final class StreamPageBuilder {
     }
 
     /**
-     * The page.
+     * Returns the page.
      *
-     * @param lsn up to here the stream tells of nothing but what was offered
-     * @param missingToLsn entries up to this one are not here; zero for none
+     * @param lsn all records up to this LSN were offered
+     * @param missingToLsn the LSN up to which this node lacks entries, or zero
      */
     public ChangesRead page(long lsn, long missingToLsn) {
         long known = Math.min(endLsn, Math.min(lsn, untilLsn));

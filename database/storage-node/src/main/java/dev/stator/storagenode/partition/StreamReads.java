@@ -8,7 +8,10 @@ import java.util.List;
 
 /** Reads a partition's changes for its stream, from the log in memory or from the change log. */
 record StreamReads(PartitionHost host, ServingState serving, TableRules rules) {
-    /** Of a leader, all that is committed; else what the node has. */
+    /**
+     * Reads a page. A leader serves all committed records; another replica serves those that its
+     * node has.
+     */
     void read(Caller caller, PartitionRequest.ReadChanges read, long committedLsn) {
         PartitionResponse refusal = read.ofAnyNode() ? null : serving.refusalUntilLoaded();
         if (refusal != null) {

@@ -30,34 +30,33 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the leader of a partition goes by besides the items: the table's indexes, its stream and its
- * time to live. It lets every change be recorded that concerns a global secondary index or the
- * stream, and knows when items expire.
+ * The table's settings by which a leader evaluates writes: indexes, stream and time to live. It
+ * builds each write's command, with the records that global indexes and the stream need.
  *
- * <p>The catalog is in the log like everything else. The leader goes by a new one as soon as it is
- * proposed: entries above it are evaluated knowing it, entries below are not, and the catalog says
- * where that line is. So a new index misses nothing and takes nothing twice.
+ * <p>The table metadata changes through the log, and the leader uses a new version as soon as it
+ * has proposed it. So exactly the entries above that proposal are evaluated with it, and the
+ * metadata records this boundary. A new index therefore misses no change, and gets none twice.
  */
 final class TableRules {
     private final LocalIndexes local;
     private @Nullable TableMetadata metadata;
 
-    /** Whether the catalog is applied. */
+    /** Whether the store has applied the current metadata. */
     private boolean isApplied = true;
 
-    /** Of the local indexes, and of the global ones that are kept. */
+    /** The write costs of the local indexes, and of the global ones that are maintained. */
     private IndexCosts costs;
 
-    /** The keys of the table and of its indexes. */
+    /** The key attributes of the table and of its indexes. */
     private SequencedSet<String> keyNames;
 
     private ChangeTracking tracking = ChangeTracking.NONE;
     private List<SecondaryIndex.Global> vectorIndexes = List.of();
 
-    /** Where the last shard of the stream begins; zero where there is no stream. */
+    /** The LSN at which the last stream shard begins; zero without a stream. */
     private long streamShardLsn;
 
-    /** The same in the catalog that was applied last. */
+    /** The {@link #streamShardLsn} of the last applied metadata. */
     private long appliedStreamShardLsn;
 
     TableRules(LocalIndexes local) {
@@ -66,7 +65,10 @@ final class TableRules {
         this.costs = local.costs();
     }
 
-    /** The local indexes of the table, which are not in the catalog's care. */
+    /**
+     * Returns the local indexes, which come from the replica's descriptor and not from the
+     * metadata.
+     */
     LocalIndexes local() {
         return local;
     }
@@ -75,7 +77,7 @@ final class TableRules {
         return vectorIndexes;
     }
 
-    /** A new leader has read its rows. */
+    /** Takes the metadata that a new leader has read from the store. */
     void load(@Nullable TableMetadata found) {
         use(found);
         applied();
@@ -105,7 +107,7 @@ final class TableRules {
         }
     }
 
-    /** The catalog that is in force, where it is applied. */
+    /** Returns the metadata; empty if there is none, or while a new version is not applied. */
     Optional<TableMetadata> metadata() {
         return isApplied ? Optional.ofNullable(metadata) : Optional.empty();
     }
@@ -119,9 +121,9 @@ final class TableRules {
     }
 
     /**
-     * The catalog that follows.
+     * Returns the next version of the metadata.
      *
-     * @param evaluatedLsn the last entry of the log that was evaluated knowing the present one
+     * @param evaluatedLsn the last entry that was evaluated with the current version
      */
     TableMetadata next(long version, TableDefinition definition, long evaluatedLsn) {
         SequencedMap<TableId, Long> since = new LinkedHashMap<>();
@@ -167,12 +169,11 @@ final class TableRules {
     }
 
     /**
-     * The catalog in which another shard of the stream goes on from the last one.
+     * Returns the metadata in which a new stream shard follows the given one.
      *
-     * @param lsn that the catalog will have in the log. It is no record, so whoever has read up to
-     *     an entry below has not seen the end of a shard, and whoever has read up to this one
-     *     begins with the next
-     * @return empty where that is not the last shard any more, or the stream is disabled
+     * @param lsn the LSN that the metadata will have. That entry is no stream record, so a reader
+     *     below it has not finished the old shard, and a reader at it begins the new one
+     * @return empty if the given shard is no longer the last, or the stream is disabled
      */
     Optional<TableMetadata> withStreamShardEnded(StreamBounds shard, long lsn) {
         TableMetadata known = metadata;
@@ -187,12 +188,12 @@ final class TableRules {
                                         new StreamBounds(shard.label(), lsn, StreamBounds.OPEN))));
     }
 
-    /** The shard of the stream that takes records, if any does. */
+    /** Returns the shard of the stream that takes records, if any does. */
     Optional<StreamBounds> openStreamShard() {
         return metadata().flatMap(TableMetadata::stream).filter(StreamBounds::isOpen);
     }
 
-    /** Where the last shard of the stream begins, as far as the log is committed. */
+    /** Returns the LSN at which the last committed stream shard begins. */
     long streamShardLsn(long committedLsn) {
         return streamShardLsn <= committedLsn ? streamShardLsn : appliedStreamShardLsn;
     }
@@ -202,12 +203,12 @@ final class TableRules {
         return costs.isEmpty() && !local.exist() && !tracking.isNeeded();
     }
 
-    /** Returns null where the table is in one region. */
+    /** Returns null if the table is in one region. */
     GlobalTable.@Nullable Definition global() {
         return tracking.global();
     }
 
-    /** Returns the command that puts the next catalog in force. */
+    /** Returns the command that puts the next metadata in force. */
     Command defining(TableMetadata next) {
         return new Command.TableDefined(
                 next, global() != null && next.definition().global() == null);
@@ -222,7 +223,7 @@ final class TableRules {
      * What a change does to secondary indexes.
      *
      * @param units see {@link #indexUnits}
-     * @param local empty where the table has no local index
+     * @param local empty if the table has no local index
      */
     record IndexEffects(List<IndexUnits> units, Optional<CollectionEffect> local) {
         boolean concernsGlobalIndex() {
@@ -236,10 +237,11 @@ final class TableRules {
     }
 
     /**
-     * The command that makes a change, with a change record where a global index is concerned.
+     * Returns the command that makes a change, with a change record where a global index is
+     * concerned.
      *
-     * @param expired whether the item goes since its time to live has passed
-     * @param stamp null where the table is in one region
+     * @param expired whether the item is deleted for its time to live
+     * @param stamp null if the table is in one region
      */
     byte[] command(
             Change change,
@@ -266,7 +268,7 @@ final class TableRules {
         }
     }
 
-    /** Whether the time to live of an item has passed. */
+    /** Returns whether the time to live of an item has passed. */
     boolean isExpired(Item item, long nowMillis) {
         ExpiryRule rule = tracking.expiry();
         if (rule == null || !rule.isExpired(item, nowMillis / 1_000)) {
@@ -278,11 +280,11 @@ final class TableRules {
                         && setting.enabled()
                         && item.get(setting.attributeName()) instanceof AttributeValue.N(var time)
                         && time.value().doubleValue() * 1_000 <= nowMillis,
-                "an item expires only after the time in the attribute that the catalog names");
+                "an item expires only after the time in the attribute that the metadata names");
         return true;
     }
 
-    /** Whether an item expires at this time, in seconds since 1970. */
+    /** Returns whether an item expires at this time, in seconds since 1970. */
     boolean expiresAt(@Nullable StoredItem stored, long seconds) {
         ExpiryRule rule = tracking.expiry();
         return rule != null && rule.secondsOf(itemOf(stored)) == seconds;

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * no old item to get a later timestamp.
  *
  * <p>The partition's state has such a bound once the log has a {@link Command.TimestampsBounded}.
- * To propose that, a leader looks through its items, a page for every few writes that had to read.
+ * To propose that, a leader scans its items, a page for every few writes that had to read.
  */
 final class TimestampBound {
     static final int PAGE_ITEMS = 256;
     static final int PAGE_BYTES = 256 << 10;
 
-    /** A page takes about as long as the reads of so many writes. */
+    /** A page takes about as long as the reads of this many writes. */
     static final int WRITES_PER_PAGE = 32;
 
     private final PartitionHost host;
@@ -35,13 +35,13 @@ final class TimestampBound {
     /** The latest timestamp that is committed, as far as this replica has seen them. */
     private long committedMicros;
 
-    /** The same when the store last reported progress. */
+    /** The {@link #committedMicros} at the store's last report of progress. */
     private long storedMicros;
 
     /** The latest timestamp that this replica has proposed for an item. */
     private long proposedMicros;
 
-    /** The last key that was looked at. */
+    /** The last key that was scanned. */
     private byte @Nullable [] lastKey;
 
     private boolean hasSeenAll;
@@ -63,10 +63,7 @@ final class TimestampBound {
         committed(0, stored);
     }
 
-    /**
-     * Returns the bound for the items that the shard does not remember, or {@link
-     * PartitionState#UNBOUNDED}.
-     */
+    /** Returns the bound for the items that are not cached, or {@link PartitionState#UNBOUNDED}. */
     long ofStoredItems() {
         return isKnown ? storedMicros : PartitionState.UNBOUNDED;
     }
@@ -85,12 +82,12 @@ final class TimestampBound {
         }
     }
 
-    /** The store has taken entries, so the shard may forget their items. */
+    /** Raises the bound, because the store has applied entries whose items may now be evicted. */
     void applied() {
         storedMicros = committedMicros;
     }
 
-    /** Wrong rows were replaced, so the look through the items begins again. */
+    /** Restarts the scan, because wrong rows were replaced. */
     void onRepaired() {
         repairCount++;
         lastKey = null;
@@ -123,7 +120,10 @@ final class TimestampBound {
                         });
     }
 
-    /** What the store lacks when it is read was committed since the replica opened, and is seen. */
+    /**
+     * One page of the scan. A write that the store still lacks was committed since the replica
+     * opened, and so is counted already.
+     */
     private final class TimestampPage implements PartitionHost.Collector, PartitionHost.ScanEnd {
         private byte @Nullable [] last;
         private long micros;
@@ -157,7 +157,10 @@ final class TimestampBound {
             return count >= PAGE_ITEMS || bytes >= PAGE_BYTES;
         }
 
-        /** A write that reads such a value replaces it whatever its timestamp was. */
+        /**
+         * Returns zero for an undecodable value, which a write replaces regardless of its
+         * timestamp.
+         */
         private static long timestampOf(byte[] value) {
             try {
                 return StoredItem.parse(value).timestampMicros();

@@ -15,15 +15,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timestamps of a partition's items, as its leader gives and checks them. That of an item only
- * rises, and the latest delete stands for all items that are not there. So a clock that was ahead
- * leaves them ahead until the time has come. Transactions on such items are refused, since they
- * would carry the timestamp into other partitions.
+ * Assigns and checks the timestamps of a partition's items, at its leader.
  *
- * <p>No new timestamp is at or below the <i>settled time</i>, which marks have promised to the
- * archive. A new leader does not know the marks of earlier ones, and takes the latest time that
- * they can have settled. A clock that falls far below the settled time ends the promise, since
- * keeping it would stop all transactions until the clock has caught up.
+ * <p>An item's timestamp only rises. The latest delete serves as the timestamp of all missing
+ * items. So a clock that was ahead leaves timestamps in the future until real time reaches them.
+ * Transactions on such items are refused, since they would carry the timestamp into other
+ * partitions.
+ *
+ * <p>No new timestamp is at or below the <i>closed timestamp</i>, which watermarks have promised to
+ * the archive. A new leader does not know its predecessors' watermarks, and assumes the latest
+ * timestamp that they can have closed. A clock that falls far below the closed timestamp ends the
+ * promise, since keeping it would stop all transactions until the clock has caught up.
  */
 final class Timestamps {
     private static final long SKEW_MICROS =
@@ -35,7 +37,7 @@ final class Timestamps {
     /** The highest timestamp of a delete that is proposed or known to be applied. */
     private long maxDeleteMicros;
 
-    /** The highest timestamp that this replica has given or checked. */
+    /** The highest timestamp that this replica has assigned or checked. */
     private long maxSeenMicros;
 
     private long closedMicros;
@@ -43,7 +45,7 @@ final class Timestamps {
     /** The highest timestamp of the recent transactions at this leader. */
     private long transactionMicros;
 
-    /** The wall clock for the last timestamp that was given. */
+    /** The wall clock when the last timestamp was assigned. */
     private long assignedAtMicros;
 
     private long assignedMicros;
@@ -70,7 +72,9 @@ final class Timestamps {
                 : nowMicros;
     }
 
-    /** Returns one that is later than the item's, and than that of every item that is no more. */
+    /**
+     * Assigns a timestamp above the item's, above every delete's, and above the closed timestamp.
+     */
     long next(long itemMicros) {
         long nowMicros = nowMicros();
         long next = Math.max(nowMicros, Math.max(maxDeleteMicros, closedAt(nowMicros)) + 1);
@@ -90,19 +94,22 @@ final class Timestamps {
         if (timestampMicros <= limitMicros) {
             return timestampMicros;
         }
-        // No moment may have this write and lack the transaction whose result it has read.
+        // No point in time may have this write and lack the transaction whose result it has read.
         long afterMicros =
                 Math.max(closedMicros, transactionMicros <= limitMicros ? transactionMicros : 0);
         return Math.max(assignedAtMicros, afterMicros + 1);
     }
 
-    /** Dates the write with the last timestamp of {@link #next}. */
+    /** Returns the time record of the write that has the last timestamp of {@link #next}. */
     TimeRecord timeRecordOfWrite(long timestampMicros) {
         long micros = archivedMicros(timestampMicros);
         return timeRecord(micros, micros != timestampMicros, assignedAtMicros);
     }
 
-    /** Dates a prepare or a commit. All partitions must keep to the transaction's timestamp. */
+    /**
+     * Adds the time record to a prepare or a commit. All partitions must use the transaction's
+     * timestamp.
+     */
     byte[] withTimeRecord(byte[] command, long timestampMicros) {
         long nowMicros = nowMicros();
         long limitMicros = nowMicros + TimeRecord.TOLERANCE_MICROS;
@@ -150,9 +157,9 @@ final class Timestamps {
     }
 
     /**
-     * Returns why an item cannot be prepared with this timestamp, or null where it can.
+     * Returns why an item cannot be prepared with this timestamp, or null if it can.
      *
-     * @param image the item as it would be prepared on
+     * @param image the item's current image
      */
     @Nullable Served refusal(long timestampMicros, @Nullable StoredItem image) {
         long nowMicros = nowMicros();
@@ -170,7 +177,7 @@ final class Timestamps {
         return timestampMicros <= closedAt(nowMicros) ? new TimestampRejected(closedMicros) : null;
     }
 
-    /** Gives and accepts no timestamp up to this one from now on. */
+    /** Assigns and accepts no timestamp up to this one from now on. */
     void closeTimestamp(long micros) {
         closedMicros = Math.max(closedAt(nowMicros()), micros);
     }
@@ -192,7 +199,7 @@ final class Timestamps {
         return new Refused(new ApiError.ServiceUnavailable(message), 0);
     }
 
-    /** Returns how far the known timestamps are ahead, or zero where transactions tolerate it. */
+    /** Returns how far the known timestamps are ahead, or zero if transactions tolerate it. */
     long aheadMillis() {
         long micros = Math.max(maxDeleteMicros, maxSeenMicros) - nowMicros();
         return micros > SKEW_MICROS ? TimeUnit.MICROSECONDS.toMillis(micros) : 0;
@@ -203,12 +210,12 @@ final class Timestamps {
         return maxDeleteMicros > 0;
     }
 
-    /** An item was deleted at this time, by this leader or an earlier one. */
+    /** Notes a delete by this leader or an earlier one. */
     void deleted(long timestampMicros) {
         maxDeleteMicros = Math.max(maxDeleteMicros, timestampMicros);
     }
 
-    /** Leadership was lost, and with it the deletes that were only proposed. */
+    /** Forgets the uncommitted deletes, because the leadership is lost. */
     void abandon(long committedMaxDeleteMicros) {
         maxDeleteMicros = committedMaxDeleteMicros;
     }

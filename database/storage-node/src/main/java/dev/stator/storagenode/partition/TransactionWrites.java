@@ -78,7 +78,7 @@ final class TransactionWrites {
     }
 
     /**
-     * @param changed null where the item stays as it is
+     * @param changed null if the item stays as it is
      */
     private void proposePrepared(
             KeyQueue queue,
@@ -136,7 +136,7 @@ final class TransactionWrites {
         }
     }
 
-    /** Makes the change that is prepared. What was only checked gets the timestamp as well. */
+    /** Proposes the prepared change. An item that was only checked gets the timestamp as well. */
     private void commit(KeyQueue queue, Caller caller, PreparedItems.PreparedItem item) {
         StoredItem before = queue.image();
         long timestamp = item.intent().timestampMicros();

@@ -12,15 +12,15 @@ import dev.stator.protocol.items.PartitionRequest.IndexKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an updated item must have, and an item that is put was checked for before: vectors that fit
- * their indexes, and keys of secondary indexes that can be keys, wherever in the item the update
- * took them from.
+ * Checks that an updated item fits the table's indexes: its vectors and its index keys must be
+ * valid. A put is checked before it reaches the partition, but an update may take these values from
+ * the stored item.
  */
 final class UpdateValidator {
     private UpdateValidator() {}
 
     /**
-     * Checks what an update makes of an item.
+     * Checks the result of an update.
      *
      * @throws ApiException (validation) if the item must not be stored
      */

@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one page of a global table's items and tombstones, from a scan of the items and then one of
- * the tombstones. A put leaves its key's tombstone, so no key falls between the two scans. One
- * thread at a time uses it.
+ * Builds one page of a global table's items and tombstones, from a scan of the items and then one
+ * of the tombstones. A put does not remove its key's tombstone, so no key falls between the two
+ * scans. One thread at a time uses it.
  */
 final class VersionedPage implements PartitionHost.Collector {
     /**
@@ -84,7 +84,7 @@ final class VersionedPage implements PartitionHost.Collector {
         return count >= ApplyWrites.ITEMS_MAX || bytes >= ApplyWrites.BYTES_MAX;
     }
 
-    /** Returns null where all rows could be decoded. */
+    /** Returns null if all rows could be decoded. */
     PageCollector.@Nullable CorruptRow corrupt() {
         return corrupt;
     }

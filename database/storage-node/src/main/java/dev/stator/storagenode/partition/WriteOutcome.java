@@ -20,14 +20,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a write comes to, given the item as it was. */
+/** The outcome of evaluating a write on the current image of its item. */
 sealed interface WriteOutcome {
 
     /**
      * The item changes.
      *
-     * @param after null where the item is no more
-     * @param answer once the change is committed and applied
+     * @param after null if the item is deleted
+     * @param answer is sent once the change is committed
      */
     record Changed(@Nullable Item after, int afterSizeBytes, Written answer)
             implements WriteOutcome {
@@ -36,7 +36,9 @@ sealed interface WriteOutcome {
         }
     }
 
-    /** The item stays as it is. The answer says so of the item that the write was evaluated on. */
+    /**
+     * The item does not change. The answer describes the image on which the write was evaluated.
+     */
     record Unchanged(Served answer) implements WriteOutcome {}
 
     Unchanged NO_ITEM = new Unchanged(new Written(Optional.empty(), Optional.empty(), 0, 0));
@@ -52,12 +54,14 @@ sealed interface WriteOutcome {
                             "The table is open to clients, and takes no more restored items"),
                     0);
 
-    /** The answer to a write whose command would be larger than a log entry may be. */
+    /** Returns the answer to a write whose command would be larger than a log entry may be. */
     static Refused tooLargeToStore(@Nullable StoredItem before) {
         return refused(Messages.ITEM_TOO_LARGE, before);
     }
 
-    /** The answer to a write that would let its item collection grow beyond what is allowed. */
+    /**
+     * Returns the answer to a write that would let its item collection grow beyond what is allowed.
+     */
     static Refused collectionTooLarge(@Nullable StoredItem before) {
         return new Refused(
                 new ApiError.ItemCollectionSizeLimitExceeded(Messages.COLLECTION_TOO_LARGE),
@@ -67,7 +71,7 @@ sealed interface WriteOutcome {
     /**
      * Evaluates a write.
      *
-     * @param before the item as it is before; null where there is none
+     * @param before the current image, or null if there is no item
      */
     static WriteOutcome evaluate(Write write, @Nullable StoredItem before, TableRules rules) {
         if (write.condition().isPresent() && !write.condition().get().matches(itemOf(before))) {
@@ -178,7 +182,8 @@ sealed interface WriteOutcome {
         } catch (MalformedEncodingException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
-            host.evaluationFailed(e); // It has touched nothing: one request fails, not the replica.
+            // The evaluation has changed nothing, so only the request fails and not the replica.
+            host.evaluationFailed(e);
             host.answer(caller, Refusals.EVALUATION_FAILED);
             return null;
         }

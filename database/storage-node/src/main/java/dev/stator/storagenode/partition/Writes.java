@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * both proposed. The log keeps the order of proposals, and a leader's entry is taken only on top of
  * the leader's own prefix; so every entry was evaluated on exactly the log below it.
  *
- * <p>A blind write does not read an item that only the store knows, while the clock is above the
- * {@link TimestampBound}. It so gets the timestamp that it would get after a read.
+ * <p>A blind write does not read an item that is not cached, while the clock is above the {@link
+ * TimestampBound}. It thus gets the timestamp that it would get after a read.
  *
  * <p>The writes of batches are evaluated at the next {@link #flush}, and share an entry there.
  * Their keys count as being read until then.
@@ -85,14 +85,14 @@ final class Writes {
         this.expiryWrites = new ExpiryWrites(context, itemWrites);
     }
 
-    /** This replica has read its group's rows. */
+    /** Takes the intents that a new leader has read from the store. */
     void beginLeadership(List<Command.Prepared> found) {
         prepared.load(found, host.wallClockMillis());
         timestamps.beginLeadership();
     }
 
     /**
-     * Settles the latest time up to the wanted one that lies below every uncommitted change. A
+     * Closes the latest timestamp up to the wanted one that lies below every uncommitted change. A
      * transaction from a clock that was ahead must end first, since other partitions may count its
      * writes already.
      */
@@ -106,12 +106,14 @@ final class Writes {
         return OptionalLong.of(closedMicros);
     }
 
-    /** What is said to a read of a transaction; null where nothing stands against it. */
+    /**
+     * Returns the conflict that refuses a transactional read of the key, or null if there is none.
+     */
     @Nullable PartitionResponse conflictOfRead(PlacementKey key) {
         return prepared.conflictOfRead(key, host.wallClockMillis());
     }
 
-    /** Takes a request for a key of this partition, where this replica serves. */
+    /** Takes a write to a key of this partition. This replica must be serving. */
     void submit(Caller caller, OnItem<?> request) {
         KeyQueue queue = queues.find(request.key());
         if (queue != null && !queue.reading()) {
@@ -171,7 +173,10 @@ final class Writes {
         }
     }
 
-    /** Later writes of the key need the item if this one is refused, so it must be the only one. */
+    /**
+     * Evaluates a blind write without a read, if possible. It must be the key's only waiting write,
+     * since later ones need the item if it is refused.
+     */
     private boolean tryBlindWrite(KeyQueue queue) {
         if (queue.waitingCount() != 1
                 || !(queue.firstWaiting().request() instanceof Write write && write.blind())
@@ -234,7 +239,7 @@ final class Writes {
                 case Finish finish -> transactionWrites.finish(queue, caller, finish);
             }
         } catch (MalformedEncodingException e) {
-            reportCorrupt(queue, e); // What was before may be looked into on account of an index.
+            reportCorrupt(queue, e); // An index may have needed the attributes of the old image.
             host.answer(caller, Refusals.UNDECODABLE);
         }
     }
@@ -243,7 +248,7 @@ final class Writes {
         host.corrupt(StoreKey.of(tableId, queue.key()), String.valueOf(problem.getMessage()));
     }
 
-    /** Whether no write is proposed, or waits for its item. */
+    /** Returns whether no write is proposed, or waits for its item. */
     boolean isIdle() {
         return queues.isEmpty() && proposed.isEmpty();
     }
@@ -252,7 +257,7 @@ final class Writes {
         return prepared;
     }
 
-    /** The last write of this ballot; zero where there was none. */
+    /** Returns the LSN of the last write proposed in this ballot, or zero. */
     long lastProposedLsn() {
         return proposed.lastLsn();
     }
@@ -261,7 +266,7 @@ final class Writes {
         return timestamps;
     }
 
-    /** An entry of the log is committed: what it answers can leave. */
+    /** Answers the writes of a committed entry. */
     void committed(LogEntry entry) {
         proposed.committed(entry, this::committed);
     }
@@ -272,8 +277,8 @@ final class Writes {
     }
 
     /**
-     * This replica leads no more. The outcome of what is only proposed is unknown; of the rest
-     * nothing was done. The memory of deletes goes back to what is committed.
+     * Answers all callers, because the leadership is lost. Proposed writes have an unknown outcome,
+     * and the others have had no effect. The latest delete is reset to the committed one.
      */
     void abandon(long committedMaxDeleteMicros) {
         batchedSteps = List.of();

@@ -22,13 +22,13 @@ import java.util.SequencedMap;
  * @param serves whether it leads, has applied its log and holds a lease
  * @param leaderBallot NONE if it knows no leader
  * @param configuration the members, as far as it knows
- * @param hasItems whether it has its items
+ * @param hasItems whether it has its items and has not stopped
  * @param damaged whether it knows of damage in its items that is not repaired yet, or its store is
  *     being salvaged
  * @param lacksRecords whether it may lack stream records that it can fetch from other nodes
  * @param indexLags how far each global secondary index is behind this partition; known only on the
  *     leader
- * @param expired what time to live has deleted; known only on the leader
+ * @param expired the expired items that are not deleted yet; known only on the leader
  * @param timestampsAheadMillis how far its timestamps are ahead of the clock if that stops
  *     transactions, and zero otherwise
  * @param missingEntries the number of entries that each member lacks; known only on the leader
@@ -54,7 +54,7 @@ public record ReplicaStatus(
         SequencedMap<NodeId, Long> missingEntries,
         ReplicaDescriptor origin,
         SplitVerdict heat) {
-    /** Returns what the replica has of its items. */
+    /** Returns the condition of the replica's items. */
     public ReplicaReport.Content content() {
         if (stopped) {
             return ReplicaReport.Content.STOPPED;
@@ -68,7 +68,7 @@ public record ReplicaStatus(
         return hasItems ? ReplicaReport.Content.INTACT : ReplicaReport.Content.INCOMPLETE;
     }
 
-    /** Returns what the node tells a router that asks for this replica. */
+    /** Returns the report for a router that asks about this replica. */
     public ReplicaReport report() {
         Optional<ReplicaReport.Leading> leading = Optional.empty();
         if (serves) {

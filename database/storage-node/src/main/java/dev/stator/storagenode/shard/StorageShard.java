@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class takes the events and dispatches them to the parts that {@link ShardParts} creates.
  * Each event carries the time. The effects of several events are written and sent together at
- * {@link #flush}. Only replicas with work under way get ticks, so an idle one costs memory only.
+ * {@link #flush}. Only replicas with work in flight get ticks, so an idle one costs memory only.
  */
 public final class StorageShard {
     private final ShardContext shard;
@@ -80,7 +80,7 @@ public final class StorageShard {
         return replicas.isStarted();
     }
 
-    /** Creates a first member of a new group, unless the replica exists or was dropped. */
+    /** Creates an initial member of a new group, unless the replica exists or was dropped. */
     public void host(ReplicaDescriptor descriptor) {
         replicas.host(descriptor);
     }
@@ -165,7 +165,9 @@ public final class StorageShard {
         }
     }
 
-    /** Lets a group that is waited for, and has no leader, campaign before the idle ones. */
+    /**
+     * Lets a leaderless group for which a caller waits hold its election before the idle groups.
+     */
     private void expediteElection(@Nullable HostedReplica replica) {
         if (replica != null
                 && shard.scheduler().hasBacklog()
@@ -273,7 +275,10 @@ public final class StorageShard {
         onPartFlushed(lsns, now);
     }
 
-    /** Reports some groups of a flush in advance. Those that it has not advanced stay asleep. */
+    /**
+     * Reports a flush for some of its groups, ahead of {@link #onStoreFlushed}. It wakes only those
+     * that the flush has advanced.
+     */
     public void onPartFlushed(Map<Long, Long> lsns, long now) {
         shard.beginEvent(now);
         lsns.forEach((id, lsn) -> {
@@ -303,13 +308,13 @@ public final class StorageShard {
         parts.reports.sender().setNodes(nodes);
     }
 
-    /** Gives the spool the marks of the shard's leaders. */
+    /** Gives the spool the watermarks of the shard's leaders. */
     public void emitWatermarks(Watermarks.Order order, long now) {
         shard.beginEvent(now);
         replicas.emitWatermarks(order);
     }
 
-    /** Takes the present orders for bases of the shard's groups. */
+    /** Takes the present orders for full copies of the shard's groups. */
     public void orderFullCopies(
             List<ArchiveOrders.FullCopyOrder> orders, FullCopies.Listener listener) {
         if (parts.fullCopies != null) {
@@ -352,7 +357,7 @@ public final class StorageShard {
 
     /**
      * Returns the time until the next tick. An idle shard needs none until a heartbeat is due or
-     * another node counts as silent.
+     * another node counts as unresponsive.
      */
     public long idleNanos(long now) {
         long idle = Math.min(shard.scheduler().idleNanos(now), shard.leases().idleNanos(now));
@@ -388,13 +393,13 @@ public final class StorageShard {
         parts.leadership.resignAll();
     }
 
-    /** Hands every leadership over before a stop. Call it until it returns true. */
+    /** Transfers every leadership before a stop. Call it until it returns true. */
     public boolean transferLeaderships(long now) {
         shard.beginEvent(now);
         return parts.leadership.advance();
     }
 
-    /** Releases the views of the store. No event may follow, and no read may be under way. */
+    /** Releases the views of the store. No event may follow, and no read may be in flight. */
     public void close() {
         parts.snapshots.close();
     }
@@ -416,7 +421,7 @@ public final class StorageShard {
         return replicas.tombstones().descriptors();
     }
 
-    /** Returns the bytes of keys and values that snapshots have delivered in this run. */
+    /** Returns the bytes of keys and values that snapshots have delivered in this incarnation. */
     public long snapshotBytes() {
         return parts.snapshots.receiver().receivedBytes();
     }

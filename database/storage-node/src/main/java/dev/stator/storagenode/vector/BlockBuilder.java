@@ -4,7 +4,7 @@ import dev.stator.protocol.store.StoreRange;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Makes blocks of the rows that a search scans, until they fill the room that it was given. */
+/** Builds blocks from the rows that a search scans, up to a bound on their memory. */
 final class BlockBuilder {
     /** At either bound the first half of the rows becomes a block, so that no tiny rest is left. */
     private static final int ROWS_MAX = 512;
@@ -36,7 +36,7 @@ final class BlockBuilder {
         }
     }
 
-    /** The scan has given all rows below this key. */
+    /** Ends a scan that has delivered all rows below this key. */
     void endScan(byte[] to) {
         if (memoryBytes < availableBytes && !rows.isEmpty()) {
             build(rows.size(), to);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 interface SearchFilter {
     SearchFilter ALL = (_, _) -> true;
 
-    /** Tests the entry whose {@linkplain VectorRow#filters values} begin at this place. */
+    /** Tests the entry whose {@linkplain VectorRow#filters values} begin at this offset. */
     boolean matches(@Nullable Object[] values, int at);
 
     static Object valueOf(AttributeValue value) {
@@ -46,7 +46,7 @@ interface SearchFilter {
         };
     }
 
-    /** Gives this result if any term does. */
+    /** Returns a filter that gives this result if any term does: false for AND, true for OR. */
     private static SearchFilter decidedBy(
             boolean result, List<Condition> terms, VectorSchema index) {
         SearchFilter[] filters =

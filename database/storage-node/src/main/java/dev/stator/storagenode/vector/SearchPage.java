@@ -102,8 +102,8 @@ public final class SearchPage implements ChainedReads {
     private record StoreRow(byte[] key, byte[] value) {}
 
     /**
-     * @param cached lie within the range, in order
-     * @param availableBytes for new blocks
+     * @param cached the cached blocks within the range, in order
+     * @param availableBytes the memory that new blocks may take
      */
     public SearchPage(
             PartitionRequest.Range request,
@@ -247,7 +247,8 @@ public final class SearchPage implements ChainedReads {
                 failure = new Failure(row.key(), e);
             }
         }
-        nearest.clear(); // Or the collector would copy the rows while the page waits.
+        // Otherwise the garbage collector would copy the rows while the page waits.
+        nearest.clear();
         return heldBytes;
     }
 
@@ -269,7 +270,7 @@ public final class SearchPage implements ChainedReads {
         }
     }
 
-    /** Returns null if the page and its blocks are whole. */
+    /** Returns null if every row could be examined. */
     public @Nullable Failure failure() {
         return failure;
     }

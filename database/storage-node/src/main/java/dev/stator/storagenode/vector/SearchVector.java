@@ -8,13 +8,16 @@ import java.util.Arrays;
  * product of floats overflows or vanishes.
  */
 final class SearchVector {
-    /** Above the relative error of any sum over 4,096 dimensions. */
+    /** An upper bound on the relative error of any sum over 4,096 dimensions. */
     static final double ROUNDING = 1e-11;
 
-    /** With it, the dot product with 4,096 codes of one byte fits an int. */
+    /**
+     * The largest code of the search vector. Its dot product with 4,096 one-byte codes then fits an
+     * int.
+     */
     private static final int CODE_MAX = 4_095;
 
-    /** Is added to a code of one byte, which is then never negative. */
+    /** The offset that makes a one-byte code non-negative. */
     private static final int CODE_BIAS = 128;
 
     private final DistanceFunction function;

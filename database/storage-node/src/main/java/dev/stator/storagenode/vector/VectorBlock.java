@@ -10,17 +10,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All entries of a range of a vector index, rounded to one byte a dimension. It tells how near each
- * entry can be at best, so that a search reads only a few from the store. Immutable.
+ * All entries of a range of a vector index, rounded to one byte a dimension. It gives a lower bound
+ * on each entry's distance, so that a search reads only a few from the store. Immutable.
  *
  * <p>What is rounded is the difference from the block's mean: the embeddings of one model often
  * share a few large components, which would make the steps coarse.
  */
 public final class VectorBlock {
-    /** Its objects, and its places in the cache. */
+    /** The memory of a block's objects and of its entries in the cache. */
     private static final int BLOCK_OVERHEAD_BYTES = 512;
 
-    /** Four doubles, and the array of the key. */
+    /** The memory of a row's four doubles and of its key's array. */
     private static final int ROW_OVERHEAD_BYTES = 56;
 
     private static final int VALUE_OVERHEAD_BYTES = 64;

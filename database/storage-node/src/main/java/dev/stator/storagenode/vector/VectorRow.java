@@ -10,11 +10,11 @@ import dev.stator.protocol.format.StoredItem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a search compares of an index's entry.
+ * The parts of an index entry that a search compares.
  *
- * @param key in the store
+ * @param key the store key
  * @param filters the {@linkplain SearchFilter#valueOf values} of the inline filters, by their
- *     places in the search schema
+ *     positions in the search schema
  */
 record VectorRow(byte[] key, float[] vector, @Nullable Object[] filters, int sizeBytes) {
     /**

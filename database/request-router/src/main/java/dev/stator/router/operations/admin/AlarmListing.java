@@ -64,7 +64,7 @@ public final class AlarmListing {
     }
 
     /**
-     * @param alarms those that fire, and those that have ended lately
+     * @param alarms those that fire, and those that have ended recently
      */
     public void add(String node, QueryOutcome answer, List<Alarm> alarms) {
         nodes.add(new AskedNode(node, answer.name()));

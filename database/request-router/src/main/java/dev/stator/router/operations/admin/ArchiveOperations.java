@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/** Tells operators of the archive and its losses. */
+/** Describes the archive and its losses to operators. */
 public final class ArchiveOperations {
     private ArchiveOperations() {}
 
@@ -102,7 +102,8 @@ public final class ArchiveOperations {
 
     private static ArchiveCall.ArchivedTable table(
             ArchiveListing.Table table, ArchiveListing archive) {
-        // The archive takes the metadata for empty before the cluster existed.
+        // The archive treats the metadata as empty before the cluster existed, so clamp its
+        // recovery window.
         long sinceMillis =
                 table.id().equals(TableId.NONE)
                         ? archive.epoch().map(ArchiveListing.Epoch::sinceMillis).orElse(0L)

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Makes the answer of DescribeAvailability from the merged histories of the nodes. */
+/** Builds the answer of DescribeAvailability from the merged histories of the nodes. */
 final class AvailabilityListing {
     private static final int MILLI_DIGITS = 3;
     private static final double MICROS_PER_MILLI = 1e3;

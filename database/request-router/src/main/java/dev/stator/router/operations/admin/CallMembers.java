@@ -33,7 +33,7 @@ final class CallMembers {
         }
     }
 
-    /** Returns the group behind which a page begins; zero for the first page. */
+    /** Returns the group after which a page begins; zero for the first page. */
     static long after(Optional<String> startAfter) {
         return group("StartAfter", startAfter.orElse("0"));
     }

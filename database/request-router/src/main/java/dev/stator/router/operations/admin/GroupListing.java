@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One page of ListGroups. The control plane says which groups there are, and the nodes how they
- * are. A sound group looks flawed while a write or a change of its leader is on its way, so such
- * groups are asked for a second time.
+ * Builds one page of ListGroups. The control plane lists the groups, and the nodes report their
+ * state. A healthy group can look degraded during a write or a leader change, so such groups are
+ * queried a second time.
  */
 final class GroupListing {
     /** Longer than a planned change of leader, and than a write takes to reach the last member. */
@@ -113,7 +113,7 @@ final class GroupListing {
                 answers -> then.accept(new GroupSurvey(answers)));
     }
 
-    /** The canaries' groups concern an operator only while a further stop could harm them. */
+    /** Hides the canaries' groups, unless stopping another node could harm them. */
     private static boolean isListed(Group group) {
         return !group.table().equals(CanaryAccount.TABLE_IN_LISTS)
                 || group.leader().isEmpty()

@@ -19,9 +19,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What the nodes have said of their replicas of some groups, in one round of questions. It takes
- * the place of what the control plane remembers, which may be minutes old. Only for a node that
- * cannot be asked does the control plane's word stand.
+ * The nodes' reports on their replicas of some groups, from one poll. They override the control
+ * plane's view, which may be minutes old. That view is used only for nodes that cannot be asked.
  */
 final class GroupSurvey {
     /** By name. None of these maps is iterated. */
@@ -81,10 +80,10 @@ final class GroupSurvey {
     }
 
     /**
-     * Returns how a group is.
+     * Returns the state of a group and its members.
      *
-     * @param earlier a member keeps up if it has what was committed by this survey, which may be
-     *     the present one
+     * @param earlier a member is caught up if it has all that was committed at that survey, which
+     *     may be this one
      */
     Group evaluate(GroupReport reported, GroupSurvey earlier) {
         long group = reported.group();
@@ -118,8 +117,8 @@ final class GroupSurvey {
     }
 
     /**
-     * The group has no leader, or one that cannot be asked how its members keep up. The reported
-     * lag decides no state: it includes the writes that were on their way.
+     * Evaluates a group that has no leader, or whose leader cannot be asked. The control plane's
+     * lag does not affect a member's state, because it includes writes that were in flight.
      */
     private Group withoutLeaderReport(GroupReport reported) {
         String leader = leader(reported.group(), reported.leader());
@@ -156,7 +155,10 @@ final class GroupSurvey {
         };
     }
 
-    /** In an idle group the last confirmation of a member that is gone would read as no lag. */
+    /**
+     * Shows a lag of at least one entry for a failed member. In an idle group, its last
+     * acknowledgement would otherwise show no lag.
+     */
     private static Replica replica(
             String node, Member.Role role, long missing, ReplicaState state) {
         long atLeast =

@@ -52,7 +52,7 @@ final class JobOperations {
                 });
     }
 
-    /** What a job works on. */
+    /** The source and the target of a job. */
     private record Endpoints(
             String kind,
             String account,
@@ -114,8 +114,8 @@ final class JobOperations {
     }
 
     /**
-     * Items are taken in the order of their keys' hashes, so the checkpoint's hash tells the share.
-     * An import goes by the bytes of its objects.
+     * Returns a job's progress. Items are processed in the order of their key hashes, so the
+     * checkpoint's hash gives the fraction. An import counts the bytes of its objects instead.
      */
     private static long percent(Job job) {
         FileProgress.Position read = job.progress().files().position();

@@ -76,7 +76,10 @@ final class MetricListing {
                 askedNode(name, answer, process.isPresent()), answer.node().rpc(), process, data());
     }
 
-    /** Only routers count the requests of clients, so no other node is missed. */
+    /**
+     * Sums a table's metrics. Only routers count requests, so only they are listed, whether they
+     * answered or not.
+     */
     private MonitorCall.TableMetrics ofTable(List<NodeAnswer> answers) {
         List<MeteringNode> nodes = new ArrayList<>();
         for (NodeAnswer answer : answers) {

@@ -24,7 +24,7 @@ final class MonitorOperations {
     private static final List<Integer> DEFAULT_STEPS =
             List.of(10, 30, 300, 900, 1_800, 3_600, 10_800, 21_600, 43_200);
 
-    /** A client's clock may be behind by so much when it asks for all that is recent. */
+    /** How far a client's clock may lag when it requests the whole recent history. */
     private static final int CLOCK_SLACK_SECONDS = 60;
 
     private MonitorOperations() {}

@@ -97,7 +97,7 @@ final class NodeListing {
     }
 
     /**
-     * @param answer empty for a node that has joined so lately that the router has not asked it
+     * @param answer empty for a node that has joined so recently that the router has not asked it
      */
     private static ListedNode described(NodeReport report, Optional<NodeAnswer> answer) {
         Optional<ReplicaCounts> counts = answer.flatMap(NodeListing::counts);

@@ -25,7 +25,7 @@ import java.util.Optional;
 
 /**
  * An operator's call, with its row of the catalogue. Auto-admin answers a {@link ControlCall}. The
- * router makes the other answers from what auto-admin and the nodes say.
+ * router builds the other answers from what auto-admin and the nodes report.
  */
 public record OperatorRequest(Operation operation, OperatorCall<?> call) implements ApiRequest {
     @Override
@@ -90,7 +90,8 @@ public record OperatorRequest(Operation operation, OperatorCall<?> call) impleme
     }
 
     /**
-     * A call is about the whole cluster. Actions that begin with List or Describe change nothing.
+     * Authorizes the call on the whole cluster. An IAM action that begins with List or Describe
+     * must not allow a change.
      */
     private void authorize(OperationContext context) {
         boolean isReadOnly =

@@ -22,7 +22,7 @@ final class PartitionListing {
 
     private PartitionListing() {}
 
-    /** The nodes are asked who leads, because the control plane's word may be old. */
+    /** The nodes are asked who leads, because the control plane's view may be stale. */
     static void list(GroupCall.ListPartitions call, OperationContext context) {
         long after = CallMembers.after(call.startAfter());
         String account = CallMembers.bounded("Account", call.account().orElse(""), NAME_LENGTH_MAX);

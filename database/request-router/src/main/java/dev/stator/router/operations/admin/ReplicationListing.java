@@ -38,8 +38,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The operator's calls about replication. Auto-admin says which global tables there are, and their
- * replicators have stored how they stand, so every router gives the same answer.
+ * Answers operators' calls about replication. Auto-admin lists the global tables, and their
+ * replicators store their status, so every router gives the same answer.
  */
 final class ReplicationListing {
     private static final int TABLES_PER_PAGE = 25;

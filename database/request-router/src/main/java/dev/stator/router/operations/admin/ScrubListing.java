@@ -31,8 +31,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One page of ListScrubs. The control plane says which groups there are, and the nodes how their
- * scrubs stand.
+ * Builds one page of ListScrubs. The control plane lists the groups, and the nodes report the state
+ * of their scrubs.
  */
 final class ScrubListing {
     private final Map<NodeId, String> names = new TreeMap<>();

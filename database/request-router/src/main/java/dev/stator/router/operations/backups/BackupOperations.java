@@ -68,7 +68,9 @@ public final class BackupOperations {
         }
     }
 
-    /** An auto-admin of any version says whether the table is missing. */
+    /**
+     * Looks the table up first, because an auto-admin of any version can report that it is missing.
+     */
     private static void create(BackupRequest.Create request, OperationContext context) {
         String name = ControlPlane.authorizeTable(context, request.tableName());
         ContinuousBackups.withTable(
@@ -157,7 +159,7 @@ public final class BackupOperations {
         return new Backup.Key(context.accountId(), backup.table().name(), backup.name());
     }
 
-    /** Goes on with the backup of an ARN. The API has no state for one that has failed. */
+    /** Continues with the backup of an ARN. The API has no state for one that has failed. */
     private static void askAbout(
             String arn,
             Function<Backup.Key, AdminRequest> request,

@@ -50,7 +50,7 @@ public final class ContinuousBackups {
     }
 
     /**
-     * Goes on with a table of the caller. Operations about backups have their own error for a
+     * Continues with a table of the caller. Operations about backups have their own error for a
      * missing one.
      */
     static void withTable(

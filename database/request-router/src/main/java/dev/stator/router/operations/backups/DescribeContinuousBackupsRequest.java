@@ -4,7 +4,7 @@ import dev.stator.api.catalogue.Operation;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
 
-/** Tells of the continuous backups of a table. */
+/** Describes the continuous backups of a table. */
 public record DescribeContinuousBackupsRequest(String tableName) implements ApiRequest {
     @Override
     public Operation operation() {

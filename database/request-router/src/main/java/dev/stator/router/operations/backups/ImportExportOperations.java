@@ -37,19 +37,16 @@ import java.util.function.Consumer;
 
 /**
  * Begins, describes and lists exports and imports (API reference, ExportTableToPointInTime and
- * ImportTable). Whether the bucket can be used turns out in the job, as in the service.
+ * ImportTable). Only the job finds out whether the bucket is usable, as in DynamoDB.
  */
 public final class ImportExportOperations {
     /** The parameters are kept for 90 days, in the memory of auto-admin. */
     static final int SPEC_BYTES_MAX = 32 << 10;
 
-    /** Leaves room for the names of an export's files within the 1,024 bytes of a key. */
+    /** Leaves space for the names of an export's files within the 1,024 bytes of a key. */
     static final int EXPORT_PREFIX_BYTES_MAX = 900;
 
-    /**
-     * A token is the last identifier, as often as it takes to reach the length that the API
-     * demands.
-     */
+    /** A page token repeats the last id this often, to reach the API's minimum length. */
     private static final int TOKEN_COPIES = 7;
 
     private static final int ID_DIGITS = 16;
@@ -248,7 +245,10 @@ public final class ImportExportOperations {
                 TableDescriptions.at(context).describe(table, TableContents.NONE));
     }
 
-    /** A cluster whose feature level has no transfers has none to list. */
+    /**
+     * Calls auto-admin. Below the feature level of imports and exports, a listing is empty instead
+     * of failing.
+     */
     private static void ask(
             AdminRequest request,
             OperationContext context,

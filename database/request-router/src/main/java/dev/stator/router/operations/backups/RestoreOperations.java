@@ -14,12 +14,15 @@ import dev.stator.router.operations.context.TableReference;
 
 /**
  * Begins restores (API reference, RestoreTableToPointInTime). The router checks the overrides
- * against the source; auto-admin checks the moment and the target's name.
+ * against the source; auto-admin checks the point in time and the target's name.
  */
 public final class RestoreOperations {
     private RestoreOperations() {}
 
-    /** The developer guide's policies allow a restore on its source alone. */
+    /**
+     * Authorizes filling the target. The restore action needs no Allow there, because the developer
+     * guide's policies allow it on the source alone.
+     */
     static void authorizeTarget(String tableName, OperationContext context) {
         for (IamAction action : IamAction.TO_FILL_TABLE) {
             context.authorize(action, TableReference.named(tableName));
@@ -34,7 +37,7 @@ public final class RestoreOperations {
         authorizeTarget(request.targetTableName(), context);
         table.checkRestore(context, request.overrides());
         String name = table.name();
-        // The service does not repeat an ARN.
+        // DynamoDB does not echo an ARN in this message.
         String notFound =
                 request.source().equals(name) ? "Table not found: " + name : "Table not found";
         ContinuousBackups.withTable(
@@ -61,8 +64,8 @@ public final class RestoreOperations {
     }
 
     /**
-     * Says that point-in-time recovery is disabled, and also why it cannot be enabled, if that is
-     * so.
+     * Fails because point-in-time recovery is disabled. If it cannot be enabled, the message gives
+     * the reason.
      */
     private static void refuse(TableDescriptor source, OperationContext context) {
         ApiError disabled = RestoredTables.notEnabled(source.name());

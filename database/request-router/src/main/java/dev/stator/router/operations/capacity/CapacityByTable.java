@@ -14,7 +14,7 @@ public final class CapacityByTable {
         tables.merge(consumed.tableName(), consumed, ConsumedCapacity::plus);
     }
 
-    /** What the response says, tables in the order in which the request named them first. */
+    /** Returns the response's entries, in the order in which the request first named the tables. */
     public List<dev.stator.api.shapes.ConsumedCapacity> report(ReturnConsumedCapacity requested) {
         return CapacityReport.ofTransaction(requested, List.copyOf(tables.values()));
     }

@@ -15,11 +15,14 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.SequencedMap;
 
-/** What requests consumed, and how much of it a response says (API reference, ConsumedCapacity). */
+/**
+ * Converts consumed capacity into the form and detail that a request asks for (API reference,
+ * ConsumedCapacity).
+ */
 public final class CapacityReport {
     private CapacityReport() {}
 
-    /** Returns what a charge takes of the table and of each index. */
+    /** Splits consumed units between the table and its indexes. */
     public static ConsumedCapacity of(TableReference reference, ConsumedUnits consumedUnits) {
         double tableUnits = consumedUnits.units();
         ConsumedCapacity consumed = ConsumedCapacity.none(reference.given());
@@ -48,19 +51,19 @@ public final class CapacityReport {
         return dev.stator.model.capacity.ReadWriteUnits.write(units);
     }
 
-    /** What a response says; nothing unless it was asked for. */
+    /** Returns the response's ConsumedCapacity; empty unless it was requested. */
     public static Optional<dev.stator.api.shapes.ConsumedCapacity> of(
             ReturnConsumedCapacity requested, ConsumedCapacity consumed) {
         return of(requested, consumed, CapacityReport::sum);
     }
 
-    /** What the response to a batch says, table by table. */
+    /** Returns an entry for each table of a batch. */
     public static List<dev.stator.api.shapes.ConsumedCapacity> of(
             ReturnConsumedCapacity requested, List<ConsumedCapacity> consumed) {
         return of(requested, consumed, CapacityReport::sum);
     }
 
-    /** What the response to a transaction says, table by table, read and write units apart. */
+    /** Returns an entry for each table of a transaction, with separate read and write units. */
     static List<dev.stator.api.shapes.ConsumedCapacity> ofTransaction(
             ReturnConsumedCapacity requested, List<ConsumedCapacity> consumed) {
         return of(requested, consumed, CapacityReport::separated);
@@ -114,7 +117,7 @@ public final class CapacityReport {
         return units;
     }
 
-    /** How units are told. */
+    /** Reports read and write units either summed or separately. */
     private interface UnitsFormat {
         Capacity of(dev.stator.model.capacity.ReadWriteUnits capacity);
     }

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What is told of an item collection after a write to a table with local secondary indexes (API
- * reference, ItemCollectionMetrics): the gigabyte that its size is in.
+ * Reports an item collection's size after a write to a table with local secondary indexes. The size
+ * is a range of one gigabyte (API reference, ItemCollectionMetrics).
  */
 public final class CollectionMetrics {
     private static final long GIGABYTE = 1L << 30;

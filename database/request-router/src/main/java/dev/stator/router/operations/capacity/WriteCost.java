@@ -22,7 +22,7 @@ public enum WriteCost {
 
     /**
      * The write fetches both images of the item, and the router applies the leader's rule to them.
-     * Below feature level 9 the leader cannot tell the units. The images are also needed while
+     * Below feature level 9 the leader cannot report the units. The images are also needed while
      * Contributor Insights counts the keys of a global index.
      */
     FROM_IMAGES;

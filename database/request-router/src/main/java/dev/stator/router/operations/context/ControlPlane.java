@@ -20,7 +20,7 @@ public final class ControlPlane {
         call(context, request, then, context::fail);
     }
 
-    /** As {@link #call}, for those who tell of the table also what is in it. */
+    /** Like {@link #call}, but also passes on the table's item counts and sizes. */
     public static void describe(
             OperationContext context,
             AdminRequest request,
@@ -70,7 +70,7 @@ public final class ControlPlane {
                 otherwise);
     }
 
-    /** Goes on with an answer that must be a table or an error. */
+    /** Continues with an answer that must be a table or an error. */
     public static void expectTable(
             OperationContext context,
             AdminResponse response,
@@ -85,7 +85,8 @@ public final class ControlPlane {
     }
 
     /**
-     * Binds a table that is given by name or ARN, and returns its name if the caller can reach it.
+     * Authorizes a table that is given by name or ARN, and returns its name if the caller can reach
+     * it.
      */
     public static String authorizeTable(OperationContext context, String given) {
         return authorizeTable(context, given, RequestKeys.NONE);
@@ -98,7 +99,7 @@ public final class ControlPlane {
         return reference.name();
     }
 
-    /** Binds a table's replica in another region, as a request to that region would. */
+    /** Authorizes a table's replica in another region, as a request to that region would. */
     public static void authorizeReplica(
             OperationContext context, IamAction action, IamResource.Replica replica) {
         context.authorize(
@@ -107,7 +108,9 @@ public final class ControlPlane {
                 RequestKeys.NONE.with(ConditionKey.REQUESTED_REGION, replica.region()));
     }
 
-    /** Sends a request to auto-admin, and goes on with its answer. An error ends the operation. */
+    /**
+     * Sends a request to auto-admin, and continues with its answer. An error ends the operation.
+     */
     public static <R extends AdminResponse> void forward(
             OperationContext context, AdminRequest request, Class<R> expected, Consumer<R> then) {
         context.callAdmin(

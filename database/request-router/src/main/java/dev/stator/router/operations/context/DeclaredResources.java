@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the resources that a request has bound and the tables that it has found, and checks each of
- * its calls against them. A call that no binding covers is a mistake of the operation: it violates
- * an invariant, and is not sent.
+ * Keeps the resources that a request has declared for authorization and the tables that it has
+ * found, and checks each of its calls against them. A call that no declared resource covers is a
+ * bug in the operation: it violates an invariant, and is not sent.
  *
  * <p>The first resource and the first table have fields of their own, so that a request with one
  * table allocates no list.
@@ -47,7 +47,7 @@ public final class DeclaredResources {
         }
     }
 
-    /** Checks a question about a table's metadata. Any resource of the table covers it. */
+    /** Checks a look-up of a table's metadata. Any resource of the table covers it. */
     public void checkLookup(String tableName) {
         check(
                 (firstDeclared != null && isOf(firstDeclared, tableName))
@@ -99,7 +99,7 @@ public final class DeclaredResources {
     }
 
     private void check(boolean isDeclared, String called) {
-        Invariants.check(isDeclared, "a binding precedes each call", operation, called);
+        Invariants.check(isDeclared, "an authorization precedes each call", operation, called);
     }
 
     private boolean isDeclared(Predicate<IamResource> covers) {
@@ -131,7 +131,7 @@ public final class DeclaredResources {
         };
     }
 
-    /** Notes the result of a look-up that {@link #checkLookup} has passed. */
+    /** Records the result of a look-up that {@link #checkLookup} has passed. */
     public void noteFound(TableDescriptor table) {
         if (firstFound == null) {
             firstFound = table;

@@ -2,7 +2,7 @@ package dev.stator.router.operations.context;
 
 import java.util.List;
 
-/** The same peers, which a subclass calls in its own way. */
+/** Delegates all methods except {@code call}, which a subclass implements. */
 public abstract class DelegatingRegions implements RemoteRegions {
     private final RemoteRegions delegate;
 

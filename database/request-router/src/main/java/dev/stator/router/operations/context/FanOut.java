@@ -6,7 +6,7 @@ package dev.stator.router.operations.context;
  * <p>Where the operation fails in between, it simply makes no further call.
  */
 public final class FanOut {
-    /** Calls under way at a time for one request. */
+    /** The maximum number of calls in flight for one request. */
     static final int MAX_CONCURRENT_CALLS = 16;
 
     private final int count;
@@ -39,7 +39,10 @@ public final class FanOut {
         new FanOut(count, call, whenAllAreDone).beginMore();
     }
 
-    /** Answers may come from within a call; the loop then goes on by itself. */
+    /**
+     * Starts calls up to the bound. If a call completes synchronously, the running loop continues
+     * instead of recursing.
+     */
     private void beginMore() {
         if (isBeginning) {
             return;

@@ -5,8 +5,8 @@ import dev.stator.protocol.streams.StreamName;
 import java.util.Optional;
 
 /**
- * What a policy is about (Service Authorization Reference, the resource types of DynamoDB). A table
- * is its {@link TableReference}.
+ * A resource that a policy can name (Service Authorization Reference, the resource types of
+ * DynamoDB). A table is its {@link TableReference}.
  */
 public sealed interface IamResource
         permits TableReference,
@@ -45,7 +45,7 @@ public sealed interface IamResource
             this.infix = infix;
         }
 
-        /** What stands between the table's ARN and the resource's name. */
+        /** Returns the text between the table's ARN and the resource's name. */
         public String infix() {
             return infix;
         }
@@ -138,10 +138,10 @@ public sealed interface IamResource
     record Wildcard(String tables) implements IamResource {
         public static final Wildcard ALL = new Wildcard("");
 
-        /** That of ListTables. */
+        /** The resource of ListTables. */
         public static final Wildcard TABLES = new Wildcard("*");
 
-        /** Returns that of a list of streams or backups, of one table or of all. */
+        /** Returns the resource for listing the streams or backups of one table, or of all. */
         public static Wildcard of(Optional<String> tableName, Kind kind) {
             return new Wildcard(tableName.orElse("*") + kind.infix() + "*");
         }

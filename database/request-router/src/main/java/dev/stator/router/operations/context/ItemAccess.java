@@ -91,7 +91,9 @@ public final class ItemAccess implements RequestKeys {
         return this;
     }
 
-    /** Binds a write. One that returns the item if its condition fails needs ALL_OLD as well. */
+    /**
+     * Authorizes a write. One that returns the item if its condition fails needs ALL_OLD as well.
+     */
     public static void authorizeWrite(
             OperationContext context,
             IamAction action,

@@ -28,11 +28,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What an operation may ask of the request router that runs it. Each question is answered exactly
- * once, later and by the router's owner thread; the router does the routing, the retries and the
- * deadline. An operation keeps its state in itself, and ends by one call of {@code answer} or
- * {@code fail}; answers that come after that are not delivered. An {@code ApiException} that comes
- * out of one of its steps ends it as {@code fail} does.
+ * The services that a router gives to an operation. Each call is answered exactly once, later and
+ * on the router's owner thread. The router handles routing, retries and the deadline.
+ *
+ * <p>An operation keeps its own state, and ends with one call of {@code answer} or {@code fail}.
+ * Later answers are not delivered. An {@code ApiException} from one of its steps ends it as {@code
+ * fail} does.
  */
 public interface OperationContext extends RequestContext {
 
@@ -41,10 +42,13 @@ public interface OperationContext extends RequestContext {
         return Principal.asArn(accountId());
     }
 
-    /** The quotas of that account. */
+    /** Returns the quotas of the caller's account. */
     Quotas quotas();
 
-    /** Whether the answer to a write tells its units in the indexes; not below feature level 9. */
+    /**
+     * Returns whether leaders report a write's units in the indexes, as they do from feature level
+     * 9.
+     */
     boolean leadersCountIndexes();
 
     /** The feature level that is in force. */
@@ -55,37 +59,38 @@ public interface OperationContext extends RequestContext {
     /** Returns the link to other regions. Its calls end with the request's deadline. */
     RemoteRegions remoteRegions();
 
-    /** Binds a resource with the action of the operation's row. */
+    /** Authorizes the operation's own IAM action on a resource. */
     void authorize(IamResource resource);
 
     /**
-     * Declares that the request performs an action on a resource, which has to be authorized. An
-     * operation binds a table before it looks it up, and all its resources before its first call.
-     * The router holds the table, every call and the answer back until it has decided on all
-     * bindings so far. A denial ends the request.
+     * Requests authorization for an action on a resource. An operation does so for a table before
+     * it looks it up, and for all its resources before its first call. The decision may come later:
+     * the router holds back the table, every call and the answer until all access checks so far are
+     * decided. A denial ends the request.
      */
     default void authorize(IamAction action, IamResource resource) {
         authorize(action, resource, RequestKeys.NONE);
     }
 
-    /** Binds a resource for which the request has condition keys of its own. */
+    /** Authorizes an action with condition keys that come from the request. */
     void authorize(IamAction action, IamResource resource, RequestKeys keys);
 
-    /** A denied one of {@link RequestKeys#parts}. */
+    /** The denial of one of the {@link RequestKeys#parts}. */
     record Denial(RequestKeys part, ApiError error) {}
 
     /**
-     * Hands over the denied parts in their order, once all bindings are decided. The operation must
-     * then neither call for them nor tell anything of their tables. It takes them after its last
-     * look-up: a denial that is not taken ends the request at its next call, answer or error.
+     * Hands over the denied parts in their order, once all access checks are decided. The operation
+     * must then neither call for them nor reveal anything about their tables. It takes them after
+     * its last look-up: a denial that is not taken ends the request at its next call, answer or
+     * error.
      */
     default void takeDenials(Consumer<List<Denial>> then) {
         then.accept(List.of());
     }
 
     /**
-     * Tells whether the first binding would still be allowed if its resource had this policy. A
-     * Deny that is about other resources ends the request.
+     * Reports whether the first access check would still be allowed if its resource had this
+     * policy. A Deny that is about other resources ends the request.
      *
      * @param isNew false for a policy that is restored, which a strict server accepts too
      */
@@ -93,7 +98,7 @@ public interface OperationContext extends RequestContext {
         then.accept(true);
     }
 
-    /** Tells whether such a binding would end the request. It binds nothing. */
+    /** Returns whether authorizing this action would end the request. It adds no access check. */
     default boolean wouldRefuse(IamAction action, IamResource.Bucket objects) {
         return false;
     }
@@ -125,8 +130,8 @@ public interface OperationContext extends RequestContext {
             TableDescriptor table, GroupId group, Consumer<Optional<PartitionDescriptor>> then);
 
     /**
-     * The group that holds a key, as far as the router knows without asking: it does once a call
-     * with a key of that partition was served.
+     * Returns the group that holds a key, if its route is cached. It is cached once that partition
+     * has served a call.
      */
     Optional<GroupId> knownGroup(TableDescriptor table, PlacementKey key);
 
@@ -159,9 +164,9 @@ public interface OperationContext extends RequestContext {
             Consumer<RangeOutcome> then);
 
     /**
-     * Reads what a partition adds to a stream, wherever its changes are.
+     * Reads a partition's stream records from whichever node has them.
      *
-     * @param partition as it is, or as it was when the stream ended
+     * @param partition the current descriptor, or the one from when the stream ended
      */
     void readStreamShard(
             PartitionDescriptor partition,
@@ -172,7 +177,7 @@ public interface OperationContext extends RequestContext {
     /** Writes several items, all of them or none. */
     void write(WriteTransaction transaction, Consumer<WriteOutcome> then);
 
-    /** Reads several items as they are at one moment. */
+    /** Reads several items as they are at one point in time. */
     void read(ReadTransaction transaction, Consumer<ReadOutcome> then);
 
     /** Sends a request to the control plane. {@code NotLeader} is never delivered. */
@@ -185,10 +190,10 @@ public interface OperationContext extends RequestContext {
     void askEachNode(AdminRequest.ToEachNode request, Consumer<List<NodeAnswer>> then);
 
     /**
-     * Runs another request on this router, with the key of the server itself. It binds its own
-     * resources, and goes on if this request ends first.
+     * Runs another request on this router, with the key of the server itself. It authorizes its own
+     * resources, and continues if this request ends first.
      *
-     * @param start that of the other request
+     * @param start starts the other request
      */
     void runInternally(
             String accountId,
@@ -203,14 +208,14 @@ public interface OperationContext extends RequestContext {
     }
 
     /**
-     * Takes memory for what the operation keeps of a search's pages. The router does so for all
-     * else.
+     * Reserves memory for the results that a vector search keeps. The router itself reserves it for
+     * all other reads.
      *
-     * @throws ApiException if there is none
+     * @throws ApiException if not enough memory is free
      */
     default void reserve(long bytes) {}
 
-    /** Goes on after a pause, unless the request has ended by then. */
+    /** Continues after a pause, unless the request has ended by then. */
     void after(long nanos, Runnable then);
 
     void answer(ApiResponse response);
@@ -220,22 +225,22 @@ public interface OperationContext extends RequestContext {
     /**
      * What one node has answered.
      *
-     * @param response empty where the node is away; {@code Failed} where it could not be asked
+     * @param response empty where the node is down; {@code Failed} where it could not be asked
      */
     record NodeAnswer(ClusterNode node, Optional<AdminResponse> response) {}
 
-    /** What came of a call. */
+    /** The result of a call. */
     sealed interface Outcome<R extends PartitionResponse.Served> {
         record Served<R extends PartitionResponse.Served>(R response) implements Outcome<R> {}
 
         /**
-         * @param nothingDone false where a write may have taken place all the same
+         * @param nothingDone false if a write may still have been applied
          */
         record Failed<R extends PartitionResponse.Served>(ApiError error, boolean nothingDone)
                 implements Outcome<R> {}
     }
 
-    /** What came of a range call. */
+    /** The result of a range call. */
     sealed interface RangeOutcome {
         /**
          * @param continueAt where the next partition of the asked range begins (forward: its first

@@ -22,7 +22,7 @@ public interface RemoteRegions {
 
                 @Override
                 public void noteDuplicate(
-                        String region) { // Without peers there is nobody to refuse.
+                        String region) { // Without remote regions, no duplicate can occur.
                 }
 
                 @Override
@@ -51,8 +51,9 @@ public interface RemoteRegions {
     void noteDuplicate(String region);
 
     /**
-     * Calls one of the two exactly once, within a bounded time and by the caller's owner thread. A
-     * region that cannot be reached gives ServiceUnavailable; it may have acted all the same.
+     * Calls a region. Exactly one of the callbacks runs, within a bounded time and on the caller's
+     * owner thread. An unreachable region gives ServiceUnavailable, but may still have executed the
+     * call.
      */
     <R extends RemoteAnswer> void call(
             String region, RemoteCall<R> call, Consumer<R> answered, Consumer<ApiError> failed);

@@ -32,8 +32,8 @@ public interface RequestKeys {
     }
 
     /**
-     * Returns other keys of the request that only a Deny is also tested against, or null. Stored
-     * Denies rely on them.
+     * Returns a second set of keys that only Deny statements are tested against, or null. Stored
+     * policies may rely on these keys.
      */
     default @Nullable RequestKeys forDenies() {
         return null;

@@ -3,18 +3,24 @@ package dev.stator.router.operations.context;
 /**
  * What the read of a stream shard does when nodes lack records.
  *
- * @param awaitsUnresponsive whether it waits for a silent node that may have what the others lack
+ * @param awaitsUnresponsive whether it waits for an unresponsive node that may have what the others
+ *     lack
  */
 public record ShardReadRules(boolean awaitsUnresponsive, MissingTail missingTail) {
     /** For a table that exists, and a reader that may miss nothing. */
     public static final ShardReadRules EXACT = new ShardReadRules(true, MissingTail.PENDING);
 
-    /** What it means if no node knows anything of a closed shard beyond the reader's position. */
+    /**
+     * How to interpret that no node has any entry of a closed shard beyond the reader's position.
+     */
     public enum MissingTail {
         /** The table exists, and its replicas have yet to apply the rest. */
         PENDING,
 
-        /** The table is deleted, and its replicas have logged where they end. That is gone too. */
+        /**
+         * The table is deleted, and its replicas logged their end positions. Those entries are gone
+         * too, so the rest is lost.
+         */
         LOST,
 
         /**

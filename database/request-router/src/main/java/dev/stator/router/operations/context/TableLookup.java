@@ -8,7 +8,9 @@ import java.util.function.Consumer;
 public final class TableLookup {
     private TableLookup() {}
 
-    /** Goes on with the table; without one, or with one that is still being made, it fails. */
+    /**
+     * Continues with the table. The operation fails if it is missing or does not serve items yet.
+     */
     public static void find(
             OperationContext context, TableReference reference, Consumer<TableDescriptor> then) {
         reference.checkItemAccess(context);

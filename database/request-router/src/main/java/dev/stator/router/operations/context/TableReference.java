@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * How a request names a table: by name, or by ARN (API reference, TableArn).
  *
- * @param given what the request says; capacity is reported under it
+ * @param given the text in the request; capacity is reported under it
  * @param region the region that an ARN names; empty for a name
  * @param accountId the account that an ARN names; empty for a name
  * @param name the name of the table
@@ -71,10 +71,10 @@ public record TableReference(String given, String region, String accountId, Stri
     }
 
     /**
-     * Refuses tables of other regions and accounts, as names never are. Requests that read and
-     * write items are told why.
+     * Refuses the ARN of another region or account, with the detailed errors of item operations. A
+     * plain name always passes.
      *
-     * @throws ApiException if the caller can not reach the table
+     * @throws ApiException if the caller cannot reach the table
      */
     public void checkItemAccess(OperationContext context) {
         checkRegion(context);
@@ -83,20 +83,24 @@ public record TableReference(String given, String region, String accountId, Stri
         }
     }
 
-    /** The same for requests about the table. */
+    /**
+     * Refuses the ARN of another region or account, with the errors of control plane operations.
+     */
     public void checkControlAccess(OperationContext context) {
         checkRegion(context);
         checkAccount(context);
     }
 
-    /** The same, whatever the region. */
+    /** Refuses the ARN of another account. */
     public void checkAccount(OperationContext context) {
         if (isOfOtherAccount(context.accountId())) {
             throw new ApiException(new ApiError.AccessDenied("Access is denied"));
         }
     }
 
-    /** The same for the source of a restore, which may be of another region. */
+    /**
+     * Checks the source of a restore, which may be in another region but not in another account.
+     */
     public void checkRestore(OperationContext context, RestoreOverrides overrides) {
         checkAccount(context);
         if (!accountId.isEmpty() && !isOfRegion(context) && overrides.sse().isEmpty()) {
@@ -130,14 +134,14 @@ public record TableReference(String given, String region, String accountId, Stri
         return !accountId.isEmpty() && !accountId.equals(callerAccountId);
     }
 
-    /** No policy lets another account in. */
+    /** Returns the message for cross-account access, which no policy can allow. */
     private String denied(OperationContext context) {
         String action = "dynamodb:" + context.operation().wireName();
         return "User: %s is not authorized to perform: %s on resource: %s because no resource-based policy allows the %s action"
                 .formatted(context.callerArn(), action, given, action);
     }
 
-    /** The parts between colons; the last one keeps the colons that it has. */
+    /** Splits an ARN at its colons. The last part keeps any further colons. */
     private static String[] split(String arn) {
         String[] parts = new String[ARN_PARTS];
         int from = 0;

@@ -8,7 +8,10 @@ import dev.stator.model.expression.ExpressionContext;
 import dev.stator.model.expression.ExpressionParser;
 import java.util.Optional;
 
-/** The conditions of writes and the filters of reads, in either form. */
+/**
+ * Compiles the conditions of writes and the filters of reads, from expressions or legacy
+ * parameters.
+ */
 public final class Conditions {
     private Conditions() {}
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which of its two forms a request has: that of expressions, or the legacy one that came before
- * them (API reference, "Legacy conditional parameters"). They do not mix.
+ * Checks that a request does not mix expressions with legacy parameters (API reference, "Legacy
+ * conditional parameters").
  */
 public final class ExpressionForm {
     private final List<String> expressions = new ArrayList<>(3);
@@ -17,7 +17,7 @@ public final class ExpressionForm {
 
     private boolean mayUseValues;
 
-    /** Notes a parameter that holds an expression without values. */
+    /** Records a parameter that holds an expression without values. */
     public ExpressionForm expression(String name, Optional<String> expression) {
         if (expression.isPresent()) {
             expressions.add(name);
@@ -25,7 +25,7 @@ public final class ExpressionForm {
         return this;
     }
 
-    /** Notes a parameter that holds an expression which may use values. */
+    /** Records a parameter that holds an expression which may use values. */
     public ExpressionForm expressionWithValues(String name, Optional<String> expression) {
         mayUseValues |= expression.isPresent();
         return expression(name, expression);

@@ -24,8 +24,8 @@ import java.util.SequencedMap;
 import java.util.function.Function;
 
 /**
- * The parameters that came before expressions (developer guide, "Legacy conditional parameters"),
- * as the conditions and updates that they stand for.
+ * Converts legacy parameters into the equivalent conditions and updates (developer guide, "Legacy
+ * conditional parameters").
  */
 public final class LegacyForms {
     private LegacyForms() {}
@@ -85,7 +85,10 @@ public final class LegacyForms {
                 condition.attributeValueList().orElse(List.of()));
     }
 
-    /** The operator that joins the conditions of a parameter, once it is one and they are there. */
+    /**
+     * Returns the operator that joins a parameter's conditions. It must be valid, and have
+     * conditions to join.
+     */
     private static Optional<ConditionalOperator> operator(
             Optional<EnumChoice<ConditionalOperator>> operator,
             Optional<? extends SequencedMap<String, ?>> joined) {

@@ -8,7 +8,7 @@ import dev.stator.model.expression.Projection;
 import dev.stator.model.expression.legacy.LegacyProjections;
 import java.util.Optional;
 
-/** Which attributes a read returns, in either form. */
+/** Compiles a read's projection, from an expression or the legacy AttributesToGet. */
 public final class Projections {
     private Projections() {}
 

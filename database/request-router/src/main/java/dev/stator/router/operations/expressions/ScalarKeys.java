@@ -8,7 +8,7 @@ import dev.stator.model.table.TableDescriptor;
 import java.util.List;
 import java.util.Optional;
 
-/** Key attributes are scalars, so no document path can lead into one. */
+/** Refuses document paths that lead into a key attribute, since keys are scalars. */
 public final class ScalarKeys {
     private ScalarKeys() {}
 
@@ -21,7 +21,7 @@ public final class ScalarKeys {
         checkIndexes(table, paths);
     }
 
-    /** The same for the condition of a statement that writes. */
+    /** Checks the condition of a PartiQL write. */
     public static void checkStatement(TableDescriptor table, Optional<Condition> condition) {
         condition
                 .map(Condition::paths)

@@ -7,9 +7,12 @@ import dev.stator.router.operations.context.OperationContext;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Asks a calling region at this region's own endpoint for it, where no copy of it answers. */
+/**
+ * Verifies a calling region by calling it back at its configured endpoint. A copy of that cluster
+ * can send calls, but does not answer there.
+ */
 final class CallerVerification {
-    /** It leaves time for an answer to the call that waits. */
+    /** The timeout, which leaves time to answer the original call. */
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private CallerVerification() {}

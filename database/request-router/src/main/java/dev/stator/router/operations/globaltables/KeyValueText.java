@@ -3,7 +3,7 @@ package dev.stator.router.operations.globaltables;
 import dev.stator.model.AttributeValue;
 import java.util.Base64;
 
-/** The value of a key attribute, as operators are told it. */
+/** Formats the value of a key attribute for operators. */
 public final class KeyValueText {
     private KeyValueText() {}
 

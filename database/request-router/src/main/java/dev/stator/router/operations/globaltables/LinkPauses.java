@@ -22,10 +22,13 @@ import java.util.function.Consumer;
  * a pause holds for the whole cluster and survives restarts.
  */
 public final class LinkPauses {
-    /** A process lets calls pass for this long after it has begun to read the item. */
+    /** A process may rely on the item for this long after it began to read it. */
     public static final long CACHE_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** A change is answered when all processes follow it, and the calls before it have arrived. */
+    /**
+     * A change is answered after this delay, when all processes apply it and earlier calls have
+     * arrived.
+     */
     private static final long SETTLING_NANOS = 2 * CACHE_TTL_NANOS;
 
     private static final long TABLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -106,7 +109,8 @@ public final class LinkPauses {
                 done,
                 error -> {
                     if (error instanceof ApiError.ResourceNotFound) {
-                        table.create(again, _ -> again.run()); // Another may be first.
+                        // Another router may create it first.
+                        table.create(again, _ -> again.run());
                     } else {
                         context.fail(error);
                     }

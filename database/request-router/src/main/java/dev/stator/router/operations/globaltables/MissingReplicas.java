@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 
 /**
  * The replicas that this region has lost, as by a restore to a time before their creation. Only the
- * other regions know of them. The {@link ConsumerTable} has each report until its region says that
- * it does not list the replica.
+ * other regions know of them. The {@link ConsumerTable} keeps each report until the reporting
+ * region no longer lists the replica.
  */
 public final class MissingReplicas {
     private static final String PARTITION = "missing";
@@ -83,7 +83,10 @@ public final class MissingReplicas {
                         .isPresent();
     }
 
-    /** A region that has come back empty has no table for it yet. The report comes again. */
+    /**
+     * Stores a report. A region that has restarted empty lacks the table, so it creates that and
+     * fails the call. The sender retries.
+     */
     private static void store(OperationContext context, ConsumerTable.RowWrite write) {
         ConsumerTable table = ProgressStore.table(context);
         table.write(
@@ -129,7 +132,8 @@ public final class MissingReplicas {
     }
 
     /**
-     * A report stays while its region is silent, unless a new replica has replaced the lost one.
+     * Drops a report that no longer applies. While its region is unreachable it stays, unless a new
+     * replica has replaced the lost one.
      */
     private static void check(
             OperationContext context, Item report, Consumer<LostReplica> found, Runnable done) {

@@ -20,13 +20,14 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * What the replicator keeps in the {@link ConsumerTable}. ID is that of this region's replica.
+ * Stores the replicator's progress in the {@link ConsumerTable}. ID is that of this region's
+ * replica.
  *
  * <pre>
  * partition key   sort key    holds
  * replicas        ID          state, a ReplicaState
- * links/ID        PEER'S ID   state, a LinkState
- * links/ID        admitted/PEER'S ID   state, an AdmittedTerms
+ * links/ID        REMOTE ID   state, a LinkState
+ * links/ID        admitted/REMOTE ID   state, an AdmittedTerms
  * ended           ID          at, the time when its state was removed
  * verifications   ID          request, the number of the operator's last one
  * replicators     ...         the leases, each named by an ID
@@ -80,7 +81,8 @@ public final class ProgressStore {
     }
 
     /**
-     * Tells whether this region has run a replica. One that a restore has lost has left no trace.
+     * Reads whether this region has ever run the replica. One that was lost in a restore leaves no
+     * trace.
      */
     static void readHasHosted(OperationContext context, String replicaId, Consumer<Boolean> then) {
         get(

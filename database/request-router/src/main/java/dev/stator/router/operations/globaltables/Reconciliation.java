@@ -47,8 +47,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares one page of a table with the table of a region that was removed from it, and may store
- * the writes that win. They go to the other regions first, so a page that fails is found again.
+ * Finds the writes that a removed region never replicated, by comparing one page of its table with
+ * the local table. On request it applies those that win. They go to the remote regions first and
+ * are stored locally last, so a retry finds them again after a failure.
  */
 public final class Reconciliation {
     private static final int NAME_LENGTH_MAX = 255;
@@ -168,7 +169,10 @@ public final class Reconciliation {
                 error -> context.fail(error instanceof ApiError.ResourceNotFound ? gone : error));
     }
 
-    /** The partitions of a table that keeps no versions do not know their region. */
+    /**
+     * Fills in the region of versions that have none. The partitions of a table without versions do
+     * not know their region.
+     */
     private static List<VersionedItem> inRegion(List<VersionedItem> items, String region) {
         return items.stream()
                 .map(it ->

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A call of another region. It runs in the account of the call's target.
+ * A call from another region. It runs in the account of the call's target.
  *
  * @param fromRegion the region whose key has signed the call
  */

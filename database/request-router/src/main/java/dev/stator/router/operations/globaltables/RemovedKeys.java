@@ -9,9 +9,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Tells what the difference of one key between this table and a removed replica means. */
+/** Classifies the difference between this table and a removed replica, for one key. */
 record RemovedKeys(Removal removal, RemovedPage page) {
-    /** With no more rounds between the two, neither has purged a tombstone that the other lacks. */
+    /**
+     * If their rounds differ by no more than this, neither side has purged a tombstone that the
+     * other lacks.
+     */
     private static final int ROUNDS_APART_MAX = 2;
 
     /** Returns empty if the removed replica has nothing that this table lacks. */

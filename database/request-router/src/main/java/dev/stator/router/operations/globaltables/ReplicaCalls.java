@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Serves another region's calls about replicas and shared settings. Of a table that does not name
- * the caller's replica, the caller learns only that its name is taken.
+ * Serves another region's calls about replicas and shared settings. If a table does not list the
+ * caller's replica, the caller learns only that its name is taken.
  */
 final class ReplicaCalls {
     private final OperationContext context;
@@ -77,7 +77,10 @@ final class ReplicaCalls {
                 });
     }
 
-    /** Goes on with the table if both ends are its replicas, and else answers why they are not. */
+    /**
+     * Continues with the table if it lists the calling and the called replica. Otherwise it answers
+     * with the reason.
+     */
     private void find(Consumer<TableDescriptor> then) {
         lookUp(
                 table -> {
@@ -111,7 +114,7 @@ final class ReplicaCalls {
                         answer(new RemoteAnswer.Missing());
                         return;
                     }
-                    // It may have been created since the first look.
+                    // The replica may have been created since the first look-up.
                     lookUp(
                             table ->
                                     answer(
@@ -136,8 +139,8 @@ final class ReplicaCalls {
     }
 
     /**
-     * Goes on with what the caller's region says of itself. A copy of that region gets no further.
-     * Below the feature level of failback, nobody is asked.
+     * Calls the caller's region back, and continues with its descriptor. This stops a copy of that
+     * region. Below the feature level of failback, the check is skipped.
      */
     private void confirm(Consumer<Optional<GlobalTable>> then) {
         if (context.featureLevel() < FeatureLevel.FAILBACK) {
@@ -164,7 +167,7 @@ final class ReplicaCalls {
                 context::fail);
     }
 
-    /** Goes on with the intent, which is missing if one of the regions stores none. */
+    /** Continues with the intent, which is missing if one of the regions stores none. */
     private void confirmIntent(
             TableDescriptor table,
             RemoteCall.Control call,
@@ -218,7 +221,7 @@ final class ReplicaCalls {
                 progress -> answer(new RemoteAnswer.Replica(shared, progress)));
     }
 
-    /** Goes on with the replica that is to be created, unless it exists or is refused. */
+    /** Continues with the replica that is to be created, unless it exists or is refused. */
     private void ifFree(TableDescriptor given, Consumer<TableDescriptor> then) {
         if (context.featureLevel() < FeatureLevel.GLOBAL_TABLES) {
             throw ApiException.validation(
@@ -280,7 +283,7 @@ final class ReplicaCalls {
         change(new ReplicaChange.Decide(call.generation(), fromRegion, call.decision()));
     }
 
-    /** Describes the table anew, since the answer to a change may show the values before it. */
+    /** Describes the table again, since the answer to a change may show the values before it. */
     private void change(ReplicaChange change) {
         ControlPlane.call(
                 context,

@@ -25,10 +25,10 @@ import java.util.function.Predicate;
 
 /** Reads and writes a global table's items with their versions. Any error fails the request. */
 final class ReplicaData {
-    /** Writes that are under way at a time. As many can wait at a partition for one key. */
+    /** The maximum number of writes in flight. A partition can queue that many for one key. */
     private static final int WRITES_MAX = 256;
 
-    /** The pause before a write is sent again whose item a transaction has prepared. */
+    /** The delay before retrying a write whose item a transaction has prepared. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final OperationContext context;

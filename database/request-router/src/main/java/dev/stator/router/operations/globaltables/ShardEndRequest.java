@@ -18,7 +18,7 @@ import dev.stator.router.operations.context.ShardReadRules;
 
 /**
  * Asks a partition's leader where its log ends. Unlike an iterator of the latest position, it needs
- * no auto-admin, and tells whether a shard has ended just now.
+ * no auto-admin, and shows whether a shard has ended just now.
  */
 public record ShardEndRequest(StreamName stream, long groupId) implements ApiRequest {
     /**

@@ -13,15 +13,15 @@ import dev.stator.protocol.globaltables.InboundLinks.InboundLink;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Judges how far a table is behind its other regions, alike for listings and alarms. */
+/** Computes how far a table lags behind its remote regions, for both listings and alarms. */
 public final class Staleness {
-    /** What is normal where the replicator has not said it, as below feature level 11. */
+    /** The normal staleness if the replicator has reported none, as below feature level 11. */
     private static final long NORMAL_MILLIS_MAX = 216_000;
 
     /** A table is stale this far above the normal staleness. */
     private static final long STALE_MILLIS = 45_000;
 
-    /** A later time was given by a clock that was ahead. */
+    /** A time further in the future than this comes from a wrong clock, and is ignored. */
     private static final long SKEW_MILLIS = 2_000;
 
     private Staleness() {}

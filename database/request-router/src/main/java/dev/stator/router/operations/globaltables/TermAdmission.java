@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides whether a term of a peer's replicator may send writes. The peer is the cluster that
- * answers at this region's endpoint for it, so a new term is looked up there. While that fails,
- * only a term that continues the known ones, at a known site, is admitted, and looked up again at
- * its next call.
+ * Decides whether a term of a remote region's replicator may send writes. This fences off copies of
+ * the remote cluster.
+ *
+ * <p>The real region is the cluster that answers at its configured endpoint, so a new term is
+ * confirmed there. If that call fails, a term is admitted only if it continues the known terms and
+ * comes from a known site. It stays unconfirmed, and is checked again at its next call.
  */
 final class TermAdmission {
     private static final int TERMS_MAX = 64;
@@ -146,7 +148,10 @@ final class TermAdmission {
                 .continues(ReplicaProgress.NONE.withTerms(earlier));
     }
 
-    /** A slow call must not take the record back, so it is stored only over what was read. */
+    /**
+     * Stores the admitted terms by compare-and-set, so that a slow call cannot overwrite a newer
+     * record.
+     */
     private void admit(AdmittedTerms known, AdmittedTerms next) {
         ConsumerTable.RowWrite write =
                 new ConsumerTable.RowWrite(

@@ -122,7 +122,7 @@ public final class BatchGetItemOperation {
         }
     }
 
-    /** The two forms do not mix, not even across tables. */
+    /** Refuses a mix of expressions and legacy parameters, even across tables. */
     private void checkForms() {
         Optional<String> expression = Optional.empty();
         Optional<List<String>> attributes = Optional.empty();
@@ -154,7 +154,7 @@ public final class BatchGetItemOperation {
 
     private void addReads(TableReads ofTable, TableDescriptor table) {
         ofTable.projection.ifPresent(kept -> ScalarKeys.check(table, kept.paths()));
-        // A key that is written in two ways is read once, as the service does.
+        // A key that is written in two ways is read once, as DynamoDB does.
         for (Item key : new LinkedHashSet<>(ofTable.requested.keys())) {
             table.key().validateKey(key);
             reads.add(new KeyRead(ofTable, table, key));

@@ -43,15 +43,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts and deletes up to 25 items of any tables, each on its own (API reference, BatchWriteItem).
- * The whole batch is checked before anything is written.
+ * Puts and deletes up to 25 items of any tables, each independently (API reference,
+ * BatchWriteItem). The whole batch is validated before anything is written.
  *
- * <p>Writes that certainly were not done come back as unprocessed; if none was done, the first
- * error is the answer. A write that was refused as invalid is the answer, too: to repeat it would
- * never succeed. So is one whose outcome is not known, although others of the batch were done. To
- * repeat the batch, as clients do after an InternalServerError, changes nothing more; but
- * "unprocessed" would say that it was not done, while it may still be done after the client's next
- * write.
+ * <ul>
+ *   <li>A write that certainly was not applied is returned as unprocessed. If none was applied, the
+ *       batch fails with the first error.
+ *   <li>An invalid write fails the batch, because a retry could never succeed.
+ *   <li>A write with an unknown outcome fails the batch, even if others were applied. Clients then
+ *       retry the batch, which is idempotent. Reporting it as unprocessed would be wrong: it may
+ *       still be applied after the client's next write.
+ * </ul>
  */
 public final class BatchWriteItemOperation {
     static final int MAX_WRITES = 25;
@@ -64,13 +66,13 @@ public final class BatchWriteItemOperation {
     /** A table may be there twice, by its name and by its ARN. */
     private final Map<TableId, Set<PlacementKey>> keysByTable = new HashMap<>();
 
-    /** Of each item collection that was written to its size after the write answered last. */
+    /** The size of each written item collection, from the most recent answer. */
     private final Map<List<Object>, Long> collectionBytes = new HashMap<>();
 
     private int unanswered;
     private @Nullable ApiError firstError;
 
-    /** What the whole batch is answered with, whatever became of its other writes. */
+    /** An error that fails the whole batch, regardless of its other writes. */
     private @Nullable ApiError batchError;
 
     private BatchWriteItemOperation(BatchWriteItemRequest request, OperationContext context) {
@@ -119,7 +121,7 @@ public final class BatchWriteItemOperation {
         }
     }
 
-    /** Returns what holds the key attributes, perhaps among others. */
+    /** Returns the item of a put, or the key of a delete. */
     private static Item keyOrItem(WriteRequest requested) {
         return switch (requested) {
             case WriteRequest.Put(Item item) -> item;
@@ -290,7 +292,7 @@ public final class BatchWriteItemOperation {
         }
     }
 
-    /** Tells of the item collections that were written to, each once. */
+    /** Reports each written item collection once. */
     private void reportCollections() {
         if (request.returnItemCollectionMetrics() != ReturnItemCollectionMetrics.SIZE) {
             return;

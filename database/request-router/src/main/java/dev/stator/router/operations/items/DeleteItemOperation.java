@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Deletes an item; that there is none is not an error (API reference, DeleteItem). */
+/** Deletes an item (API reference, DeleteItem). A missing item is not an error. */
 public final class DeleteItemOperation implements ItemAccess.Source, Consumer<TableDescriptor> {
     private final DeleteItemRequest request;
     private final OperationContext context;

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The write of one item, as PutItem, UpdateItem and DeleteItem have in common. */
+/** Writes one item, for PutItem, UpdateItem and DeleteItem. */
 public final class ItemWrite {
     private final OperationContext context;
     private final TableReference reference;
@@ -53,21 +53,24 @@ public final class ItemWrite {
         this.cost = WriteCost.of(context, table, returns.consumedCapacity());
     }
 
-    /** Makes a failed condition another error than that of a failed condition. */
+    /** Sets the error that replaces ConditionalCheckFailed. */
     public ItemWrite failingWith(ApiError error) {
         whenConditionFails = item -> error;
         return this;
     }
 
-    /** Tells what a write costs that fails on its item, before its error. */
+    /**
+     * Sets a callback for the units that a write consumes if it fails on its item. It runs before
+     * the error.
+     */
     public ItemWrite chargingFailure(Consumer<ConsumedUnits> charged) {
         whenFailureIsCharged = charged;
         return this;
     }
 
     /**
-     * Reads what a request asks for. What is wrong with that, PutItem, UpdateItem and DeleteItem
-     * report as one violated constraint (observed in October 2026).
+     * Runs a parser, and words its validation error as one violated constraint. DynamoDB does so
+     * for PutItem, UpdateItem and DeleteItem (observed in October 2026).
      */
     static <T> T parseRequest(Supplier<T> parser) {
         try {
@@ -87,10 +90,10 @@ public final class ItemWrite {
     }
 
     /**
-     * What came of a write.
+     * The result of a write.
      *
-     * @param before the item as it was, if it was asked for and there was one
-     * @param after the item as it is, if it was asked for and there is one
+     * @param before the old image, if it was requested and exists
+     * @param after the new image, if it was requested and exists
      */
     public record Result(
             Optional<Item> before,
@@ -98,7 +101,7 @@ public final class ItemWrite {
             Optional<ConsumedCapacity> consumedCapacity,
             Optional<ItemCollectionMetrics> itemCollectionMetrics) {}
 
-    /** Goes on with the result of a write. */
+    /** Continues with the result of a write. */
     public interface Continuation {
         void accept(Result result);
     }

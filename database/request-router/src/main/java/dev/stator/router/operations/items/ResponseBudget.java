@@ -7,22 +7,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How much more fits into the answer of one BatchGetItem: 16 MB in all, and 1 MB of each partition
- * (API reference, BatchGetItem). What did not fit once closes the answer, or its partition, for all
- * that comes after it.
+ * Limits the answer of one BatchGetItem to 16 MB in all, and 1 MB from each partition (API
+ * reference, BatchGetItem). Once an item has exceeded a limit, no later item is accepted under that
+ * limit.
  */
 final class ResponseBudget {
     static final long RESPONSE_BYTES_MAX = 16L << 20;
 
     /**
-     * 1 MB and the item that exceeds it, as the service was measured: it returns three items of 400
-     * KB and one of 224 KB together (dynalite, test/batchGetItem.js).
+     * 1 MB and the item that exceeds it, as DynamoDB was measured: it returns three items of 400 KB
+     * and one of 224 KB together (dynalite, test/batchGetItem.js).
      */
     static final long PARTITION_BYTES_MAX = (1L << 20) + ItemSize.MAX_ITEM_BYTES;
 
     private long takenBytes;
 
-    /** By the groups of their partitions. */
+    /** The bytes taken from each partition. */
     private final Map<GroupId, Long> takenOfPartitions = new HashMap<>();
 
     /**

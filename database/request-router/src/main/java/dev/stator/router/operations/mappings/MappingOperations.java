@@ -38,8 +38,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Runs one request of Lambda's API. A change only writes the mapping's item: the consumer follows
- * it a moment later, and the state tells when it has.
+ * Runs one request of Lambda's API. A change only writes the mapping's item: the consumer applies
+ * it shortly afterwards, and the mapping's state shows when it has.
  */
 final class MappingOperations {
     /** No attempt begins later, so that the last one ends within a router's deadline. */
@@ -145,7 +145,7 @@ final class MappingOperations {
                         .toArn(context.region(), context.accountId()));
     }
 
-    /** Binds a mapping with its tags, and the function that it has or gets. */
+    /** Authorizes a mapping with its tags, and the function that it has or gets. */
     private void authorize(StoredMapping stored, MappingSettings settings, RequestKeys keys) {
         RequestKeys all =
                 (key, tag, none) ->
@@ -167,7 +167,8 @@ final class MappingOperations {
                 outcome -> saved(outcome, created, described(created), again),
                 error -> {
                     if (error instanceof ApiError.ResourceNotFound) {
-                        table.create(awaitTable, _ -> awaitTable.run()); // Another may be first.
+                        // Another router may create it first.
+                        table.create(awaitTable, _ -> awaitTable.run());
                     } else {
                         context.fail(error);
                     }
@@ -258,7 +259,7 @@ final class MappingOperations {
         }
     }
 
-    /** Reads a mapping and then binds it, since its condition keys are stored with it. */
+    /** Reads a mapping and then authorizes it, since its condition keys are stored with it. */
     private void find(String uuid, RequestKeys keys, Consumer<StoredMapping> then) {
         Consumer<Optional<StoredMapping>> authorizing =
                 found -> {

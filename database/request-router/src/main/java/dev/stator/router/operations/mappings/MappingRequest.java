@@ -14,7 +14,9 @@ import java.util.SequencedMap;
 /** The requests of Lambda's API, and their answers. */
 public sealed interface MappingRequest extends ApiRequest {
     /**
-     * @param warning says which of the mapping's settings cannot take effect
+     * A mapping in an answer.
+     *
+     * @param warning names a setting that cannot take effect
      */
     record Described(StoredMapping stored, Optional<String> warning) implements ApiResponse {}
 
@@ -26,7 +28,7 @@ public sealed interface MappingRequest extends ApiRequest {
 
     /**
      * @param uuid a random one, for the new mapping
-     * @param startingPosition is missed only once the source is known to be a stream
+     * @param startingPosition is required, but checked only once the source is known to be a stream
      * @param settings names a function
      */
     record Create(

@@ -49,8 +49,8 @@ public record SettingsChange(
                     false);
 
     /**
-     * Binds the function and the destination, and refuses what the account may not use. A mapping
-     * keeps a record age or a pattern that it has, even if no new mapping could have it.
+     * Authorizes the function and the destination, and refuses what the account may not use. A
+     * mapping keeps a record age or a pattern that it has, even if no new mapping could have it.
      */
     void check(MappingSettings before, OperationContext context) {
         Optional<String> function = functionName.map(name -> LambdaArns.function(name, context));

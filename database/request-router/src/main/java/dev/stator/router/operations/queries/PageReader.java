@@ -19,11 +19,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads one page of a range of a table or of an index, partition after partition, until a bound of
- * the page is reached or the range has been read. A page that a bound ended has a last key, even if
- * nothing follows it. So it is with every scan of the service. Of its queries some end with their
- * last item instead, most of them if they ascend and have no filter (observed in November 2026);
- * clients have to be ready for both.
+ * Reads one page of a range of a table or index, partition by partition, until it reaches a page
+ * limit or the end of the range.
+ *
+ * <p>A page that ends at a limit has a last key, even if no item follows. DynamoDB does the same
+ * for every scan. It omits the key for some such queries, mostly ascending ones without a filter
+ * (observed in November 2026), so clients must handle both.
  */
 public final class PageReader {
     /** What a page evaluates at most, before the filter (API reference, Query). */

@@ -100,7 +100,7 @@ public final class QueryOperation implements ItemAccess.Source {
                 .legacy("AttributesToGet", read.projection().attributesToGet())
                 .legacy("QueryFilter", read.filter().conditions())
                 .legacy("ConditionalOperator", read.filter().conditionalOperator())
-                // KeyConditions go together with the expressions of everything else.
+                // The legacy KeyConditions may be combined with any other expression.
                 .legacy(
                         "KeyConditions",
                         hasExpression ? request.keyCondition().conditions() : Optional.empty())
@@ -142,9 +142,9 @@ public final class QueryOperation implements ItemAccess.Source {
     }
 
     /**
-     * Checks that a start key is one of those that meet the condition, and not the last of them.
-     * The service looks at the attributes one by one, at the last of the partition key after those
-     * of the sort key.
+     * Checks that the start key meets the key condition, and is not the last key that does.
+     * DynamoDB checks the attributes one by one, and the partition key's last attribute after the
+     * sort key.
      */
     private void checkStartInRange(ReadTarget target, Item startKey, KeyCondition condition) {
         List<AttributeValue> wanted = condition.partitionValues();

@@ -56,7 +56,7 @@ public final class RangeReader {
     }
 
     /**
-     * What a response is made of.
+     * The contents of a response.
      *
      * @param items absent if only the count was asked for
      */
@@ -102,7 +102,7 @@ public final class RangeReader {
                 : Optional.empty();
     }
 
-    /** What is left of a range after the last page of it. */
+    /** Returns the part of a range that follows the previous page's last key. */
     private static KeyRange after(KeyRange range, PlacementKey last, boolean forward) {
         PlacementKey end = range.to();
         if (forward) {

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What of the evaluated items a Query or Scan returns.
+ * The filter and the projection of a Query or Scan.
  *
- * @param filtersItems whether the filter sees the whole item where a local index has only a part of
- *     it; that of a scan sees what the index has
+ * @param filtersItems whether a filter on a local index sees the whole item. In a scan it sees only
+ *     the projected attributes
  */
 public record ReadExpressions(
         Optional<Condition> filter, Optional<Projection> projection, boolean filtersItems) {

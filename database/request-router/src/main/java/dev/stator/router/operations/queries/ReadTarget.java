@@ -86,7 +86,7 @@ public final class ReadTarget {
         return entries;
     }
 
-    /** What requests for it are routed by: the identity of the table, or of a global index. */
+    /** Returns the id by which requests are routed: the table's, or the global index's. */
     TableId routedId() {
         return index.isPresent() && index.get() instanceof SecondaryIndex.Global global
                 ? global.placement().id()
@@ -97,12 +97,12 @@ public final class ReadTarget {
         return index.isPresent() && index.get() instanceof SecondaryIndex.Global;
     }
 
-    /** The key of what is read. */
+    /** Returns the key attributes of the table or index. */
     public KeyAttributes key() {
         return key;
     }
 
-    /** Holds a key condition against the key. */
+    /** Resolves a key condition against the key schema. */
     public KeyCondition bind(UnboundKeyCondition condition) {
         return index.map(present -> condition.bindToIndex(present.name(), key))
                 .orElseGet(() -> condition.bindTo(key));
@@ -113,7 +113,9 @@ public final class ReadTarget {
         return entries.map(IndexEntries::keyNames).orElseGet(() -> table.key().names());
     }
 
-    /** Where an item stands in the order of what is read, given its {@link #startKeyNames}. */
+    /**
+     * Returns the placement key in the table or index, for a key with the {@link #startKeyNames}.
+     */
     PlacementKey placementOf(Item startKey) {
         return entries.map(present ->
                         present.of(startKey)
@@ -132,7 +134,7 @@ public final class ReadTarget {
         return forward ? Objects.equals(range.to(), ofKey.to()) : range.from().equals(ofKey.from());
     }
 
-    /** Refuses what only the table could answer, where a global index is read. */
+    /** Refuses ALL_ATTRIBUTES on a global index that does not project them all. */
     void checkAllAttributes(RangeRead read) {
         if (isGlobalIndex()
                 && read.selects(Select.ALL_ATTRIBUTES)
@@ -145,10 +147,10 @@ public final class ReadTarget {
     }
 
     /**
-     * Refuses a filter on attributes that the index does not have. A local index has them at hand
-     * where whole items are asked for, and refuses them all the same. Each place in the filter is
-     * told, in its order. A scan is not refused: its filter finds nothing there (both observed in
-     * October 2026).
+     * Refuses a filter on attributes that the index does not project. This includes a local index,
+     * even if it fetches whole items. The error lists each occurrence in the filter, in order. A
+     * scan is not refused: its filter sees the attributes as missing (both observed in October
+     * 2026).
      */
     void checkFiltered(Optional<Condition> filter) {
         if (entries.isEmpty() || filter.isEmpty()) {

@@ -68,7 +68,10 @@ final class SearchVectorsOperation {
     /** A cached page takes about a millisecond. The replica ends any other page earlier. */
     private static final PageBounds PAGE = new PageBounds(8_192, 12 << 20);
 
-    /** An index without a HASH attribute is read in these parts at once, its first partitions. */
+    /**
+     * An index without a HASH attribute is read in these ranges in parallel. They match its initial
+     * partitions.
+     */
     private static final List<KeyRange> SEGMENTS =
             KeyRange.splitEvenly(InitialPartitions.ON_DEMAND_COUNT);
 
@@ -189,7 +192,10 @@ final class SearchVectorsOperation {
                 : List.of();
     }
 
-    /** No path leads into a packed vector. */
+    /**
+     * Widens paths into the vector to the whole attribute, because an encoded vector has no
+     * elements to select.
+     */
     private Projection withWholeVector(Projection requested) {
         DocumentPath whole = DocumentPath.of(index.attribute());
         return new Projection(
@@ -277,7 +283,10 @@ final class SearchVectorsOperation {
         return ranking.next();
     }
 
-    /** Memory is taken for the most that is held at once, since nearer items replace others. */
+    /**
+     * Drops the items beyond the response limit. It reserves memory only for the peak size, since
+     * nearer items replace others.
+     */
     private void trimAndReserve() {
         long bytes = 0;
         for (NearestNeighbors.Neighbor<Candidate> each : nearest.inOrder()) {

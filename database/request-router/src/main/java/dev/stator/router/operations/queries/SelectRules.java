@@ -5,7 +5,7 @@ import dev.stator.api.shapes.RangeRead;
 import dev.stator.api.shapes.Select;
 import dev.stator.model.error.ApiException;
 
-/** Which Select goes with what else a Query or Scan asks (API reference, Query: Select). */
+/** Validates Select against the other members of a Query or Scan (API reference, Query: Select). */
 final class SelectRules {
     private SelectRules() {}
 

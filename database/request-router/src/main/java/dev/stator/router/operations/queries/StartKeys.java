@@ -9,7 +9,7 @@ import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.TableDescriptor;
 import java.util.List;
 
-/** What an ExclusiveStartKey must be: a key that a last page could have ended with. */
+/** Validates an ExclusiveStartKey. It must be a key with which a previous page could have ended. */
 public final class StartKeys {
     private StartKeys() {}
 
@@ -42,7 +42,7 @@ public final class StartKeys {
         table.key().validateKey(ofTable.toItem(), Messages.INVALID_STARTING_KEY);
     }
 
-    /** Checks a start key that is a key of the table and nothing else; the error says no more. */
+    /** Checks a start key that must be exactly a key of the table. The error gives no details. */
     static void checkTableKeyAlone(TableDescriptor table, Item startKey) {
         try {
             table.key().validateKey(startKey);

@@ -9,9 +9,9 @@ import java.util.SequencedMap;
 import java.util.function.BinaryOperator;
 
 /**
- * Sums what the statements of a batch have consumed, for each table. As in the service, a write
- * that has failed on its item counts in its table's total alone, and a table on which no statement
- * has succeeded is left out.
+ * Sums what the statements of a batch have consumed, for each table. As in DynamoDB, a write that
+ * has failed on its item counts in its table's total alone, and a table on which no statement has
+ * succeeded is left out.
  */
 final class BatchCapacity {
     private final Map<String, ConsumedCapacity> succeeded = new LinkedHashMap<>();

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs up to 25 statements, each about one item and each by itself: all of them are reads, or all
- * are writes (API reference, BatchExecuteStatement). What is wrong with one of them is said in its
- * place, and so is its denial; the others run.
+ * are writes (API reference, BatchExecuteStatement). An error or a denial fails only its own
+ * statement.
  */
 public final class BatchExecuteStatementOperation {
     private final BatchExecuteStatementRequest request;
@@ -37,7 +37,7 @@ public final class BatchExecuteStatementOperation {
         this.context = context;
     }
 
-    /** One statement, and what has become of it. */
+    /** One statement and its result. */
     private static final class Member {
         final StatementText text;
         @Nullable BoundStatement statement;
@@ -46,7 +46,10 @@ public final class BatchExecuteStatementOperation {
         @Nullable ApiError error;
         @Nullable String tableName;
 
-        /** Whether it counts as a read or a write. One that fits no table does not. */
+        /**
+         * Whether it counts in the check for mixed reads and writes. One that matches no table does
+         * not.
+         */
         boolean counts;
 
         Member(StatementText text) {
@@ -59,7 +62,10 @@ public final class BatchExecuteStatementOperation {
             counts = true;
         }
 
-        /** Forgets what the table has told, so that the answer is the same without the table. */
+        /**
+         * Discards all that was learned from the table, so that the answer does not reveal whether
+         * it exists.
+         */
         void deny(ApiError denial) {
             item = null;
             error = denial;

@@ -31,7 +31,7 @@ public final class ExecuteStatementOperation {
     }
 
     /**
-     * Reads a statement; a parameter that is no value is refused before anything else.
+     * Parses a statement and binds its parameters. An invalid parameter is refused first.
      *
      * @throws ApiException (validation)
      */

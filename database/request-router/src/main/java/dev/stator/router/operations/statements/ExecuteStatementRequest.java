@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 /**
  * Runs a statement.
  *
- * @param limit evaluated items at most; absent for as many as fit
+ * @param limit the maximum number of items to evaluate; absent for as many as fit
  */
 public record ExecuteStatementRequest(
         StatementText statement,

@@ -35,13 +35,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs statements, each about one item, all of them or none: all are reads, or all are writes, with
- * EXISTS among these (API reference, ExecuteTransaction).
+ * Runs single-item statements atomically (API reference, ExecuteTransaction). All are reads or all
+ * are writes; EXISTS counts as a write.
  *
- * <p>What is wrong with a statement is the answer, with its number; only where the table of one is
- * missing, or the key of one does not fit its table, the transaction is cancelled. The former is
- * looked for in all statements first, but in those whose table is missing. A denied statement
- * cancels the transaction before any check that needs a table.
+ * <p>An invalid statement fails the request with a validation error that gives its index. A missing
+ * table, or a key that does not match its table, cancels the transaction instead. Validation errors
+ * take precedence, except in statements whose table is missing. A denied statement cancels the
+ * transaction before any check that needs a table.
  */
 public final class ExecuteTransactionOperation {
     private static final long MAX_PAYLOAD_BYTES = 4L * 1_024 * 1_024;
@@ -111,7 +111,7 @@ public final class ExecuteTransactionOperation {
         }
     }
 
-    /** What is wrong with a statement is told with its number. */
+    /** Runs a step, and prefixes its validation error with the statement's index. */
     private static <T> T numbered(int index, Supplier<T> step) {
         try {
             return step.get();
@@ -241,7 +241,7 @@ public final class ExecuteTransactionOperation {
                                         List.of(), done.consumedCapacity())));
     }
 
-    /** What an INSERT found is no failed condition, but an item. */
+    /** Reports the failed condition of an INSERT as DuplicateItem. */
     private ApiError withDuplicates(ApiError error) {
         if (!(error instanceof ApiError.TransactionCanceled canceled)) {
             return error;

@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * Runs up to a hundred statements, all of them or none.
  *
- * @param clientRequestToken names the request, so that it is not done twice
+ * @param clientRequestToken the idempotency token
  */
 public record ExecuteTransactionRequest(
         List<StatementText> transactStatements,

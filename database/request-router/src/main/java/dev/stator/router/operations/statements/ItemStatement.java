@@ -39,7 +39,7 @@ import java.util.function.Function;
 
 /** A statement about one item of a table, ready to be run. */
 final class ItemStatement {
-    /** What an INSERT answers where there is such an item. */
+    /** The error of an INSERT whose item already exists. */
     static final ApiError DUPLICATE =
             new ApiError.DuplicateItem("Duplicate primary key exists in table");
 
@@ -62,7 +62,9 @@ final class ItemStatement {
         record Read(Optional<Columns> columns) implements ItemAction {}
 
         /**
-         * @param updated what an update that returns what it modified has changed
+         * A write.
+         *
+         * @param updated the update whose paths RETURNING MODIFIED selects
          */
         record Write(
                 Change change,
@@ -72,12 +74,13 @@ final class ItemStatement {
                 implements ItemAction {}
 
         /**
-         * The service finds out what is wrong when it comes to the item: a batch names its table.
+         * An error that DynamoDB raises only on execution, so a batch reports it with the table's
+         * name.
          */
         record Refused(ApiError reason) implements ItemAction {}
     }
 
-    /** What running it takes and gives. */
+    /** The request's options for running the statement. */
     record RunOptions(
             boolean consistentRead,
             ReturnValuesOnConditionCheckFailure onFailure,
@@ -105,25 +108,27 @@ final class ItemStatement {
         return failedUnits;
     }
 
-    /** The read of the item with a key. */
+    /** Returns a statement that reads the item with this key. */
     static ItemStatement read(
             TableReference reference, TableDescriptor table, Item key, Optional<Columns> columns) {
         return new ItemStatement(reference, table, key, new ItemAction.Read(columns));
     }
 
-    /** One that is refused when it is run. */
+    /** Returns a statement that fails when it is run. */
     static ItemStatement refused(
             TableReference reference, TableDescriptor table, ApiException reason) {
         return new ItemStatement(
                 reference, table, Item.EMPTY, new ItemAction.Refused(reason.error()));
     }
 
-    /** Whether it comes to nothing, so that there is no item. */
+    /** Returns whether the statement will fail when it is run. It then has no key. */
     boolean isRefused() {
         return action instanceof ItemAction.Refused;
     }
 
-    /** Finds the table of a write, and what it does there; errors end the operation. */
+    /**
+     * Looks up a write's table, and resolves the statement against it. Errors end the operation.
+     */
     static void ofWrite(
             BoundStatement statement, OperationContext context, Consumer<ItemStatement> then) {
         if (statement instanceof BoundStatement.Insert(var _, Item item)) {
@@ -158,7 +163,9 @@ final class ItemStatement {
         }
     }
 
-    /** A transaction is cancelled by a key that is not right, whatever is wrong with it. */
+    /**
+     * Resolves a write of a transaction. There, any kind of invalid key cancels the transaction.
+     */
     static ItemStatement inTransaction(
             BoundStatement statement, TableReference reference, TableDescriptor table) {
         Optional<KeyEqualities> where =
@@ -175,7 +182,7 @@ final class ItemStatement {
         return bind(statement, where, reference, table);
     }
 
-    /** What the WHERE clause says; empty for an INSERT, which has none. */
+    /** Splits the WHERE clause into the key and the remaining condition; empty for an INSERT. */
     private static Optional<KeyEqualities> split(
             BoundStatement statement, Function<Optional<Condition>, KeyEqualities> split) {
         return switch (statement) {
@@ -222,7 +229,7 @@ final class ItemStatement {
                         Optional.empty()));
     }
 
-    /** There has to be an item. */
+    /** Builds an UPDATE, which requires that the item exists. */
     private static ItemStatement update(
             BoundStatement.Update statement,
             KeyEqualities where,
@@ -249,7 +256,7 @@ final class ItemStatement {
                         Optional.of(update)));
     }
 
-    /** If there is no item, a condition is not looked at. */
+    /** Builds a DELETE, which ignores its condition if the item is missing. */
     private static ItemStatement delete(
             BoundStatement.Delete statement,
             KeyEqualities where,
@@ -285,7 +292,7 @@ final class ItemStatement {
         };
     }
 
-    /** A write as an action of a transaction. */
+    /** Converts this write into an action of a transaction. */
     BoundWrite bound(boolean itemOnFailure) {
         if (!(action instanceof ItemAction.Write write)) {
             throw new IllegalStateException("no write");

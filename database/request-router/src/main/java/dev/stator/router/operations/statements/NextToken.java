@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the next page of a SELECT begins, as a text that means nothing to clients. It holds for the
- * very statement and parameters that it was made for.
+ * The position of a SELECT's next page, as a text that is opaque to clients. It is valid only for
+ * the same statement and parameters.
  *
- * @param read which of the reads that the statement comes to goes on
- * @param lastKey what the read ended with; empty where it has not begun
+ * @param read the index of the plan's read that continues
+ * @param lastKey the last key of that read; empty if it has not begun
  */
 record NextToken(int read, Optional<Item> lastKey) {
     /** Where a SELECT begins. */
@@ -25,7 +25,7 @@ record NextToken(int read, Optional<Item> lastKey) {
 
     private static final int VERSION = 1;
 
-    /** What a token is bound to. */
+    /** Returns the hash that ties a token to its statement and parameters. */
     static long statementHash(String statement, List<AttributeValue> parameters) {
         BinaryWriter writer = new BinaryWriter();
         writer.writeString(statement);
@@ -45,9 +45,9 @@ record NextToken(int read, Optional<Item> lastKey) {
     }
 
     /**
-     * Reads a token.
+     * Decodes a token.
      *
-     * @throws ApiException (validation) if it is none, or of another statement
+     * @throws ApiException (validation) if it is malformed, or belongs to another statement
      */
     static NextToken decode(String text, long statementHash) {
         try {

@@ -32,13 +32,15 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
- * A SELECT: of one item where its WHERE clause is the key of one, of parts of item collections
- * where it names partition keys, else of a whole table or index (developer guide, "PartiQL select
- * statements for DynamoDB"). The parts are read one after the other, up to the bounds of one page.
- * Those of denied partition keys are left out, and the page after the last one is denied.
+ * Runs a SELECT (developer guide, "PartiQL select statements for DynamoDB"). If the WHERE clause is
+ * a primary key, it reads one item. If the clause names partition keys, it reads ranges of their
+ * item collections. Otherwise it scans the table or index.
+ *
+ * <p>The ranges are read in sequence until the page is full. Those of denied partition keys are
+ * skipped, and the denial is returned in place of the page after the last.
  */
 final class SelectStatement {
-    /** Of the parts that a statement comes to; the next page goes on with the others. */
+    /** The maximum number of ranges that one page reads. The next page continues with the rest. */
     private static final int READS_PER_PAGE_MAX = 10;
 
     private final BoundStatement.Select select;
@@ -95,7 +97,7 @@ final class SelectStatement {
         return read;
     }
 
-    /** The words are not those of Query and Scan. */
+    /** Resolves the table or index. The error messages differ from those of Query and Scan. */
     private static ReadTarget target(
             BoundStatement.Select select, TableDescriptor table, RangeRead read) {
         Optional<SecondaryIndex> named = read.indexName().flatMap(table.schema()::index);
@@ -117,7 +119,7 @@ final class SelectStatement {
         return ReadTarget.of(table, read, Operation.EXECUTE_STATEMENT);
     }
 
-    /** The one item that is read, where the clause says no more than its key. */
+    /** Returns a single-item read if the WHERE clause is exactly a primary key. */
     Optional<ItemStatement> ofOneItem() {
         if (target.index().isPresent()) {
             return Optional.empty();
@@ -215,7 +217,7 @@ final class SelectStatement {
             RangeReader reader =
                     new RangeReader(context, reference, target, read.build(), expressions);
             if (from.lastKey().isPresent() && from.read() + 1 < parts.size()) {
-                // The empty rest of a part costs nothing beside another part.
+                // The empty remainder of a range is free if another range follows.
                 reader = reader.freeIfEmpty();
             }
             reader.read(part.range(), plan.isForward(), result -> add(from, part, result));

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * The action and the condition keys of a statement (developer guide, "IAM security policies with
  * PartiQL"). Its keys are found by the code that plans it, so a policy sees what will be read.
  *
- * <p>As in the service, each statement of a batch or transaction is authorized alone, and so is
- * each partition key of a SELECT.
+ * <p>As in DynamoDB, each statement of a batch or transaction is authorized alone, and so is each
+ * partition key of a SELECT.
  *
  * @param position of the statement in its request
  * @param partition narrows a SELECT to one of its partition keys
@@ -103,7 +103,7 @@ record StatementAccess(
     @Override
     public List<StatementAccess> parts(@Nullable TableDescriptor table) {
         List<Item> keys = items(table);
-        // A statement with more keys is refused, whoever sends it.
+        // A statement with more keys is refused, regardless of its caller.
         if (keys.size() > 1 && keys.size() <= ReadPlan.READS_MAX) {
             return keys.stream()
                     .map(key ->

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What came of a statement.
+ * The result of a statement.
  *
- * @param next where a read goes on, if it does
- * @param lastKey of the item at which a bound has ended the page
+ * @param next the position of the next page, if any
+ * @param lastKey the key of the item at which a limit ended the page
  */
 record StatementResult(
         List<Item> items,
@@ -20,7 +20,7 @@ record StatementResult(
         items = List.copyOf(items);
     }
 
-    /** Of one that reads or returns one item at most. */
+    /** Returns a result with at most one item. */
     static StatementResult of(Optional<Item> item, Optional<ConsumedCapacity> consumedCapacity) {
         return new StatementResult(
                 item.map(List::of).orElse(List.of()),

@@ -17,12 +17,12 @@ import dev.stator.router.operations.transactions.BoundWrite;
 import java.util.List;
 import java.util.Optional;
 
-/** What statements may be in a transaction, and the actions that they are there. */
+/** Validates the statements of a transaction, and converts them into its actions. */
 final class StatementsInTransactions {
     private StatementsInTransactions() {}
 
     /**
-     * Checks what does not have to do with the key of the item.
+     * Runs the checks that do not depend on the item's key.
      *
      * @return the statement
      * @throws ApiException (validation)
@@ -86,7 +86,7 @@ final class StatementsInTransactions {
     }
 
     /**
-     * The read of the one item that a statement names.
+     * Returns the read of the one item that a statement names.
      *
      * @throws ApiException (validation) if its key does not fit the table
      */
@@ -104,9 +104,9 @@ final class StatementsInTransactions {
     }
 
     /**
-     * The write, or the check, of the one item that a statement names.
+     * Returns the write or the condition check of the statement's item.
      *
-     * @throws ApiException (validation) if its key does not fit the table, or the write what it is
+     * @throws ApiException (validation) if the key or the write does not match the table's schema
      */
     static BoundWrite write(
             BoundStatement statement,
@@ -125,7 +125,7 @@ final class StatementsInTransactions {
                     equalities.key(),
                     Optional.empty(),
                     equalities.condition(),
-                    false); // The service returns no item of a check, whatever was asked for.
+                    false); // DynamoDB returns no item of a check, whatever was asked for.
         }
         return ItemStatement.inTransaction(statement, reference, table)
                 .bound(onFailure == ReturnValuesOnConditionCheckFailure.ALL_OLD);

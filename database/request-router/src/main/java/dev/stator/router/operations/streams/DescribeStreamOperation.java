@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Tells of a stream and a page of its shards (API reference, DescribeStream). */
+/** Describes a stream and a page of its shards (API reference, DescribeStream). */
 public final class DescribeStreamOperation {
     private final DescribeStreamRequest request;
     private final OperationContext context;
@@ -48,7 +48,7 @@ public final class DescribeStreamOperation {
                 operation::answer);
     }
 
-    /** One more than fit, to know whether there are more. */
+    /** Selects one shard more than the limit, to detect a further page. */
     private StreamShardChoice choice() {
         Optional<StreamShardName> parent = request.childrenOf().flatMap(StreamShardIds::parse);
         return request.childrenOf().isPresent() && parent.isEmpty()
@@ -91,7 +91,8 @@ public final class DescribeStreamOperation {
         shards.forEach(shard -> shard.parent().ifPresent(parent -> successors.put(parent, shard)));
         for (StreamShard shard : shards) {
             StreamShard next = successors.get(shard.name());
-            // No shard ends above the start of the next one, which is plain if that is an old one.
+            // A shard must not end above the start of its successor. So it ends with a plain number
+            // if the successor starts with one.
             boolean endsPlain =
                     next != null && next.name().openedAtMillis() < found.namedSinceMillis();
             Shard described =
@@ -120,7 +121,10 @@ public final class DescribeStreamOperation {
                         : Optional.of(numbers.highestOf(shard.lastLsn())));
     }
 
-    /** A stream is as it is wanted once all partitions know. */
+    /**
+     * Returns the status, which is ENABLING or DISABLING until all partitions have applied the
+     * change.
+     */
     private static Status status(StreamDescriptor stream) {
         if (stream.stream().enabled()) {
             return stream.bounds().isEmpty() ? Status.ENABLING : Status.ENABLED;

@@ -6,11 +6,11 @@ import dev.stator.router.operations.context.OperationContext;
 import java.util.Optional;
 
 /**
- * Tells of a stream and its shards.
+ * Describes a stream and its shards.
  *
- * @param limit shards per page at most
- * @param exclusiveStartShardId the shards after this one
- * @param childrenOf a shard whose children alone are wanted
+ * @param limit the maximum number of shards in a page
+ * @param exclusiveStartShardId the page begins after this shard
+ * @param childrenOf restricts the page to this shard's children
  */
 public record DescribeStreamRequest(
         String streamArn,
@@ -18,7 +18,7 @@ public record DescribeStreamRequest(
         Optional<String> exclusiveStartShardId,
         Optional<String> childrenOf)
         implements ApiRequest {
-    /** What is taken where the request names none, and the most that it may name. */
+    /** The default limit, and also the highest. */
     public static final int MAX_LIMIT = 100;
 
     @Override

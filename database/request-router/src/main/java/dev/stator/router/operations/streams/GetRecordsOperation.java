@@ -34,9 +34,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Reads records of a shard (API reference, GetRecords).
  *
- * <p>Readers ask all the time. Where the stream is the one that its table has now, the routing
- * metadata tells all there is to know; the control plane is asked only where a shard has ended,
- * about streams that are disabled, and about those whose tables are gone.
+ * <p>Readers poll constantly, so a table's current stream is served from the routing metadata
+ * alone. The control plane is asked only if a shard has ended, the stream is disabled, or its table
+ * is deleted.
  */
 public final class GetRecordsOperation {
 
@@ -54,7 +54,7 @@ public final class GetRecordsOperation {
         context.authorize(IamResource.of(iterator.stream()));
     }
 
-    /** What the records are made by. */
+    /** The partition to read, and the settings needed to build its records. */
     private record ShardSource(
             PartitionDescriptor partition,
             KeySchema key,
@@ -120,7 +120,8 @@ public final class GetRecordsOperation {
                         iterator.position().untilLsn(),
                         part.shards().endAfter(iterator.position().afterLsn()));
         if (hasEnded && until == StreamBounds.OPEN) {
-            // Whoever is told that a shard has ended must find the one that goes on from it.
+            // Report the shard's end only once the control plane lists its successor, which the
+            // reader needs next.
             answer(List.of(), List.of(), iterator.position().afterLsn(), 0);
             return;
         }
@@ -166,12 +167,18 @@ public final class GetRecordsOperation {
                 });
     }
 
-    /** A read without bytes would find nothing, unless it is strict all the way to the node. */
+    /**
+     * Returns at least 1. A limit of zero would find nothing at a node that does not get the read
+     * as strict.
+     */
     private int bytesMax() {
         return request.isStrict() ? Math.max(1, request.bytesMax()) : GetRecordsRequest.MAX_BYTES;
     }
 
-    /** Records that are too old count for nobody's limit. */
+    /**
+     * Returns how many entries to read. Records before the iterator's timestamp are skipped, and do
+     * not count towards the request's limit.
+     */
     private int entriesMax() {
         return iterator.sinceMillis() > 0 ? GetRecordsRequest.MAX_LIMIT : request.limit();
     }
@@ -232,7 +239,7 @@ public final class GetRecordsOperation {
         }
     }
 
-    /** The shard may have more. */
+    /** Answers with a next iterator, since the shard may have more records. */
     private void answer(
             List<StreamRecord> records,
             List<ItemChange> writes,

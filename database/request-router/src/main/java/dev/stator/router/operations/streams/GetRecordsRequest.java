@@ -7,7 +7,7 @@ import dev.stator.router.operations.context.OperationContext;
 /**
  * Reads records of a shard.
  *
- * @param limit records at most
+ * @param limit the maximum number of records
  * @param waitMillis how long the read may wait for a record where there is none; no client sets it.
  *     An empty page can come sooner, so a reader must pause after one that came at once
  * @param bytesMax the page ends before a record that would exceed this size; no client sets it
@@ -17,7 +17,7 @@ import dev.stator.router.operations.context.OperationContext;
 public record GetRecordsRequest(
         String shardIterator, int limit, int waitMillis, int bytesMax, boolean ofWrites)
         implements ApiRequest {
-    /** What is taken where the request names none, and the most that it may name. */
+    /** The default limit, and also the highest. */
     public static final int MAX_LIMIT = 1_000;
 
     /** 1 MB. */

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Finds a place in a shard (API reference, GetShardIterator). The order of the checks is that of
- * the service.
+ * Finds a position in a shard (API reference, GetShardIterator). The order of the checks is that of
+ * DynamoDB.
  */
 public final class GetShardIteratorOperation {
     /** How far a time may be ahead of the clock. */
@@ -132,9 +132,9 @@ public final class GetShardIteratorOperation {
     }
 
     /**
-     * Looks whether the shard still has its first record. If so, or if it has had none, the reader
-     * is told of any later loss. Otherwise it begins with the oldest record that is left when it
-     * reads.
+     * Checks whether the shard still has its first record. If so, or if it has had none, the reader
+     * is notified of any later loss. Otherwise it begins with the oldest record that is left when
+     * it reads.
      */
     private void findHorizon(TargetShard target, long afterLsn, int readsLeft) {
         StreamShard shard = target.shard();
@@ -159,9 +159,9 @@ public final class GetShardIteratorOperation {
     }
 
     /**
-     * Looks whether the shard can be read on from the number. The Kinesis Client Library moves to
-     * the oldest record only where this operation says that its checkpoint is trimmed; after the
-     * same error of GetRecords it asks for the same place again.
+     * Checks that the shard can still be read from the sequence number. The Kinesis Client Library
+     * moves to the oldest record only if this operation reports its checkpoint as trimmed. After
+     * the same error from GetRecords, it requests the same position again.
      */
     private void findNumber(TargetShard target) {
         StreamShard shard = target.shard();
@@ -247,7 +247,7 @@ public final class GetShardIteratorOperation {
                 });
     }
 
-    /** The end of the log, or of the shard where that has ended just now. */
+    /** Returns the end of the log, or the end of the shard if that has just closed. */
     private static long endIn(StreamShard shard, ChangesRead end) {
         return end.missingToLsn() > shard.sinceLsn()
                 ? end.missingToLsn() - 1

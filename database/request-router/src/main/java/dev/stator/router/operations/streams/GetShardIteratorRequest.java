@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Asks for a place in a shard from which GetRecords reads.
+ * Asks for a position in a shard from which GetRecords reads.
  *
  * @param timestampMillis since 1970
  */

@@ -50,7 +50,7 @@ public final class ListStreamsOperation {
         return start;
     }
 
-    /** As in the service, a full page names its last stream even if no other follows. */
+    /** As in DynamoDB, a full page names its last stream even if no other follows. */
     private static ListStreamsResponse page(
             List<StreamName> names, int limit, OperationContext context) {
         List<ListStreamsResponse.Stream> streams = new ArrayList<>(names.size());

@@ -8,13 +8,13 @@ import java.util.Optional;
 /**
  * Lists streams in the order of their tables' names, and the newest of a table first.
  *
- * @param tableName of one table only, where it is given; no ARN
- * @param limit streams per page at most
+ * @param tableName restricts the list to one table; not an ARN
+ * @param limit the maximum number of streams in a page
  */
 public record ListStreamsRequest(
         Optional<String> tableName, Optional<String> exclusiveStartStreamArn, int limit)
         implements ApiRequest {
-    /** What is taken where the request names none, and the most that it may name. */
+    /** The default limit, and also the highest. */
     public static final int MAX_LIMIT = 100;
 
     @Override

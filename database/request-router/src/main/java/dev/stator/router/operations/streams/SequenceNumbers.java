@@ -35,7 +35,7 @@ record SequenceNumbers(StreamShardName shard, long namedSinceMillis) {
     private static final int CHECKSUM_DIGITS = 10;
     private static final long CHECKSUM_BOUND = 10_000_000_000L;
 
-    /** A shard that was opened since numbers are named has no others. */
+    /** A shard that was opened after the switch to named numbers has only those. */
     SequenceNumbers {
         if (shard.openedAtMillis() >= namedSinceMillis) {
             namedSinceMillis = ALWAYS;
@@ -47,14 +47,14 @@ record SequenceNumbers(StreamShardName shard, long namedSinceMillis) {
         return new SequenceNumbers(new StreamShardName(0, groupId), NEVER);
     }
 
-    /** Returns the numbers from a record on that was written at this time. */
+    /** Returns the numbering that applies from a record with this timestamp onwards. */
     SequenceNumbers fromRecordAt(long timestampMicros) {
         return TimeUnit.MICROSECONDS.toMillis(timestampMicros) >= namedSinceMillis
                 ? allNamed()
                 : this;
     }
 
-    /** Returns the numbers for a reader that comes with this valid one. */
+    /** Returns the numbering for a reader that resumes from this valid sequence number. */
     SequenceNumbers from(String number) {
         return number.length() == NAMED_DIGITS ? allNamed() : this;
     }

@@ -10,7 +10,7 @@ import dev.stator.router.operations.context.TableReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The ARNs of streams: that of the table, and the label of the stream. */
+/** Formats and parses stream ARNs, which consist of the table's ARN and the stream's label. */
 public final class StreamArns {
     private static final String STREAM = IamResource.Kind.STREAM.infix();
     private static final Pattern OF_ANY_OWNER =
@@ -18,7 +18,7 @@ public final class StreamArns {
 
     private StreamArns() {}
 
-    /** As the caller's region and account have it. */
+    /** Returns the stream's ARN in the caller's region and account. */
     static String of(StreamName stream, OperationContext context) {
         return IamResource.of(stream).toArn(context.region(), context.accountId());
     }
@@ -26,7 +26,7 @@ public final class StreamArns {
     /**
      * Reads an ARN.
      *
-     * @throws ApiException if it names no stream, or one that the caller can not reach
+     * @throws ApiException if it names no stream, or one that the caller cannot reach
      */
     public static StreamName parse(String arn, OperationContext context) {
         int end = arn.indexOf(STREAM);
@@ -46,7 +46,7 @@ public final class StreamArns {
         return new StreamName(table.name(), label);
     }
 
-    /** Reads an ARN that only marks a place in a list, so that its owner does not count. */
+    /** Parses an ARN that is only a pagination marker, and ignores its region and account. */
     static StreamName nameIn(String arn) {
         Matcher parts = OF_ANY_OWNER.matcher(arn);
         if (!parts.matches() || !TableName.isValid(parts.group(1))) {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /** Asks the control plane about one stream. */
 final class StreamLookup {
-    /** The words of operations that read; DescribeStream has its own. */
+    /** The message of GetRecords and GetShardIterator. DescribeStream has its own. */
     static final String NO_SUCH_STREAM = Messages.RESOURCE_NOT_FOUND + ": Stream does not exist";
 
     private StreamLookup() {}
@@ -44,9 +44,10 @@ final class StreamLookup {
     }
 
     /**
-     * Goes on with the stream, which has the chosen shards at least; any error ends the operation.
+     * Continues with the stream, which has the chosen shards at least; any error ends the
+     * operation.
      *
-     * @param notFound what to say where there is no such stream
+     * @param notFound the error message for a missing stream
      */
     static void find(
             OperationContext context,

@@ -3,7 +3,7 @@ package dev.stator.router.operations.streams;
 import dev.stator.protocol.streams.StreamShardName;
 
 /**
- * Tells the server's own consumers the positions that sequence numbers and iterators stand for. A
+ * Converts sequence numbers and iterators into positions, for the server's own consumers. A
  * position is an LSN. Unlike a record's sequence number, it also passes the entries without a
  * record, so it does not fall out of the retention while a shard is idle.
  */

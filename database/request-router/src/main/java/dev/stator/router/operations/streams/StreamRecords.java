@@ -13,7 +13,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Makes the records of one shard of what its partition tells. */
+/** Builds the stream records of one shard from its partition's changes. */
 record StreamRecords(String region, long groupId, KeySchema key, StreamViewType viewType) {
 
     StreamRecord of(ItemChange change, SequenceNumbers numbers) {
@@ -54,7 +54,7 @@ record StreamRecords(String region, long groupId, KeySchema key, StreamViewType 
         return change.after().isEmpty() ? EventName.REMOVE : EventName.MODIFY;
     }
 
-    /** The same whenever the record is read; 32 hexadecimal digits. */
+    /** Returns an id of 32 hexadecimal digits, which is the same on every read of the record. */
     private String eventId(long lsn) {
         BinaryWriter position = new BinaryWriter();
         position.writeFixed64(groupId);

@@ -30,8 +30,8 @@ record StreamShardIterator(
     static final long EXACT = -1;
 
     /**
-     * Marks a read from the beginning of a shard with a parent. It skips nothing that a silent node
-     * may have.
+     * Marks a read from the beginning of a shard with a parent. It skips nothing that an
+     * unresponsive node may have.
      */
     static final long SUCCESSOR = -2;
 
@@ -41,8 +41,7 @@ record StreamShardIterator(
     private static final int VERSION_WITH_END = 2;
 
     /**
-     * This version adds what named sequence numbers are made of. It is issued from feature level 9
-     * on.
+     * This version adds the inputs of named sequence numbers. It is issued from feature level 9 on.
      */
     private static final int VERSION_WITH_NUMBERS = 3;
 
@@ -169,7 +168,8 @@ record StreamShardIterator(
     }
 
     /**
-     * Returns this iterator for a reader at the end: what is written from now on is no old record.
+     * Returns this iterator for a reader that has reached the end. Unless it waits for a timestamp,
+     * it may miss no further record.
      */
     StreamShardIterator caughtUp() {
         return sinceMillis > 0

@@ -47,8 +47,8 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Creates a table (API reference, CreateTable). The whole request is checked here; whether the name
- * is free, auto-admin finds out. The table is CREATING in the answer.
+ * Creates a table (API reference, CreateTable). The whole request is checked here; auto-admin
+ * checks that the name is free. The table is CREATING in the answer.
  */
 public final class CreateTableOperation {
     private final CreateTableRequest request;
@@ -75,7 +75,7 @@ public final class CreateTableOperation {
         new CreateTableOperation(request, context).start();
     }
 
-    /** Checks a request, binds the table that it asks for, and returns that table. */
+    /** Checks a request, authorizes the table that it asks for, and returns that table. */
     public static TableDescriptor wanted(CreateTableRequest request, OperationContext context) {
         return new CreateTableOperation(request, context).wanted();
     }

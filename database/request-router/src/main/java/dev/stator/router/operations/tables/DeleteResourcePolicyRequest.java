@@ -7,16 +7,15 @@ import dev.stator.router.operations.context.OperationContext;
 import java.util.Optional;
 
 /**
- * Takes the policy of a table or a stream away, if it has one (API reference,
- * DeleteResourcePolicy).
+ * Deletes the policy of a table or a stream, if it has one (API reference, DeleteResourcePolicy).
  */
 public record DeleteResourcePolicyRequest(String resourceArn, Optional<String> expectedRevisionId)
         implements ApiRequest {
     /**
-     * The table has no policy.
+     * The answer to a DeleteResourcePolicy.
      *
-     * @param revisionId of the policy that was there, or of its deletion; absent where there never
-     *     was one
+     * @param revisionId the revision of the deleted policy, or of its deletion; absent if there
+     *     never was a policy
      */
     public record Response(Optional<String> revisionId) implements ApiResponse {}
 

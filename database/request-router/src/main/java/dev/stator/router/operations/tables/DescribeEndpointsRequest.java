@@ -8,10 +8,10 @@ import dev.stator.router.operations.context.OperationContext;
 import java.util.List;
 
 /**
- * Tells where the account is served (API reference, DescribeEndpoints): where the client has found
- * it. No other address is known to lead here from where the client is.
+ * Returns the address to which the client sent the request (API reference, DescribeEndpoints). No
+ * other address is known to be reachable from the client.
  *
- * @param host where the client sent this: a host, and a port if it is not the default
+ * @param host that address: a host, and a port if it is not the default
  */
 public record DescribeEndpointsRequest(String host) implements ApiRequest {
     private static final long CACHE_PERIOD_MINUTES = 1_440;

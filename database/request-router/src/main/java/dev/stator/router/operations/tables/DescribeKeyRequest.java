@@ -12,8 +12,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Tells which key a table shows that is given this name of a key (KMS API reference, DescribeKey).
- * Terraform asks for DynamoDB's managed key, to tell it from one that the user has chosen.
+ * Resolves a key id in the same way as a table's encryption settings do (KMS API reference,
+ * DescribeKey). Terraform asks for DynamoDB's managed key, to tell it from one that the user has
+ * chosen.
  *
  * @param keyId the ID or an alias of a key, or the ARN of either
  */

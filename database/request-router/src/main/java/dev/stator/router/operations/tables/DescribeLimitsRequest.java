@@ -7,7 +7,7 @@ import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.IamResource;
 import dev.stator.router.operations.context.OperationContext;
 
-/** Tells the quotas of the account (API reference, DescribeLimits). */
+/** Returns the quotas of the account (API reference, DescribeLimits). */
 public record DescribeLimitsRequest() implements ApiRequest {
     /** Quotas in capacity units per second. */
     public record Response(

@@ -9,7 +9,7 @@ import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.ControlPlane;
 import dev.stator.router.operations.context.OperationContext;
 
-/** Tells of a table, as auto-admin knows it (API reference, DescribeTable). */
+/** Describes a table, as auto-admin knows it (API reference, DescribeTable). */
 public record DescribeTableRequest(String tableName) implements ApiRequest {
     /** The answer to a DescribeTable. */
     public record Response(TableDescription table) implements ApiResponse {}

@@ -15,7 +15,7 @@ import dev.stator.router.operations.context.OperationContext;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Tells by which attribute items of a table expire (API reference, DescribeTimeToLive). */
+/** Returns the attribute by which items of a table expire (API reference, DescribeTimeToLive). */
 public record DescribeTimeToLiveRequest(String tableName) implements ApiRequest {
     /**
      * The time-to-live setting of a table.

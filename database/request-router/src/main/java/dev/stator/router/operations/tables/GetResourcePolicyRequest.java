@@ -6,7 +6,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
 
-/** Tells the policy of a table or a stream (API reference, GetResourcePolicy). */
+/** Returns the policy of a table or a stream (API reference, GetResourcePolicy). */
 public record GetResourcePolicyRequest(String resourceArn) implements ApiRequest {
     /** The policy of a table. */
     public record Response(String policy, String revisionId) implements ApiResponse {}

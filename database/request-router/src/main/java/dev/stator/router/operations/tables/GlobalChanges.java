@@ -42,9 +42,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out a client's change that concerns other regions. It first asks all replicas, and
- * refuses if one is unreachable, unless it changes the capacity. Then it brings the change to the
- * replica that decides on it, and applies the result here, so that the answer shows it.
+ * Carries out a client's change of a global table, in three steps.
+ *
+ * <ol>
+ *   <li>It fetches the descriptors of all remote replicas. If one is unreachable, the change is
+ *       refused; only a change of capacity is then applied locally instead.
+ *   <li>It sends the change to the replica that decides on it.
+ *   <li>It applies the result locally, so that the answer shows it.
+ * </ol>
  */
 public final class GlobalChanges {
     /** A change of capacity waits so long for the other regions. */
@@ -54,10 +59,12 @@ public final class GlobalChanges {
     private final TableDescriptor table;
     private final BiConsumer<TableDescriptor, TableContents> answer;
 
-    /** What the peers have answered, by region. */
+    /** The remote replicas' answers, by region. */
     private final Map<String, RemoteAnswer.Description> descriptions = new TreeMap<>();
 
-    /** What is made here if another region cannot be reached; null for a change that needs all. */
+    /**
+     * The change to apply locally if a region is unreachable; null if the change needs all regions.
+     */
     private @Nullable ReplicaChange localFallback;
 
     private boolean hasFallenBack;
@@ -83,7 +90,7 @@ public final class GlobalChanges {
                 answer,
                 global -> {
                     if (context.operation() == Operation.UPDATE_TIME_TO_LIVE) {
-                        // The service asks for this one setting in every region.
+                        // For this setting alone, DynamoDB requires the permission in every region.
                         for (Replica remote : globalOf(global.table).remotes()) {
                             ControlPlane.authorizeReplica(
                                     context,
@@ -176,7 +183,7 @@ public final class GlobalChanges {
         }
     }
 
-    /** The service's answer to a Create does not list the new replica yet. */
+    /** DynamoDB's answer to a Create does not list the new replica yet. */
     private static TableDescriptor without(String region, TableDescriptor table) {
         GlobalTable global = globalOf(table);
         List<Replica> others =
@@ -185,15 +192,15 @@ public final class GlobalChanges {
                 .withStatus(TableStatus.UPDATING);
     }
 
-    /** Names the table and a peer for a call from the table's region. */
+    /** Returns the target of a call from the table's region to a remote replica. */
     public static RemoteCall.Target target(TableDescriptor table, Replica remote) {
         return new RemoteCall.Target(
                 table.accountId(), table.name(), ReplicaChanges.idOf(table), remote.id());
     }
 
     /**
-     * Only peers that were seen at the feature level of failback, or are new, take a change of
-     * capacity later.
+     * Changes a shared setting. The local fallback requires that every remote replica can adopt the
+     * capacity later: it must be new, or known to be at the feature level of failback.
      *
      * @param admission throws if the state of the replicas does not admit the change
      */
@@ -319,7 +326,10 @@ public final class GlobalChanges {
                 decided -> recordLocally(new ReplicaChange.Follow(decided)));
     }
 
-    /** A region from old copies would seed a new replica with items that have been deleted. */
+    /**
+     * Refuses the change if a region was restored from old copies. That region would seed a new
+     * replica with deleted items.
+     */
     private void checkRounds(GlobalTable global) {
         SortedMap<Long, String> regions = new TreeMap<>(Map.of(global.round(), global.region()));
         descriptions.forEach((region, description) -> {
@@ -391,7 +401,10 @@ public final class GlobalChanges {
         }
     }
 
-    /** Asks a peer for a change, and goes on with its table. A failure leaves the outcome open. */
+    /**
+     * Asks a remote replica for a change, and continues with its table. After a failure the outcome
+     * is unknown.
+     */
     private void ask(Replica remote, RemoteCall.Control call, Consumer<TableDescriptor> then) {
         if (context.featureLevel() < FeatureLevel.FAILBACK) {
             send(remote, call, then);
@@ -431,7 +444,10 @@ public final class GlobalChanges {
         ControlPlane.describe(context, request(change), answer);
     }
 
-    /** The change has been made in another region, so it succeeds also if it is noted later. */
+    /**
+     * Records a change that another region has applied. The request succeeds even if this fails,
+     * since the change is recorded later.
+     */
     private void recordLocally(ReplicaChange change) {
         ControlPlane.ask(
                 context, request(change), answer, _ -> answer.accept(table, TableContents.NONE));

@@ -15,11 +15,10 @@ import java.util.Optional;
 /**
  * Lists the names of the account's tables in order (API reference, ListTables).
  *
- * @param limit names per page at most
+ * @param limit the maximum number of names in a page
  */
 public record ListTablesRequest(Optional<String> exclusiveStartTableName, int limit)
         implements ApiRequest {
-    /** What is taken where the request names none. */
     public static final int DEFAULT_LIMIT = 100;
 
     /**

@@ -29,7 +29,7 @@ public record PutResourcePolicyRequest(
             new ApiError.AccessDenied(
                     "The new resource policy will not allow you to update the resource policy in the future. To put it all the same, set ConfirmRemoveSelfResourceAccess.");
 
-    /** What a router compiles in any case. */
+    /** Rewriting its ARNs may grow a policy to this length, which every router can compile. */
     private static final int GROWN_LENGTH_MAX = 40_960;
 
     /** A request with DynamoDB's members only. */
@@ -41,7 +41,7 @@ public record PutResourcePolicyRequest(
         this(resourceArn, policy, expectedRevisionId, mayRemoveSelfAccess, Optional.empty());
     }
 
-    /** The policy is kept. */
+    /** The answer to a PutResourcePolicy. */
     public record Response(String revisionId) implements ApiResponse {}
 
     @Override

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Checks and authorizes the ReplicaUpdates of an UpdateTable request. The errors are in the words
- * of the service where those are known (observed there, October 2026).
+ * Checks and authorizes the ReplicaUpdates of an UpdateTable request. The errors are worded as in
+ * DynamoDB where those are known (observed there, October 2026).
  */
 public final class ReplicaUpdates {
     static final String CONSISTENCY = "MultiRegionConsistency";
@@ -27,7 +27,7 @@ public final class ReplicaUpdates {
 
     private ReplicaUpdates() {}
 
-    /** Checks what can be said without knowing the table. */
+    /** Runs the checks that do not need the table. */
     static void check(List<ReplicaUpdate> updates, List<String> otherMembers) {
         ReplicaUpdate.Kind kind = updates.getFirst().kind();
         for (ReplicaUpdate update : updates) {
@@ -63,7 +63,8 @@ public final class ReplicaUpdates {
     }
 
     /**
-     * Binds what an update needs besides UpdateTable (developer guide, "Global tables security").
+     * Authorizes what an update needs besides UpdateTable (developer guide, "Global tables
+     * security").
      */
     static void authorize(ReplicaUpdate update, String name, OperationContext context) {
         IamResource.Replica replica =
@@ -107,7 +108,8 @@ public final class ReplicaUpdates {
         if (first.kind() == ReplicaUpdate.Kind.CREATE) {
             checkConfigured(first.region(), context);
         } else if (global == null && !settings.former().ids().isEmpty()) {
-            // Terraform deletes a table's last replica twice, and goes on only after these words.
+            // Terraform deletes a table's last replica twice, and continues only after this exact
+            // message.
             throw ApiException.validation(
                     "Replica specified in the Replica Update or Replica Delete action of the request was not found.");
         } else {

@@ -10,8 +10,8 @@ import dev.stator.router.operations.context.TableReference;
 import java.util.Optional;
 
 /**
- * The ResourceArn of requests about tags and policies. It is refused in words of its own, unlike an
- * ARN in the place of a table's name.
+ * Parses the ResourceArn of requests about tags and policies. Its error messages differ from those
+ * for an ARN in TableName.
  */
 final class ResourceArns {
     private static final String SERVICE = ":dynamodb:";

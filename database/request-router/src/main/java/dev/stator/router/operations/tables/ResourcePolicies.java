@@ -15,15 +15,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What the operations on resource-based policies share. No account gets at another one's tables by
- * them.
+ * The shared steps of the operations on resource-based policies. These policies never grant access
+ * across accounts.
  */
 final class ResourcePolicies {
     private ResourcePolicies() {}
 
     /**
-     * Binds and returns the table or stream that a request is about. Only its owner may know of the
-     * policy.
+     * Authorizes and returns the table or stream that a request is about. Only its owner may know
+     * of the policy.
      */
     static TableOrStream resource(String resourceArn, OperationContext context) {
         TableOrStream resource = ResourceArns.parse(resourceArn);
@@ -60,7 +60,9 @@ final class ResourcePolicies {
                                 account, resource.table().name(), policy, expectedRevisionId));
     }
 
-    /** Returns the text to store. A Deny is refused while it would keep nobody out. */
+    /**
+     * Returns the text to store. A Deny is refused below the feature level that enforces policies.
+     */
     static String checked(PolicyDocument policy, OperationContext context) {
         if (policy.denies() && context.featureLevel() < FeatureLevel.POLICIES) {
             throw new ApiException(FeatureLevel.notYet(FeatureLevel.POLICIES));

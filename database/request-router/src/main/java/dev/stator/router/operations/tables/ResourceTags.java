@@ -19,7 +19,7 @@ final class ResourceTags {
     private final String arn;
     private final TableOrStream resource;
 
-    /** Binds the resource, and refuses an ARN that names nothing within the caller's reach. */
+    /** Authorizes the resource, and refuses an ARN that names nothing within the caller's reach. */
     ResourceTags(OperationContext context, String arn, RequestKeys keys) {
         this.context = context;
         this.arn = arn;

@@ -11,7 +11,7 @@ import dev.stator.router.operations.context.OperationContext;
 import dev.stator.router.operations.context.RequestKeys;
 import java.util.List;
 
-/** Gives tags to a table or a stream (API reference, TagResource). */
+/** Adds tags to a table or a stream (API reference, TagResource). */
 public record TagResourceRequest(String resourceArn, List<Tag> tags) implements ApiRequest {
     public TagResourceRequest {
         tags = List.copyOf(tags);

@@ -11,7 +11,7 @@ import dev.stator.router.operations.context.RequestKeys;
 import java.util.LinkedHashMap;
 import java.util.List;
 
-/** Takes tags from a table or a stream (API reference, UntagResource). */
+/** Removes tags from a table or a stream (API reference, UntagResource). */
 public record UntagResourceRequest(String resourceArn, List<String> tagKeys) implements ApiRequest {
     public UntagResourceRequest {
         tagKeys = List.copyOf(tagKeys);

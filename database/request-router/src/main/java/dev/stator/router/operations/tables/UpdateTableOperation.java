@@ -43,13 +43,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes one kind of thing about a table (API reference, UpdateTable). What can be said without
- * knowing the table is checked here, the rest by {@link TableChanges} where the table is.
+ * Changes one kind of setting of a table (API reference, UpdateTable). This class runs the checks
+ * that do not need the table. Auto-admin runs the others, in {@link TableChanges}.
  */
 public final class UpdateTableOperation {
     private static final String CONSISTENCY = ReplicaUpdates.CONSISTENCY;
 
-    /** They say how replicas are to be made, and nothing where none is. */
+    /** These members only qualify the creation of replicas, and are no change by themselves. */
     private static final Set<String> OF_REPLICAS =
             Set.of(CONSISTENCY, UpdateTableRequest.STRONG, ReplicaUpdates.WITNESSES);
 
@@ -67,7 +67,7 @@ public final class UpdateTableOperation {
         indexUpdates = request.globalSecondaryIndexUpdates().orElse(List.of());
     }
 
-    /** What asks for nothing counts for nothing. */
+    /** Treats a throughput member without any value as absent. */
     private static ThroughputSettings withoutEmpty(ThroughputSettings requested) {
         return new ThroughputSettings(
                 requested.provisioned(),
@@ -102,7 +102,10 @@ public final class UpdateTableOperation {
         }
     }
 
-    /** Returns a rule that needs the table, but holds for no change from another region. */
+    /**
+     * Returns a check that needs the table. The router runs it, because it must not apply to
+     * changes from other regions.
+     */
     private Optional<Consumer<TableDescriptor>> checkOfTable(TableChange change) {
         if (change instanceof TableChange.StreamSetting && request.billingMode().isPresent()) {
             return Optional.of(table -> {
@@ -136,7 +139,10 @@ public final class UpdateTableOperation {
                 });
     }
 
-    /** A table that is on-demand may be said to be so while its stream changes. */
+    /**
+     * Returns the error for changing stream and throughput together. Restating PAY_PER_REQUEST for
+     * an on-demand table is allowed.
+     */
     private static ApiException streamAndIops() {
         return Refusal.invalid("You cannot modify stream status while updating table IOPS");
     }
@@ -238,12 +244,15 @@ public final class UpdateTableOperation {
         return indexLimits().orElseGet(this::capacityChange);
     }
 
-    /** What concerns indexes that there are, and stay. */
+    /** Returns the updates of existing indexes, without creations and deletions. */
     private List<GlobalSecondaryIndexUpdate.Update> throughputUpdates() {
         return indexUpdates.stream().flatMap(entry -> entry.update().stream()).toList();
     }
 
-    /** Most things are changed alone; which one is named where there are several, is observed. */
+    /**
+     * Refuses changes that cannot be combined. The precedence of the errors was observed in
+     * DynamoDB.
+     */
     private void checkComposition() {
         request.globalSecondaryIndexUpdates()
                 .ifPresent(list -> IndexRules.checkNotEmpty(list, "GlobalSecondaryIndexUpdates"));
@@ -280,7 +289,7 @@ public final class UpdateTableOperation {
         }
     }
 
-    /** How many things are to be changed. */
+    /** Returns how many kinds of setting the request changes. */
     private int changeKinds() {
         return count(options.sse())
                 + count(options.stream())
@@ -336,7 +345,7 @@ public final class UpdateTableOperation {
                 warm(requested.writeUnitsPerSecond(), "WriteUnitsPerSecond" + of));
     }
 
-    /** The units; 0 where none are asked for, as nothing that is warm has none. */
+    /** Returns the requested units, or 0 if absent. Zero is never a valid warm throughput. */
     private static long warm(OptionalLong requested, String what) {
         if (requested.isPresent() && requested.getAsLong() < 1) {
             throw ThroughputRules.warmDecreased(what);
@@ -367,7 +376,10 @@ public final class UpdateTableOperation {
                 });
     }
 
-    /** What the request has of these, and is not enough, is not named. */
+    /**
+     * Returns the error for a request without a change. It omits MultiRegionConsistency if the
+     * request has that member.
+     */
     private ApiException nothingToChange() {
         return ApiException.validation(
                 "At least one of ProvisionedThroughput, BillingMode, UpdateStreamEnabled,"
@@ -416,7 +428,7 @@ public final class UpdateTableOperation {
         }
     }
 
-    /** The one index that is to be made or dropped, if any. */
+    /** Returns the creation or deletion of an index, if any. A request may have only one. */
     private Optional<TableChange.IndexChange> onlineIndexChange() {
         GlobalSecondaryIndexUpdate online = null;
         for (GlobalSecondaryIndexUpdate update : indexUpdates) {
@@ -456,7 +468,10 @@ public final class UpdateTableOperation {
         }
     }
 
-    /** Limits of indexes, where nothing else is asked for. */
+    /**
+     * Returns the change of the indexes' on-demand limits, if the request changes no other
+     * throughput.
+     */
     private Optional<TableChange.ThroughputChange> indexLimits() {
         SequencedMap<String, ThroughputLimits> limits = new LinkedHashMap<>();
         for (GlobalSecondaryIndexUpdate.Update update : throughputUpdates()) {

@@ -31,7 +31,7 @@ public record UpdateTableRequest(
         List<String> otherMembers,
         Optional<List<VectorIndex.Update>> vectorIndexUpdates)
         implements ApiRequest {
-    /** Is among the other members if MultiRegionConsistency has this value. */
+    /** Appears in {@code otherMembers} if MultiRegionConsistency is STRONG. */
     public static final String STRONG = "MultiRegionConsistency STRONG";
 
     /**

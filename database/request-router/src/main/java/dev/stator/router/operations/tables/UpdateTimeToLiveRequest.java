@@ -8,9 +8,9 @@ import dev.stator.router.operations.context.ControlPlane;
 import dev.stator.router.operations.context.OperationContext;
 
 /**
- * Lets items of a table expire, or no more (API reference, UpdateTimeToLive).
+ * Enables or disables the expiry of a table's items (API reference, UpdateTimeToLive).
  *
- * @param attributeName that holds the time
+ * @param attributeName the attribute that holds the expiry time
  */
 public record UpdateTimeToLiveRequest(String tableName, boolean enabled, String attributeName)
         implements ApiRequest {

@@ -30,9 +30,9 @@ public final class BoundActions<A> {
     private boolean hasDuplicateItem;
 
     /**
-     * Adds the next one.
+     * Adds the next action.
      *
-     * @param binding makes the action; an {@code ApiException} is why it can not be tried
+     * @param binding builds the action; its validation error becomes a cancellation reason
      */
     public void add(TableDescriptor table, Supplier<A> binding, Function<A, PlacementKey> keyOf) {
         A action;
@@ -54,7 +54,9 @@ public final class BoundActions<A> {
                         .add(keyOf.apply(action));
     }
 
-    /** To be asked when all were added. */
+    /**
+     * Throws if two actions share an item, or else if one is invalid. Call it after all are added.
+     */
     void check() {
         if (hasDuplicateItem) {
             throw ApiException.validation(Messages.ONE_OPERATION_PER_ITEM);
@@ -64,7 +66,7 @@ public final class BoundActions<A> {
         }
     }
 
-    /** The same for statements, where it counts more that an action is not allowed. */
+    /** Like {@link #check}, but an invalid action takes precedence, as it does for statements. */
     public void checkCanceledFirst() {
         if (isCanceled) {
             throw new ApiException(Cancellation.of(reasons));

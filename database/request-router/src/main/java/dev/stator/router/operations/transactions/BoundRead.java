@@ -8,7 +8,7 @@ import dev.stator.router.operations.context.TableReference;
 import java.util.Optional;
 
 /**
- * One read of a read transaction, bound to its table: the table was found, and the key is right.
+ * One read of a read transaction, bound to its table: the table was found, and the key is valid.
  */
 public record BoundRead(
         TableReference reference,

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * One action of a write transaction, bound to its table: the table was found, and key, item and
- * expressions are such that the action can be tried.
+ * expressions are valid for it.
  *
  * @param keyOrItem the key attributes, perhaps among others
  * @param change empty for an action that only checks its condition

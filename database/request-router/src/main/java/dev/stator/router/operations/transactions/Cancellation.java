@@ -15,7 +15,7 @@ public final class Cancellation {
 
     private Cancellation() {}
 
-    /** Why an action was cancelled that by itself would have been answered with an error. */
+    /** Returns the cancellation code that corresponds to the error of a single action. */
     static Code codeOf(ApiError error) {
         return switch (error) {
             case ApiError.ItemCollectionSizeLimitExceeded ignored ->
@@ -31,7 +31,7 @@ public final class Cancellation {
     }
 
     /**
-     * Where an action is not valid at all, the service tells of the first such alone.
+     * Returns the error. If any actions are invalid, DynamoDB reports only the first of them.
      *
      * @param reasons one for each action, in their order
      */

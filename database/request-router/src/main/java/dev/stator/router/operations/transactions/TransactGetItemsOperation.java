@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads items of any tables as they were at one moment (API reference, TransactGetItems). The order
- * of the checks is that of {@link TransactWriteItemsOperation}.
+ * Reads items of any tables as they were at one point in time (API reference, TransactGetItems).
+ * The order of the checks is that of {@link TransactWriteItemsOperation}.
  */
 public final class TransactGetItemsOperation {
     private final TransactGetItemsRequest request;
@@ -94,7 +94,7 @@ public final class TransactGetItemsOperation {
                                         done.consumedCapacity(), withAttributes(done.items()))));
     }
 
-    /** An item of which a projection leaves nothing is told like one that is not there. */
+    /** Reports an item whose projection is empty as missing. */
     private static List<Optional<Item>> withAttributes(List<Optional<Item>> items) {
         return items.stream().map(read -> read.filter(item -> !item.isEmpty())).toList();
     }

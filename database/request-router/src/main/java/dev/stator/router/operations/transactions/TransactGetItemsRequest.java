@@ -8,7 +8,7 @@ import dev.stator.router.operations.context.OperationContext;
 import java.util.Collection;
 import java.util.List;
 
-/** Reads up to a hundred items of any tables, all as they were at one moment. */
+/** Reads up to a hundred items of any tables, all as they were at one point in time. */
 public record TransactGetItemsRequest(
         List<TransactGetItem> transactItems, ReturnConsumedCapacity returnConsumedCapacity)
         implements ApiRequest {

@@ -34,12 +34,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Writes items of any tables, all of them or none (API reference, TransactWriteItems).
+ * Writes items of any tables atomically (API reference, TransactWriteItems).
  *
- * <p>The actions are checked one after the other, and the first thing that is wrong with one of
- * them is the answer, before any table is looked up. What is wrong with an action in view of its
- * table cancels the transaction, but for what the service looks at before: keys that are empty, and
- * two actions on one item.
+ * <p>The actions are validated in order before any table is looked up, and the first error fails
+ * the request. An action that does not match its table cancels the transaction instead. Empty keys
+ * and two actions on one item are exceptions: DynamoDB checks them earlier, as validation errors.
  */
 public final class TransactWriteItemsOperation {
     private static final long MAX_PAYLOAD_BYTES = 4L * 1_024 * 1_024;
@@ -80,7 +79,7 @@ public final class TransactWriteItemsOperation {
             };
         }
 
-        /** Holds the key attributes, perhaps among others. */
+        /** Returns the item of a put, or the key of any other action. */
         Item keyOrItem() {
             return switch (action.change()) {
                 case TransactedChange.ConditionCheck(Item key) -> key;
@@ -141,7 +140,7 @@ public final class TransactWriteItemsOperation {
                 request.returnConsumedCapacity());
     }
 
-    /** What counts is what was sent, not what is there. */
+    /** Returns the size of the action in the request. The stored item does not count. */
     private static long payloadBytes(Element element) {
         return ItemSize.of(element.keyOrItem())
                 + element.update().map(PayloadSize::of).orElse(0L)
@@ -176,7 +175,7 @@ public final class TransactWriteItemsOperation {
                                         done.consumedCapacity(), done.itemCollectionMetrics())));
     }
 
-    /** These are refused before the transaction begins, all others cancel it. */
+    /** Refuses empty keys before the transaction begins. Any other invalid key cancels it. */
     private static void refuseEmptyKeys(Element element, TableDescriptor table) {
         table.key().refuseEmpty(element.keyOrItem());
         if (element.action().change() instanceof TransactedChange.Put(Item item)) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * Writes up to a hundred items of any tables, all of them or none.
  *
- * @param clientRequestToken names the request, so that it is not done twice
+ * @param clientRequestToken the idempotency token
  */
 public record TransactWriteItemsRequest(
         List<TransactWriteItem> transactItems,

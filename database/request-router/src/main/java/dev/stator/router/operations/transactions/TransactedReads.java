@@ -16,12 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Carries out the reads of a read transaction, bound to their tables: what every operation does
- * that reads in transactions.
- */
+/** Runs the validated reads of a transaction, for TransactGetItems and ExecuteTransaction. */
 public final class TransactedReads {
-    /** What the items of one transaction may add up to, before their projections. */
+    /** The maximum total size of a transaction's items, before projection. */
     public static final long MAX_BYTES = 4L * 1_024 * 1_024;
 
     private final OperationContext context;
@@ -41,13 +38,13 @@ public final class TransactedReads {
     }
 
     /**
-     * What the response says.
+     * The contents of the response.
      *
      * @param items in the order of the reads; empty where there is none
      */
     public record Result(List<Optional<Item>> items, List<ConsumedCapacity> consumedCapacity) {}
 
-    /** Goes on when all was read. */
+    /** Receives the result once all items are read. */
     public interface Continuation {
         void accept(Result done);
     }

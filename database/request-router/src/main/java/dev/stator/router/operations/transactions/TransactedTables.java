@@ -27,7 +27,7 @@ final class TransactedTables {
         this.then = then;
     }
 
-    /** Goes on with the table of each action; where one of them is missing, it fails. */
+    /** Continues with the table of each action; where one of them is missing, it fails. */
     static void find(
             OperationContext context,
             List<TableReference> references,

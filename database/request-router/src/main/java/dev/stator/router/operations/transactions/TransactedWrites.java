@@ -28,8 +28,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Carries out the actions of a write transaction, bound to their tables: what every operation does
- * that writes in transactions.
+ * Runs the validated actions of a write transaction, for TransactWriteItems and ExecuteTransaction.
  */
 public final class TransactedWrites {
     private final OperationContext context;
@@ -46,10 +45,10 @@ public final class TransactedWrites {
     }
 
     /**
-     * What is to be done, and what the response is to say.
+     * The actions, and what the response should report.
      *
      * @param writes of distinct items
-     * @param token names the request, so that it is not done twice
+     * @param token the idempotency token
      */
     public record Input(
             List<BoundWrite> writes,
@@ -57,12 +56,12 @@ public final class TransactedWrites {
             ReturnConsumedCapacity returnConsumedCapacity,
             ReturnItemCollectionMetrics returnItemCollectionMetrics) {}
 
-    /** What the response says, by the names that the request gave to tables. */
+    /** The contents of the response. Tables are named as in the request. */
     public record Result(
             List<ConsumedCapacity> consumedCapacity,
             SequencedMap<String, List<ItemCollectionMetrics>> itemCollectionMetrics) {}
 
-    /** Goes on when all was done. */
+    /** Receives the result of a committed transaction. */
     public interface Continuation {
         void accept(Result done);
     }
@@ -130,8 +129,6 @@ public final class TransactedWrites {
         };
     }
 
-    // ---- What the response says
-
     private List<ConsumedCapacity> consumed(List<PartitionResponse.Written> written) {
         CapacityByTable consumed = new CapacityByTable();
         for (int i = 0; i < written.size(); i++) {
@@ -148,7 +145,7 @@ public final class TransactedWrites {
         return consumed.report(input.returnConsumedCapacity());
     }
 
-    /** That it was done before is found by reading. */
+    /** Returns the cost of retrying a committed transaction, which consumes read units. */
     private List<ConsumedCapacity> consumedByRetry(List<WriteOutcome.ItemSizes> sizes) {
         CapacityByTable consumed = new CapacityByTable();
         for (int i = 0; i < sizes.size(); i++) {
@@ -159,7 +156,7 @@ public final class TransactedWrites {
         return consumed.report(input.returnConsumedCapacity());
     }
 
-    /** Tells of the item collections that were written to, each once, as its last write left it. */
+    /** Reports each written item collection once, with its size after the last write. */
     private SequencedMap<String, List<ItemCollectionMetrics>> collectionMetrics(
             List<PartitionResponse.Written> written) {
         SequencedMap<List<Object>, ItemCollectionMetrics> collections = new LinkedHashMap<>();

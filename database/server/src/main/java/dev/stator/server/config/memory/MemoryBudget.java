@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every queue and cache in the heap has a share of it, in 64ths. The shares add up to three
  * quarters of the heap; the collector works in the rest. A share stops growing at a size beyond
- * which it would only make its queue late.
+ * which it would only add latency to its queue.
  *
- * @param totalBytes that the process may have resident
- * @param heapBytes the most that the heap grows to
- * @param nodes of the process, which divide the shares of a node among them
+ * @param totalBytes the limit of the process's resident memory
+ * @param heapBytes the maximum heap size
+ * @param nodes the number of nodes in the process, which divide the per-node shares among them
  * @param hasFunctions whether the process delivers records to functions
  * @param hasRemoteRegions whether the process replicates tables to other regions
  */
@@ -34,22 +34,30 @@ public record MemoryBudget(
     private static final int PARTS = 64;
     private static final int NODES_OF_A_CLUSTER = 3;
 
-    /** As {@code bin/programs} has it. */
+    /** The heap's share of the budget. It must match {@code bin/programs}. */
     static final int HEAP_PERCENT = 40;
 
-    /** A budget that follows from the size of the heap leaves the rest of the machine alone. */
+    /** Caps a budget that is derived from the heap size, so that the machine keeps some memory. */
     private static final int MACHINE_PERCENT_MAX = 75;
 
-    /** Compiled code, classes, stacks, libraries, and the buffers of logs and compactions. */
+    /**
+     * The memory for compiled code, classes, stacks, libraries, and the buffers of logs and
+     * compactions.
+     */
     private static final long RUNTIME_BYTES = 176 * MIB;
 
-    /** The collector's tables take up to so many 64ths of the heap's size, beside the heap. */
+    /**
+     * The garbage collector's tables take up to this many 64ths of the heap's size, off the heap.
+     */
     private static final int COLLECTOR_PARTS = 4;
 
-    /** The allocator loses up to an eighth of a block cache between its blocks. */
+    /**
+     * The usable 64ths of a block cache's memory. The allocator loses up to an eighth to
+     * fragmentation.
+     */
     private static final int CACHE_USED_PARTS = 56;
 
-    /** A memtable grows beyond its least size up to this part of the memory of its store. */
+    /** A memtable grows beyond its minimum size up to its store's memory divided by this number. */
     private static final int MEMTABLE_DIVISOR = 10;
 
     private static final long BLOCK_CACHE_BYTES_MIN = 8 * MIB;
@@ -66,15 +74,15 @@ public record MemoryBudget(
         return new MemoryBudget(totalBytes, heapBytes, nodes, hasFunctions, has);
     }
 
-    /** The regions of one process divide the shares of a cluster among them. */
+    /** Returns the heap of one cluster. The regions of one process divide the heap equally. */
     private long clusterHeapBytes() {
         return heapBytes / Math.ceilDiv(nodes, NODES_OF_A_CLUSTER);
     }
 
     /**
-     * The budget of this process.
+     * Returns the budget of this process.
      *
-     * @throws IllegalArgumentException where {@code STATOR_MEMORY} is no budget
+     * @throws IllegalArgumentException if {@code STATOR_MEMORY} is invalid
      */
     public static MemoryBudget ofProcess(int nodes) {
         long machineBytes =
@@ -84,7 +92,10 @@ public record MemoryBudget(
         return of(setting, Runtime.getRuntime().maxMemory(), machineBytes, nodes);
     }
 
-    /** Without a setting, the budget is the one of which the heap is the usual part. */
+    /**
+     * Computes a budget. Without a setting, it is derived from the heap size and {@link
+     * #HEAP_PERCENT}.
+     */
     static MemoryBudget of(@Nullable String setting, long heapBytes, long machineBytes, int nodes) {
         long totalBytes =
                 setting == null || setting.isEmpty()
@@ -97,118 +108,129 @@ public record MemoryBudget(
 
     // ---- The heap of the process
 
-    /** For the requests of clients that are not answered yet, and for their answers. */
+    /** Returns the share for client requests in flight, and for their responses. */
     public long requestBytes() {
         return share(
                 heapBytes, 12 - (hasFunctions ? 4 : 0) - (hasRemoteRegions ? 3 : 0), 512 * MIB);
     }
 
     /**
-     * For the records and calls of triggers. It is taken from the share of requests. A process
-     * without functions only looks at how far its mappings are behind, beside the shares.
+     * Returns the share for the records and calls of triggers, which is taken from that of
+     * requests. A process without functions only measures the lag of its mappings, and gets a small
+     * amount outside the shares.
      */
     public long triggerBytes() {
         return hasFunctions ? share(clusterHeapBytes(), 4, 256 * MIB) : 2 * MIB;
     }
 
-    /** For the writes on their way to other regions. It is taken from the share of requests too. */
+    /**
+     * Returns the share for writes in flight to remote regions, which is also taken from that of
+     * requests.
+     */
     public long replicationBytes() {
         return hasRemoteRegions ? share(clusterHeapBytes(), 3, 256 * MIB) : 2 * MIB;
     }
 
-    /** For the messages that wait to be sent to other processes. */
+    /** Returns the share for messages that wait to be sent to other processes. */
     public long outgoingBytes() {
         return share(heapBytes, 3, 256 * MIB);
     }
 
-    /** For what the archivist sorts and merges. One node of a cluster runs it. */
+    /**
+     * Returns the share for the archiver's sorting and merging. One node of a cluster runs the
+     * archiver.
+     */
     public long archiverBytes() {
         return share(clusterHeapBytes(), 4, 64 * MIB);
     }
 
-    /** For what the running restores have read and not yet written. */
+    /** Returns the share for what the running restores have read and not yet written. */
     public long restoreBytes() {
         return share(clusterHeapBytes(), 2, 64 * MIB);
     }
 
     /**
      * Returns how many jobs of each kind run at once. An export holds about 10 MiB and an import up
-     * to 17, beside the shares.
+     * to 17, outside the shares.
      */
     public int jobSlots() {
         return Math.clamp(clusterHeapBytes() / (96 * MIB), 2, 8);
     }
 
     /**
-     * The size of the default archive of a process that keeps its data in memory. Like that data,
-     * it lies beside the shares. When it is full, it takes a quarter of the heap with the spools.
+     * Returns the size limit of the default archive of a process that keeps its data in memory.
+     * Like that data, it is outside the shares. A full archive and the spools together take a
+     * quarter of the heap.
      */
     public long archiveBytes() {
         return share(clusterHeapBytes(), 6, 4096 * MIB);
     }
 
-    /** For the last day of the tables' metrics. It lies beside the shares. */
+    /** Returns the memory for the last day of the tables' metrics. It is outside the shares. */
     public long tableHistoryBytes() {
         return share(clusterHeapBytes(), 1, 10 * MIB);
     }
 
-    /** For the rounded vectors of searches. They lie beside the shares, and yield to all else. */
+    /**
+     * Returns the memory for the quantized vectors of searches. It is outside the shares, and is
+     * released under memory pressure.
+     */
     public long vectorCacheBytes() {
         return clusterHeapBytes() / PARTS * 8;
     }
 
     // ---- The heap of each node
 
-    /** For the log object that is being uploaded. */
+    /** Returns the share for the log object that is being uploaded. */
     public long spoolBytes() {
         return share(heapBytes / nodes, 2, 16 * MIB);
     }
 
-    /** For the files of the spool of a node that keeps its data in memory. */
+    /** Returns the share for the spool files of a node that keeps its data in memory. */
     public long spoolFilesBytes() {
         return share(heapBytes / nodes, 3, 64 * MIB);
     }
 
-    /** For what the scrub reads of the archive at a time. */
+    /** Returns the share for what the scrub reads of the archive at a time. */
     public long scrubArchiveBytes() {
         return share(heapBytes / nodes, 1, 8 * MIB);
     }
 
-    /** For the items that were lately written or read. */
+    /** Returns the share for recently written or read items. */
     public long itemCacheBytes() {
         return share(heapBytes / nodes, 4, 64 * MIB);
     }
 
-    /** For the messages of other processes that wait for the shards. */
+    /** Returns the share for messages from other processes that wait for the shards. */
     public long incomingBytes() {
         return share(heapBytes / nodes, 2, 64 * MIB);
     }
 
-    /** For the messages of other processes that wait for MemDS and auto-admin. */
+    /** Returns the share for messages from other processes that wait for MemDS and auto-admin. */
     public long controlIncomingBytes() {
         return share(heapBytes / nodes, 1, 64 * MIB);
     }
 
-    /** For what was read from the store and waits for the shards. */
+    /** Returns the share for results of store reads that wait for the shards. */
     public long readBytes() {
         return share(heapBytes / nodes, 2, 64 * MIB);
     }
 
-    /** For the batches that wait for the store. */
+    /** Returns the share for batches that wait for the store. */
     public long unwrittenBytes() {
         return share(entryHeapBytes(), 4, 128 * MIB);
     }
 
     /**
-     * The store is flushed when the logs have grown by this much. They hold twice as much while it
-     * is flushed.
+     * Returns the growth of all logs that triggers a flush of the store. The logs hold twice as
+     * much during the flush.
      */
     public long unflushedBytes() {
         return share(entryHeapBytes(), 5, 96 * MIB);
     }
 
     /**
-     * The store is also flushed when one log has grown by this much. A longer one would slow its
+     * Returns the growth of a single log that also triggers a flush. A longer log would slow its
      * writers down during a snapshot, and might never be short enough for a checkpoint.
      */
     public long groupUnflushedBytes() {
@@ -216,8 +238,8 @@ public record MemoryBudget(
     }
 
     /**
-     * Of each segment of the WAL. A start replays a handful of them, and cannot cut the logs of log
-     * replicas meanwhile.
+     * Returns the size of a WAL segment. A start replays a few segments, and cannot truncate the
+     * logs of log replicas meanwhile.
      */
     public int walSegmentBytes() {
         return (int) share(clusterHeapBytes(), 2, 64 * MIB);
@@ -229,8 +251,9 @@ public record MemoryBudget(
     }
 
     /**
-     * The heap by which a node's log entries are bounded. The three nodes of one process each have
-     * more than a third: they also use the shares of messages, which they do not send.
+     * Returns the heap size from which the bounds of a node's log entries are derived. The three
+     * nodes of one process each have more than a third: they also use the shares of messages, which
+     * they do not send.
      */
     private long entryHeapBytes() {
         return nodes == 1 ? heapBytes : clusterHeapBytes() / 9 * 4;
@@ -240,7 +263,7 @@ public record MemoryBudget(
         return Math.min(ofBytes / PARTS * parts, bytesMax);
     }
 
-    // ---- Beside the heap
+    // ---- Off the heap
 
     /**
      * Returns the size of each of the two memtables of a store. One holds all that lies between two
@@ -251,7 +274,7 @@ public record MemoryBudget(
         return Math.clamp(availableBytes, unflushedBytes() * 2 / 3, unflushedBytes() / 4 * 5);
     }
 
-    /** Of each store. */
+    /** Returns the size of each store's block cache. */
     public long blockCacheBytes() {
         long restBytes = (totalBytes - bytesBesideCaches()) / PARTS * CACHE_USED_PARTS;
         return Math.max(restBytes / nodes, BLOCK_CACHE_BYTES_MIN);
@@ -261,17 +284,20 @@ public record MemoryBudget(
         return bytesBesideStores() + nodes * 2L * memtableBytes();
     }
 
-    /** Answers wait for their clients beside the heap, within the share of requests. */
+    /**
+     * Returns all memory except that of the stores. It includes the responses that wait off the
+     * heap, up to the share of requests.
+     */
     private long bytesBesideStores() {
         return heapBytes + heapBytes / PARTS * COLLECTOR_PARTS + RUNTIME_BYTES + requestBytes();
     }
 
-    /** What the process takes where all shares are full. */
+    /** Returns the memory that the process uses when all shares are full. */
     public long neededBytes() {
         return bytesBesideCaches() + nodes * blockCacheBytes() / CACHE_USED_PARTS * PARTS;
     }
 
-    /** Says so where the heap leaves too little of the budget for all else. */
+    /** Returns a warning if the heap leaves too little of the budget for everything else. */
     public Optional<String> shortfall() {
         return neededBytes() <= totalBytes + totalBytes / 10
                 ? Optional.empty()

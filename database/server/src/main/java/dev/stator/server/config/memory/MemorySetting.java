@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads {@code STATOR_MEMORY}. It is a variable of the environment and no flag, because the heap is
+ * Reads {@code STATOR_MEMORY}. It is an environment variable and not a flag, because the heap is
  * sized by it before the virtual machine starts: {@code bin/programs} reads the same forms.
  */
 final class MemorySetting {
@@ -18,9 +18,9 @@ final class MemorySetting {
     private MemorySetting() {}
 
     /**
-     * The bytes that a value stands for.
+     * Converts a value to bytes.
      *
-     * @param machineBytes of the machine or container
+     * @param machineBytes the memory of the machine or container
      * @throws IllegalArgumentException with a message for the operator
      */
     static long bytes(String value, long machineBytes) {

@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The files of the console and of the manual. They hold no data, so anybody may fetch them. Each is
- * read from the class path when it is first asked for. Any thread may call.
+ * The files of the console and of the manual. They hold no data, so they need no credentials. Each
+ * is read from the class path when it is first requested. Any thread may call.
  */
 public final class ConsoleSite {
     public static final String PATH = "/console";
@@ -46,7 +46,7 @@ public final class ConsoleSite {
     private static final String NOTHING_ALLOWED =
             "default-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    /** Holds only files that exist. */
+    /** The cache of files by resource name. It holds only files that exist. */
     private final Map<String, SiteFile> files = new ConcurrentHashMap<>();
 
     /**
@@ -91,7 +91,10 @@ public final class ConsoleSite {
         return type == null ? Optional.empty() : read(resource, type);
     }
 
-    /** A page of the manual needs no ending, and a folder stands for its README. */
+    /**
+     * Returns the resource for a requested name. A page of the manual needs no extension, and a
+     * folder stands for its README.
+     */
     private static String resourceOf(String name) {
         if (!(name + "/").startsWith(MANUAL)) {
             return "site/" + name;
@@ -133,7 +136,10 @@ public final class ConsoleSite {
                 .getBytes(UTF_8);
     }
 
-    /** The manual runs no script. Its drawings have their styles inside. */
+    /**
+     * Returns a file's content security policy. The manual runs no script, and its drawings have
+     * inline styles.
+     */
     private static String policyOfFile(String resource) {
         if (!resource.startsWith(MANUAL)) {
             return NOTHING_ALLOWED;
@@ -144,7 +150,10 @@ public final class ConsoleSite {
                         : "; style-src 'self'; img-src 'self'");
     }
 
-    /** Allows the server's own files and calls, and of all that is inline only the import map. */
+    /**
+     * Returns the content security policy of the console's page. It allows the server's own files
+     * and calls, and no inline content except the import map.
+     */
     private static String policyOfPage(byte[] page) {
         String importMap =
                 IMPORT_MAP

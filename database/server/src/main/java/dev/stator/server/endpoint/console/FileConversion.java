@@ -31,7 +31,7 @@ public enum FileConversion {
      * Answers with the requests of BatchWriteItem, the bad rows, and what the reader has guessed.
      */
     READ_FILE("read-file", "application/json"),
-    /** Takes JSON Lines. */
+    /** Converts JSON Lines to CSV. */
     WRITE_CSV("write-csv", "text/csv; charset=utf-8");
 
     public static final int FILE_BYTES_MAX = 10 << 20;
@@ -51,7 +51,7 @@ public enum FileConversion {
         return List.of(values()).stream().filter(each -> each.path.equals(path)).findAny();
     }
 
-    /** Returns the type of the answer. */
+    /** Returns the content type of the answer. */
     public String contentType() {
         return contentType;
     }
@@ -89,7 +89,7 @@ public enum FileConversion {
 
     private static void readFile(ReadingOptions options, Bytes content, OutputStream answer)
             throws IOException {
-        // Nothing would bound what a compressed file unpacks to.
+        // The decompressed size of a file would be unbounded.
         if (content.startsWith(Bytes.wrap(new byte[] {0x1F, (byte) 0x8B}))) {
             throw ApiException.validation(options.fileName() + ": is compressed; unpack it first");
         }

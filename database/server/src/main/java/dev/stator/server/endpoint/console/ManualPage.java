@@ -41,7 +41,7 @@ final class ManualPage extends AbstractVisitor {
 
     /**
      * @param file the page's path below {@code docs}
-     * @param exists tells whether the server has a page or picture of such a path
+     * @param exists tests whether the server has a page or picture of such a path
      */
     static String html(String file, String markdown, Predicate<String> exists) {
         Node document = Parser.builder().extensions(EXTENSIONS).build().parse(markdown);
@@ -129,7 +129,10 @@ final class ManualPage extends AbstractVisitor {
         }
     }
 
-    /** The server has no other files of the repository, so the text says where they are. */
+    /**
+     * Replaces a link by text that names its target's path, since the server has no other files of
+     * the repository.
+     */
     private static void replaceWithPath(Link link, String path) {
         boolean isTextPath = textOf(link).equals(path);
         while (link.getFirstChild() != null) {

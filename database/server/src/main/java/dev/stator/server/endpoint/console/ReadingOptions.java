@@ -19,17 +19,17 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What the console says about a file. It is one line of JSON:
+ * The options that the console sends with a file, as one line of JSON:
  *
  * <pre>
  * {"File": name, "Table": name, "Keys": [name, …], "KeyTypes": {name: type, …},
  *  "Types": {name: type, …}, "Encoding": name, "DecimalComma": boolean}
  * </pre>
  *
- * KeyTypes has the table's attribute definitions. The last three members are what the flags of
- * {@code stator import} say, and may be missing.
+ * KeyTypes has the table's attribute definitions. The last three members correspond to the flags of
+ * {@code stator import}, and may be missing.
  *
- * @param fileName for messages, and for what its ending says
+ * @param fileName appears in messages; its extension indicates the format
  */
 record ReadingOptions(String fileName, KeySchema key, ItemFile.Options file) {
 

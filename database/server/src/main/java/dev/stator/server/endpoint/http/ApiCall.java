@@ -15,9 +15,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that wants an answer. The first answer counts, whether it is a response or an error,
- * and any thread may give it; later ones are dropped, as is an answer that comes after the deadline
- * or after the client has gone.
+ * A parsed request that awaits its answer. Any thread may give a response or an error, and the
+ * first one counts. Later ones are dropped, as is an answer that comes after the deadline or after
+ * the client has disconnected.
  */
 public class ApiCall implements Router.Requester {
     private final ApiRequest request;
@@ -37,7 +37,7 @@ public class ApiCall implements Router.Requester {
         exchange.audit().onBegin(request, caller);
     }
 
-    /** A further call within the same HTTP request. */
+    /** Creates a further call within the same HTTP request. */
     ApiCall(ApiCall outer, ApiRequest request, CallerIdentity caller) {
         this.request = request;
         this.caller = caller;
@@ -49,7 +49,7 @@ public class ApiCall implements Router.Requester {
         return new ApiCall(request, caller, exchange, true);
     }
 
-    /** Returns this call with a change of its answer. It must be no dry run. */
+    /** Returns a call that applies the function to its answer. This call must not be a dry run. */
     public ApiCall mapAnswer(UnaryOperator<ApiResponse> change) {
         return new ApiCall(this, request, caller) {
             @Override
@@ -67,7 +67,10 @@ public class ApiCall implements Router.Requester {
         return request;
     }
 
-    /** Whether it only asks if requests can be served; any answer says that they can. */
+    /**
+     * Returns whether this is a readiness probe, for which any response means that requests can be
+     * served.
+     */
     public boolean isProbe() {
         return isProbe;
     }
@@ -80,12 +83,15 @@ public class ApiCall implements Router.Requester {
         return exchange.head().source();
     }
 
-    /** Of the regions behind one port, it counts for that of this index rather than the first. */
+    /**
+     * Counts the call for the region of this index, where one port serves several. The default is
+     * the first.
+     */
     public void setRegion(int index) {
         exchange.accounting().setRegion(index);
     }
 
-    /** As the client is told it: 52 letters and digits. */
+    /** Returns the ID that the client receives: 52 letters and digits. */
     String requestId() {
         return exchange.head().requestId().toString();
     }
@@ -94,7 +100,7 @@ public class ApiCall implements Router.Requester {
         return exchange.loop();
     }
 
-    /** Which of the server's event loops the connection belongs to, from 0. */
+    /** Returns the index of the connection's event loop, from 0. */
     public int eventLoopIndex() {
         return loop().index();
     }

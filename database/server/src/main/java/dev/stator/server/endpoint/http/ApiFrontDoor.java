@@ -14,8 +14,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Hands each request of the client port to its {@link ClientProtocol}.
  *
- * <p>The protocol is chosen from the head of the request, before the request waits for its turn. In
- * its turn, the front door checks the Host header, and the protocol makes all further checks.
+ * <p>The protocol is chosen from the head of the request, before the request is queued. Once the
+ * request is admitted, the front door checks the Host header, and the protocol makes all further
+ * checks.
  */
 final class ApiFrontDoor {
     private static final Logger LOG = LoggerFactory.getLogger(ApiFrontDoor.class);
@@ -28,7 +29,7 @@ final class ApiFrontDoor {
         this.checks = checks;
     }
 
-    /** Returns the first protocol that takes a request. */
+    /** Returns the first protocol that accepts a request. */
     ClientProtocol protocolOf(RequestHead head) {
         for (int i = 0; i < protocols.size(); i++) {
             if (protocols.get(i).accepts(head)) {
@@ -38,7 +39,7 @@ final class ApiFrontDoor {
         throw new IllegalStateException("The last protocol must take every request");
     }
 
-    /** Returns the account of an access key, without proof that a request is of it. */
+    /** Returns the account of an access key. No signature is verified. */
     Optional<String> accountOf(String accessKeyId) {
         for (ClientProtocol protocol : protocols) {
             Optional<String> account = protocol.accountOf(accessKeyId);
@@ -50,19 +51,23 @@ final class ApiFrontDoor {
     }
 
     /**
-     * Verifies the first request of a connection ahead of its turn, so that it joins its account's
-     * queue.
+     * Verifies the first request of a connection before it is admitted, so that it joins its
+     * account's queue.
      */
     void identify(Exchange exchange, RequestBody body) {
         try {
             checks.authenticate(
                     exchange, body, exchange.protocol().signingService(exchange.head()));
         } catch (ApiException refused) {
-            LOG.debug("A request waits apart, and is refused in its turn: {}", refused.error());
+            LOG.debug(
+                    "A request is queued as unverified, and will be refused: {}", refused.error());
         }
     }
 
-    /** Takes a request; its body is not touched after this call, unless it is parsed apart. */
+    /**
+     * Handles an admitted request. Its body is not used after this call, unless it is parsed off
+     * the event loop.
+     */
     void handle(Exchange exchange, RequestBody body) {
         RequestHead head = exchange.head();
         ClientProtocol protocol = exchange.protocol().confirm(head, body);
@@ -84,7 +89,10 @@ final class ApiFrontDoor {
         }
     }
 
-    /** An SDK shows the reason only if it comes as an error of the API. */
+    /**
+     * Refuses a Host header that is not allowed. An SDK shows the reason only if it comes as an
+     * error of the API.
+     */
     private static void refuseHost(Exchange exchange, ClientProtocol protocol) {
         if (protocol.isCall(exchange.head())) {
             exchange.fail(new ApiError.AccessDenied(HostNames.REFUSAL));

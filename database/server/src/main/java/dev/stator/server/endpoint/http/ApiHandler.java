@@ -3,12 +3,12 @@ package dev.stator.server.endpoint.http;
 import dev.stator.model.error.ApiError;
 import java.util.Optional;
 
-/** What answers requests. */
+/** Answers the requests that the HTTP server has parsed. */
 @FunctionalInterface
 public interface ApiHandler {
     /**
-     * Takes a request over. Called by the event loop of the connection, so it must not block; the
-     * call is answered once, now or later, by any thread.
+     * Handles a request. It runs in the connection's event loop, so it must not block. The call is
+     * answered once, now or later, by any thread.
      */
     void handle(ApiCall call);
 
@@ -17,7 +17,10 @@ public interface ApiHandler {
         return 0;
     }
 
-    /** What {@code GET /} answers in place of "healthy"; must not block either. */
+    /**
+     * Returns the error that {@code GET /} answers in place of "healthy", if any. It must not
+     * block.
+     */
     default Optional<ApiError> healthError() {
         return Optional.empty();
     }

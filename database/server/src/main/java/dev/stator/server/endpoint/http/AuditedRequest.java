@@ -41,7 +41,7 @@ final class AuditedRequest {
         this.measured = measured;
     }
 
-    /** Returns the record of the request, which has one from now on. */
+    /** Returns the request's audit record, and creates it if there is none yet. */
     AuditedCall record() {
         if (audited == null) {
             audited = new AuditedCall(log, origin());
@@ -77,14 +77,20 @@ final class AuditedRequest {
         return operation != null && !AuditedCall.isDataEvent(operation) && log.isOn();
     }
 
-    /** The signature of this body is verified. */
+    /**
+     * Records the parameters of a request to the control plane. The body's signature must have been
+     * verified.
+     */
     void recordBody(RequestBody body, List<Json.Member> routeMembers) {
         if (isAlwaysRecorded()) {
             record().recordBody(body.bytes(), body.offset(), body.length(), routeMembers);
         }
     }
 
-    /** Of the calls of other regions, those that replicate items are not recorded. */
+    /**
+     * Records that a parsed request begins. Calls from other regions that replicate items are not
+     * recorded.
+     */
     void onBegin(ApiRequest request, CallerIdentity from) {
         caller = from;
         Operation operation = head.operation();
@@ -97,7 +103,10 @@ final class AuditedRequest {
         }
     }
 
-    /** A stream can be read after its table is deleted, so the router may find no table. */
+    /**
+     * Takes the table from the request itself. A stream can be read after its table is deleted, so
+     * the router may find no table.
+     */
     private void onStreamRead(ApiRequest request, CallerIdentity from) {
         try {
             if (log.recordsAnyData()) {
@@ -135,7 +144,10 @@ final class AuditedRequest {
         }
     }
 
-    /** A malformed body hides a wrong signature, so that error counts as a refusal too. */
+    /**
+     * Records an error. A malformed body is reported before a wrong signature, so that error counts
+     * as a refusal too.
+     */
     void recordEnd(ApiError error, ResponseFormat format) {
         boolean isRefused =
                 AuditedCall.isRefusal(error)

@@ -28,9 +28,9 @@ final class BodyDecompression {
     }
 
     /**
-     * The bytes of a body; the given ones if it is not compressed.
+     * Returns the decompressed body, or the given one if it is not compressed.
      *
-     * @throws ApiException if the body is not what the encoding says, or there is no memory for it
+     * @throws ApiException if the body does not match its encoding, or there is no memory for it
      */
     static RequestBody decode(
             @Nullable String encoding, RequestBody body, int maxBytes, ParseMemory memory)
@@ -48,7 +48,7 @@ final class BodyDecompression {
                 default -> throw new IOException("an encoding that is not known: " + encoding);
             };
         } catch (IOException unreadable) {
-            // The service fails in the same way, where nothing was sent too.
+            // DynamoDB fails in the same way, even for an empty body.
             throw new ApiException(
                     new ApiError.InternalServerError("The request body cannot be decompressed"));
         }

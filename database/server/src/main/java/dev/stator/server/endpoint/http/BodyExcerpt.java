@@ -20,7 +20,7 @@ record BodyExcerpt(String text) {
                             + "|Statement\"[^:]*+:[^:]*?\\b(?i:FROM|INTO|UPDATE) [ \\\\\"]*+)"
                             + "(?:arn:[\\w:-]++/)?+([\\w.-]{3,255}+)[\" \\\\]");
 
-    /** Returns the excerpt of a body that goes on with these bytes. */
+    /** Returns the excerpt after these bytes are appended to the body. */
     BodyExcerpt followedBy(ByteBuf part) {
         int first = Math.clamp(END_BYTES - text.length(), 0, part.readableBytes());
         int last = Math.min(END_BYTES, part.readableBytes() - first);
@@ -35,7 +35,7 @@ record BodyExcerpt(String text) {
                                         last,
                                         StandardCharsets.ISO_8859_1));
         if (text.length() + part.readableBytes() > 2 * END_BYTES) {
-            // No name reaches across the gap.
+            // The separator keeps a name from matching across the omitted middle.
             ends.replace(END_BYTES, ends.length() - END_BYTES, "~");
         }
         return new BodyExcerpt(ends.toString());

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What web pages may ask of the server.
+ * The origins and host names with which web pages may call the server.
  *
  * @param hosts accepts the Host headers under which the server answers
  */

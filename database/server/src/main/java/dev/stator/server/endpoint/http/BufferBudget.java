@@ -6,16 +6,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The bytes that requests and responses may take up in memory, of all connections together.
- * Accounts share them by {@link FairShares}. Shared by all threads.
+ * Bounds the memory of requests and responses, over all connections. Accounts share it by {@link
+ * FairShares}. Any thread may call it.
  *
- * <p>A body, a reservation or a response is one holding, and is given back whole. Small holdings
- * have some room beyond the bound, so large ones cannot keep them out.
+ * <p>A body, a {@link Reservation} or a response is one allocation, which may grow and is released
+ * as a whole. An allocation may grow while the total stays within the bound. The total may exceed
+ * the bound in three cases:
+ *
+ * <ul>
+ *   <li>Small allocations have some extra space, so that large ones cannot starve them.
+ *   <li>An account below its fair share may use the reserve.
+ *   <li>A response is never refused, because it already exists.
+ * </ul>
  */
 final class BufferBudget {
     private static final int SPARE_DIVISOR = 6;
 
-    /** Small holdings always have this part of the bound. */
+    /**
+     * Small allocations may use the bound divided by this, even when large ones have reached the
+     * bound.
+     */
     private static final int SMALL_DIVISOR = 16;
 
     private static final int SMALL_BYTES_MAX = 64 << 10;
@@ -23,7 +33,7 @@ final class BufferBudget {
     private final FairShares shares;
     private final AtomicLong usedBytes = new AtomicLong();
 
-    /** The part of the used bytes that is in large holdings. */
+    /** The part of the used bytes that is in large allocations. */
     private final AtomicLong largeBytes = new AtomicLong();
 
     /** Guarded by this. */
@@ -34,11 +44,11 @@ final class BufferBudget {
         this.shares = new FairShares(maxBytes);
     }
 
-    /** What one account holds of the budget. */
+    /** The bytes that one account holds. */
     final class AccountShare {
         private final LongAdder heldBytes = new LongAdder();
 
-        /** Adds bytes to a holding, if they are there for this account. */
+        /** Grows an allocation, and returns false if this account may not have the bytes. */
         boolean tryReserve(long allocationBytes, long bytes) {
             long grownBytes = allocationBytes + bytes;
             if (resize(allocationBytes, grownBytes) <= shares.bound()
@@ -50,10 +60,10 @@ final class BufferBudget {
             return false;
         }
 
-        /** Returns what all accounts hold afterwards. */
+        /** Changes the size of an allocation, and returns the new total of all accounts. */
         private long resize(long fromBytes, long toBytes) {
             long moreLargeBytes = ifLarge(toBytes) - ifLarge(fromBytes);
-            // In this order, no other thread takes large bytes for small ones.
+            // In this order, no other thread mistakes large bytes for small ones.
             if (moreLargeBytes > 0) {
                 largeBytes.addAndGet(moreLargeBytes);
             }
@@ -66,8 +76,8 @@ final class BufferBudget {
         }
 
         /**
-         * Whether this account's bodies leave too little for parsing them. A longer body has to
-         * leave more, so that it gives way to short ones.
+         * Returns whether this account's bodies leave too little memory for parsing them. A longer
+         * body must leave more, so that short ones have priority.
          */
         boolean starvesParsing(long bodyBytes) {
             long spareBytes = shares.bound() / SPARE_DIVISOR;
@@ -76,7 +86,7 @@ final class BufferBudget {
                     && !fitsAsSmall(bodyBytes);
         }
 
-        /** Takes the bytes in any case: for answers, which exist already. */
+        /** Reserves the bytes even beyond the bound. This is for responses, which already exist. */
         void forceReserve(long bytes) {
             resize(0, bytes);
         }
@@ -87,7 +97,7 @@ final class BufferBudget {
             }
         }
 
-        /** Returns what the account can hold while it is alone. */
+        /** Returns the most that the account can hold without contention. */
         long maxBytes() {
             return shares.bound();
         }
@@ -97,7 +107,10 @@ final class BufferBudget {
         return allocationBytes > SMALL_BYTES_MAX ? allocationBytes : 0;
     }
 
-    /** A small request can have a large answer, so answers that nobody reads stop these too. */
+    /**
+     * Returns whether an allocation fits into the space for small ones. A small request can have a
+     * large response, so unread responses eventually stop small requests too.
+     */
     private boolean fitsAsSmall(long allocationBytes) {
         long large = largeBytes.get();
         long used = usedBytes.get();
@@ -111,8 +124,9 @@ final class BufferBudget {
     }
 
     /**
-     * Answers may have taken a large account far beyond the bound. That must not use the reserve
-     * up, so only what accounts below their share hold counts against it.
+     * Returns whether an account may use the reserve beyond the bound. Responses may have taken a
+     * large account far beyond the bound. That must not use the reserve up, so only what accounts
+     * below their share hold counts against it.
      */
     private synchronized boolean reserveAllows(AccountShare requester) {
         int holders = 0;

@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells where the requests of one connection come from. Any thread may ask.
+ * Determines where the requests of one connection come from. Any thread may call it.
  *
- * <p>A trusted proxy tells it for each request. Every proxy appends the address of its own peer to
- * X-Forwarded-For, so the client is the last address that is not trusted. All before it is the
- * client's own text, and is not read.
+ * <p>A trusted proxy reports the client of each request. Every proxy appends the address of its own
+ * peer to X-Forwarded-For, so the client is the last address that is not trusted. Everything before
+ * it is the client's own text, and is not read.
  */
 final class ClientAddress {
     private static final AsciiString FORWARDED_FOR = AsciiString.cached("x-forwarded-for");
@@ -31,7 +31,7 @@ final class ClientAddress {
     private final boolean isProxied;
 
     /**
-     * @param remote null if the peer has left at once. An address of IPv6 loses its scope
+     * @param remote null if the client disconnected at once. An IPv6 address loses its scope
      */
     ClientAddress(@Nullable InetSocketAddress remote, boolean isSecure, TrustedProxies proxies) {
         this.proxies = proxies;
@@ -62,12 +62,15 @@ final class ClientAddress {
                 : new Caller.Connection(NetUtil.toAddressString(client), isSecure);
     }
 
-    /** Returns the list that all lines of a header make. A missing header has one empty element. */
+    /**
+     * Returns the comma-separated elements of all lines of a header. A missing header has one empty
+     * element.
+     */
     private static List<String> elements(HttpHeaders headers, AsciiString name) {
         return List.of(String.join(",", headers.getAll(name)).split(",", -1));
     }
 
-    /** Looks up no name. */
+    /** Parses an IP address without a DNS lookup. Returns null for any other text. */
     private static @Nullable InetAddress addressIn(String hop) {
         Matcher withPort = WITH_PORT.matcher(hop);
         return NetUtil.createInetAddressFromIpAddressString(

@@ -11,15 +11,19 @@ import org.jspecify.annotations.Nullable;
  * implementation is shared by all event loops, and must not block.
  */
 interface ClientProtocol {
-    /** Returns whether a request belongs to this protocol, given that no earlier one took it. */
+    /**
+     * Returns whether a request belongs to this protocol, given that no earlier one accepted it.
+     */
     boolean accepts(RequestHead head);
 
-    /** Returns the format of the response, also for a request that is refused before its turn. */
+    /**
+     * Returns the format of the response, also for a request that is refused before it is admitted.
+     */
     ResponseFormat format();
 
     /**
      * Checks a request and has it answered, now or later. Its Host header is already checked. The
-     * body is valid only during this call, unless it is parsed apart.
+     * body is valid only during this call, unless it is parsed off the event loop.
      *
      * @throws dev.stator.model.error.ApiException to refuse a {@linkplain #isCall call}
      */

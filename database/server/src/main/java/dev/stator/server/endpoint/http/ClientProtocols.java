@@ -8,7 +8,10 @@ import java.util.List;
 final class ClientProtocols {
     private ClientProtocols() {}
 
-    /** Returns them in the order in which they are offered a request. The last takes any. */
+    /**
+     * Returns the protocols in the order in which they are offered a request. The last accepts
+     * every request.
+     */
     static List<ClientProtocol> all(
             HttpServerConfig config, ApiJson json, RequestChecks checks, ApiHandler handler) {
         JsonFormat format = new JsonFormat(json);

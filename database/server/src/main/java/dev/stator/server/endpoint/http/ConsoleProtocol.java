@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the requests below {@code /console}. No answer is open to pages of other origins. */
+/**
+ * Answers the requests below {@code /console}. Pages of other origins cannot read its responses.
+ */
 final class ConsoleProtocol implements ClientProtocol {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleProtocol.class);
 
@@ -88,7 +90,7 @@ final class ConsoleProtocol implements ClientProtocol {
     /** Converts a file for a caller whose signature is verified, on a thread of its own. */
     private void convert(Exchange exchange, FileConversion conversion, RequestBody body) {
         ParseMemory memory = exchange.reservation().forParsing(0);
-        // For the copy of the request, the copy of its file, and what the readers hold of that.
+        // This covers the copy of the request, the copy of its file, and the readers' buffers.
         memory.reserve(3L * body.length());
         byte[] request =
                 Arrays.copyOfRange(body.bytes(), body.offset(), body.offset() + body.length());

@@ -13,14 +13,14 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** How a body may be compressed; the one that is preferred comes first. */
+/** The compressions of a body, in order of preference. */
 enum ContentCoding {
     GZIP,
     DEFLATE;
 
     private static final String WEIGHT = "q=";
 
-    /** As headers name it. */
+    /** The name in HTTP headers. */
     private final String token = name().toLowerCase(Locale.ROOT);
 
     String token() {
@@ -28,10 +28,11 @@ enum ContentCoding {
     }
 
     /**
-     * The coding that a client likes best of those that there are (RFC 9110, 12.5.3), if it takes
-     * any. Headers that break the rules are read as the service reads them: weights above 1 are 1,
-     * and so are those that are no numbers; a coding that is named twice counts with its best
-     * weight; and as nobody asks for "identity" to have it, it never wins.
+     * Returns the supported coding that the client prefers (RFC 9110, 12.5.3), if it accepts any.
+     *
+     * <p>Invalid headers are read as DynamoDB reads them. A weight that is above 1 or not a number
+     * counts as 1. A coding that is named twice has its highest weight. "identity" is never
+     * preferred to a compression.
      */
     static Optional<ContentCoding> accepted(@Nullable String acceptEncoding) {
         if (acceptEncoding == null) {
@@ -99,7 +100,7 @@ enum ContentCoding {
         try (OutputStream out = compressing(new ByteBufOutputStream(compressed))) {
             plain.getBytes(plain.readerIndex(), out, plain.readableBytes());
         } catch (IOException impossible) {
-            throw new UncheckedIOException("memory does not fail to be written", impossible);
+            throw new UncheckedIOException("a write to memory cannot fail", impossible);
         }
     }
 

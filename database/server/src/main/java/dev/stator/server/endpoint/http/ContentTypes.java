@@ -12,7 +12,7 @@ final class ContentTypes {
 
     private ContentTypes() {}
 
-    /** Whether the value of a Content-Type header, parameters aside, is one of them. */
+    /** Returns whether a Content-Type, ignoring its parameters, is one of the two JSON types. */
     static boolean isJson(@Nullable String contentType) {
         if (contentType == null) {
             return false;
@@ -21,12 +21,15 @@ final class ContentTypes {
         return type.equals(AMZ_JSON) || type.equals(JSON);
     }
 
-    /** Whether the value is that of a call of STS. */
+    /** Returns whether a Content-Type is that of a form, which STS uses. */
     static boolean isForm(String contentType) {
         return withoutParameters(contentType).equalsIgnoreCase("application/x-www-form-urlencoded");
     }
 
-    /** The type of the response to a request of the given type, in ASCII; not to be changed. */
+    /**
+     * Returns the response's content type for that of a request, in ASCII. The caller must not
+     * change the array.
+     */
     static byte[] ofResponse(@Nullable String contentType) {
         boolean amazon = contentType != null && withoutParameters(contentType).equals(AMZ_JSON);
         return amazon ? AMZ_JSON_ASCII : JSON_ASCII;

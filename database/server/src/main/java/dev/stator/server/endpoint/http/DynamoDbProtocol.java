@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the calls that name their operation in X-Amz-Target: those of DynamoDB and its streams,
- * the operators' calls, and KMS's DescribeKey. It also refuses what no other protocol takes.
+ * the operators' calls, and KMS's DescribeKey. It also refuses what no other protocol accepts.
  *
- * <p>It looks at a request in the order of the service: method and content type, whether the body
- * is JSON, the target, who sent it, then the request itself. As reading JSON costs the most, it is
- * read once, at the end, and only looked at earlier where something else is wrong and the service
- * would have found bad JSON first.
+ * <p>Errors take precedence in DynamoDB's order: method and content type, malformed JSON, the
+ * target, the signature, then the request's members. Parsing costs the most, so the JSON is parsed
+ * once, at the end. Its syntax is checked separately only when the target or the signature is
+ * refused.
  */
 final class DynamoDbProtocol implements ClientProtocol {
     private static final ApiError NO_OPERATOR =
@@ -137,7 +137,10 @@ final class DynamoDbProtocol implements ClientProtocol {
         }
     }
 
-    /** Who asks for the address of the service has to be told the one that was used. */
+    /**
+     * Adds the host to a DescribeEndpoints request, whose answer is the address that the client has
+     * used.
+     */
     private static ApiRequest withHost(ApiRequest request, @Nullable String host) {
         return host != null && request instanceof DescribeEndpointsRequest
                 ? new DescribeEndpointsRequest(host)

@@ -4,11 +4,11 @@ import dev.stator.model.error.ApiError;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
- * How an error goes over HTTP. All errors of a client have status 400, throttling included; the
- * type tells them apart.
+ * The HTTP form of an error. In DynamoDB's API all client errors have status 400, including
+ * throttling, and only the type distinguishes them.
  *
- * @param type with its namespace
- * @param messageMember the name of the message in the body, which some types write in upper case
+ * @param type the error's name with its namespace
+ * @param messageMember the name of the message in the body, which some types capitalize
  */
 record ErrorMapping(HttpResponseStatus status, String type, String messageMember) {
     private static final String SERVICE = "com.amazonaws.dynamodb.v20120810#";

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * discarded.
  *
  * <p>A later answer is not sent. It still reaches the audit log and frees the request's memory and
- * turn, because the work has gone on until then.
+ * permit, because the work has gone on until then.
  *
  * <p>The event loop owns the exchange. Any thread may call {@link #answer} and {@link #fail}, and
  * the threads of {@link LargeBodies} read it.
@@ -81,7 +81,7 @@ final class Exchange {
         return format;
     }
 
-    /** Changes the format of the response, before the request is handed on. */
+    /** Changes the format of the response, before the request is dispatched. */
     void setFormat(ResponseFormat chosen) {
         format = chosen;
     }
@@ -104,14 +104,17 @@ final class Exchange {
         return reservation;
     }
 
-    /** A client that has closed only its side may still read an answer that comes soon. */
+    /**
+     * Returns whether the client no longer waits. A client that has closed only its side may still
+     * read an answer that comes soon.
+     */
     boolean isAbandoned() {
         return isDiscarded
                 || (connection.hasInputEnded()
                         && MeasuredRequest.isClientTimeout(accounting.elapsedNanos()));
     }
 
-    /** Whether it has an answer, or its client has gone. */
+    /** Returns whether the request has an answer, or its client has disconnected. */
     boolean isOver() {
         return answered.get();
     }
@@ -120,7 +123,7 @@ final class Exchange {
         return keepAlive;
     }
 
-    /** The connection is not used after this. */
+    /** Closes the connection after this response. */
     void closeAfter() {
         keepAlive = false;
     }
@@ -130,7 +133,8 @@ final class Exchange {
     }
 
     /**
-     * The request may be given up while it waits for the parser, as while it waits for its turn.
+     * Parses the request on another thread. Like a queued request, it is refused if it waits too
+     * long or its client abandons it.
      */
     void parseOffLoop(Supplier<ApiRequest> parser, Consumer<ApiRequest> consumer) {
         connection.parseOffLoop(
@@ -159,7 +163,7 @@ final class Exchange {
         }
     }
 
-    /** In the event loop: sends an answer that another thread has written. */
+    /** Sends an answer that another thread has serialized. Runs in the event loop. */
     void sendSerialized(ApiResponse answer, Response serialized) {
         audit.recordEnd(answer);
         if (claim(RequestOutcome.SUCCESS)) {
@@ -194,7 +198,7 @@ final class Exchange {
         }
     }
 
-    /** In the event loop. */
+    /** Sends a finished response, unless the exchange is over. Runs in the event loop. */
     void respond(Response ready) {
         audit.recordEnd(ready.status());
         if (claim(RequestOutcome.REFUSED)) {
@@ -204,17 +208,17 @@ final class Exchange {
         }
     }
 
-    /** Has the event loop make a response and send it. Any thread may call. */
+    /** Has the event loop build a response and send it. Any thread may call. */
     void respondInLoop(Supplier<Response> builder) {
         connection.runInLoop(() -> respond(builder.get()));
     }
 
-    /** Any thread may call. */
+    /** Runs a task in the connection's event loop. Any thread may call it. */
     void runInLoop(Runnable task) {
         connection.runInLoop(task);
     }
 
-    /** The client has gone: frees the response, and lets no other come. */
+    /** Frees the response and prevents later ones, after the client has disconnected. */
     void discard() {
         isDiscarded = true;
         if (!answered.getAndSet(true)) {
@@ -227,7 +231,10 @@ final class Exchange {
         }
     }
 
-    /** The work on the request has ended. True for the one who may answer. */
+    /**
+     * Ends the work on the request. Returns true only for the first caller, which then sends the
+     * response.
+     */
     private boolean claim(RequestOutcome outcome) {
         reservation.release();
         boolean isFirst = answered.compareAndSet(false, true);
@@ -237,7 +244,7 @@ final class Exchange {
         return isFirst;
     }
 
-    /** The response, once it is there. */
+    /** Returns the response, or null until it is ready. */
     @Nullable Response response() {
         return response;
     }

@@ -25,11 +25,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ExplainAccess. It passes the router first, which only decides whether its caller may ask. Then
- * the request to explain takes the same way, as a dry run of the principal that it names.
+ * Runs an ExplainAccess call in two passes through the router. The first only authorizes the
+ * caller. The second is a dry run of the request to explain, as the principal that the call names.
  */
 final class ExplainingCall extends ApiCall {
-    /** Stands before a handler, and passes every other call on as it is. */
+    /** Wraps a handler to intercept ExplainAccess. All other calls pass unchanged. */
     record Interceptor(
             ApiJson json, SigV4Verifier verifier, Supplier<Sessions> sessions, ApiHandler handler)
             implements ApiHandler {
@@ -61,7 +61,10 @@ final class ExplainingCall extends ApiCall {
         this.interceptor = interceptor;
     }
 
-    /** The caller may ask. The router must not be entered again from within this call. */
+    /**
+     * Starts the dry run once the caller is authorized. That is a new task, because the router is
+     * not reentrant.
+     */
     @Override
     public void answer(ApiResponse allowed) {
         eventLoop()
@@ -97,7 +100,10 @@ final class ExplainingCall extends ApiCall {
         super.answer(new OperatorResponse<>(query, explanation));
     }
 
-    /** Collects the router's decisions. It counts for no table, and its denials are no refusals. */
+    /**
+     * Collects the router's decisions. It counts for no table, and its denials are not audited as
+     * refusals.
+     */
     private final class DryRun extends ApiCall {
         private final DryRunDecisions decisions;
         private final Caller.Connection source;

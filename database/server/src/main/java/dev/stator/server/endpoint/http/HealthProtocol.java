@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
  * Serves the health checks of load balancers, which need no credentials.
  *
  * <ul>
- *   <li>{@code GET /} tells whether the process is healthy.
- *   <li>{@code GET /ready} tells whether it can serve requests.
- *   <li>{@code GET /caught-up} tells whether its region has caught up with the others. Where the
+ *   <li>{@code GET /} reports whether the process is healthy.
+ *   <li>{@code GET /ready} reports whether it can serve requests.
+ *   <li>{@code GET /caught-up} reports whether its region has caught up with the others. Where the
  *       port serves several regions, all must have, unless {@code ?region=} names one.
  * </ul>
  */
@@ -68,7 +68,10 @@ final class HealthProtocol implements ClientProtocol {
         return format;
     }
 
-    /** A health check tells a page nothing, so load balancers may call the server by any name. */
+    /**
+     * A health check reveals nothing to a web page, so load balancers may call the server by any
+     * name.
+     */
     @Override
     public boolean needsAllowedHost(RequestHead head) {
         return false;
@@ -98,7 +101,10 @@ final class HealthProtocol implements ClientProtocol {
                 .withChecksum();
     }
 
-    /** A busy loop refuses writes for seconds after a pause, such as that of opening replicas. */
+    /**
+     * Answers a readiness check. It fails after a pause, such as that of opening replicas, because
+     * a busy loop then refuses writes for seconds.
+     */
     private void probe(Exchange exchange) {
         exchange.setFormat(READINESS);
         if (exchange.accounting().arrivedInPause()) {
@@ -134,7 +140,7 @@ final class HealthProtocol implements ClientProtocol {
                 .orElseGet(() -> HttpResponses.plain(HttpResponseStatus.OK, head, "caught up"));
     }
 
-    /** Tells only whether there was an answer, since the client is not authenticated. */
+    /** Reveals only whether the probe succeeded, since the client is not authenticated. */
     private static final class ReadinessFormat implements ResponseFormat {
         @Override
         public Response success(RequestHead head, ApiResponse answer, ByteBufAllocator allocator) {

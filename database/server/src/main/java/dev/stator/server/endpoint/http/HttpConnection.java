@@ -41,14 +41,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection. It puts requests together from their parts, hands complete ones on, and writes
- * the responses in the order of the requests, whatever the order in which they become ready.
+ * One client connection. It assembles requests from the parts that Netty decodes, dispatches them,
+ * and writes the responses in the order of the requests, whichever is ready first. Its event loop
+ * owns it.
  *
- * <p>States: OPEN → LAST (the last request was taken, or something that is none; nothing more is
- * looked at, and what waits is still answered) → LINGERING (our side is shut down; the client gets
- * some time to read and to hang up, for closing at once might destroy what it has not read) → gone.
+ * <p>It passes through these states:
  *
- * <p>Owned by its event loop.
+ * <ul>
+ *   <li>OPEN: it reads requests.
+ *   <li>DRAINING: it ignores further input, and still answers the pending requests. It gets here
+ *       after a last or invalid request, the end of input, a timeout or an eviction, or at
+ *       shutdown.
+ *   <li>LINGERING: all responses are written, and the output is shut down. The client gets some
+ *       time to read them and disconnect, because closing at once could discard what it has not
+ *       read.
+ * </ul>
+ *
+ * <p>It holds the body of at most one request. While that request is queued or parsed on another
+ * thread, later parts wait behind it and reading stops. Reading also stops while too many requests
+ * are pending, or the client does not read its responses.
  */
 final class HttpConnection extends ChannelInboundHandlerAdapter
         implements RequestScheduler.QueuedConnection {
@@ -56,7 +67,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
 
     private static final byte[] CONTINUE = ResponseHead.ascii("HTTP/1.1 100 Continue\r\n\r\n");
 
-    /** The client has had the time to read the last answer of a connection that is idle so long. */
+    /** After this idle time, the client has had time to read its last response. */
     private static final long EVICTABLE_IDLE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private enum State {
@@ -74,25 +85,28 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     private final RequestAssembly assembly;
     private final Queue<Exchange> pending = new ArrayDeque<>();
 
-    /** Parts that were read but not looked at, as what came with them filled the room. */
+    /** Parts that were read from the socket, but cannot be processed yet. */
     private final Queue<HttpObject> bufferedParts = new ArrayDeque<>();
 
     private State state = State.OPEN;
     private boolean reading = true;
 
-    /** A part is being looked at, and the next one must wait for that. */
+    /** Whether a part is being processed. It keeps a reentrant call from starting the next one. */
     private boolean isProcessingPart;
 
     /**
-     * The request in the assembly, while it waits for its turn or is parsed apart. Further parts
-     * wait with it.
+     * The request in the assembly, while it is queued or parsed on another thread. Later parts wait
+     * behind it.
      */
     private @Nullable Exchange blocked;
 
     /** Another thread reads the body in the assembly, so it must not be freed. */
     private boolean isParsing;
 
-    /** The client waits to be told to send the body, and earlier requests are answered first. */
+    /**
+     * Whether the client waits for 100 Continue, which is sent after the responses to earlier
+     * requests.
+     */
     private boolean isContinuePending;
 
     private volatile boolean inputEnded;
@@ -105,15 +119,21 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     /** The client has sent a request before it had the last answer. */
     private boolean isPipelining;
 
-    /** When the present request's head was read, or an earlier one that waited with it. */
+    /**
+     * When the current request's head was read, or that of an earlier request that was buffered
+     * with it.
+     */
     private long headReadAtNanos;
 
-    /** A waiting request was given up, and so are those behind it. */
+    /**
+     * Whether the client has abandoned a waiting request. The requests behind it are then refused
+     * too.
+     */
     private boolean isAbandoned;
 
     private long lingerSinceNanos;
 
-    /** Since when the client has not been taking what is written; has a meaning only while so. */
+    /** When the channel became unwritable. It is valid only while the channel stays so. */
     private long unwritableSinceNanos;
 
     HttpConnection(ServerContext server, LoopContext loop, SocketChannel channel) {
@@ -146,7 +166,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         return server.config().browsers();
     }
 
-    /** Tests a name only when it differs from that of the connection's last request. */
+    /** Returns whether a Host header is allowed. The last accepted name is cached. */
     boolean acceptsHost(@Nullable String host) {
         if (host == null || host.equals(acceptedHost)) {
             return true;
@@ -176,7 +196,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         return loop.eventLoop().inEventLoop();
     }
 
-    /** Runs something in the event loop, later; not at all if the loop has ended. */
+    /** Runs a task later in the event loop, or drops it if the loop has shut down. */
     void runInLoop(Runnable task) {
         try {
             loop.eventLoop().execute(task);
@@ -223,7 +243,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Takes the parts that are there, one after the other, until they make it stop reading. */
+    /** Processes the buffered parts in order, until reading stops or a request blocks. */
     private void processParts() {
         while (reading && !isProcessingPart && blocked == null && !bufferedParts.isEmpty()) {
             HttpObject part = bufferedParts.remove();
@@ -303,7 +323,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         onAdmitted();
     }
 
-    /** Begins the request that has waited, and goes on with the parts behind it. */
+    /** Begins the request that was queued, and continues with the parts behind it. */
     @Override
     public void onAdmitted() {
         Exchange exchange = Objects.requireNonNull(blocked);
@@ -339,7 +359,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * Has another thread parse the request that is being begun. The event loop takes the result.
+     * Parses the current request on another thread, and passes the result to the consumer in the
+     * event loop.
      */
     void parseOffLoop(
             Exchange exchange, Supplier<ApiRequest> parser, Consumer<ApiRequest> consumer) {
@@ -400,7 +421,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
                         now + answerNanos));
     }
 
-    /** Answers with a bare status, and takes no more: where the next request begins is unknown. */
+    /**
+     * Answers with only a status, and accepts no more requests, since the start of the next one is
+     * unknown.
+     */
     private void refuse(HttpResponseStatus status) {
         HttpRequest request = assembly.head();
         state = State.DRAINING;
@@ -430,7 +454,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Does not read while there is enough to do, or while the client does not read either. */
+    /**
+     * Stops reading while requests are backed up or the client does not read its responses, and
+     * resumes afterwards.
+     */
     private void updateReading() {
         boolean hasCapacity =
                 pending.size() < server.config().limits().pipelined() && channel.isWritable();
@@ -439,7 +466,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         if (!isClosed && reading != read) {
             reading = read;
             processParts();
-            // Parts that had to wait may have filled the room again.
+            // The buffered parts may have stopped the reading again.
             channel.config().setAutoRead(reading);
         }
     }
@@ -453,7 +480,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
 
     // Responses.
 
-    /** In the event loop, by whoever has claimed the exchange. */
+    /**
+     * Serializes and sends an answer. The caller must be in the event loop, and have claimed the
+     * exchange.
+     */
     void respond(Exchange exchange, ApiResponse answer) {
         Response response;
         try {
@@ -468,7 +498,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         respond(exchange, response);
     }
 
-    /** By any thread. The exchange is claimed only once its answer is written. */
+    /**
+     * Serializes a large answer on another thread, and only then claims the exchange. Any thread
+     * may call it.
+     */
     void writeOffLoop(Exchange exchange, ApiResponse answer) {
         server.largeBodies().write(() -> writeLarge(exchange, answer));
     }
@@ -479,7 +512,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
             return;
         }
         if (!exchange.reservation().tryReserve(0)) {
-            // Answers take their memory in any case, and the earlier ones have overdrawn it.
+            // Responses may exceed the budget, and earlier ones already have.
             exchange.fail(Overload.MEMORY.error());
             return;
         }
@@ -493,13 +526,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** In the event loop, by whoever has claimed the exchange. */
+    /** Sends an error. The caller must be in the event loop, and have claimed the exchange. */
     void respond(Exchange exchange, ApiError error) {
         exchange.accounting().count(error);
         respond(exchange, exchange.format().error(exchange.head(), error, channel.alloc()));
     }
 
-    /** In the event loop, by whoever has claimed the exchange. */
+    /**
+     * Sends a response after those to earlier requests. The caller must be in the event loop, and
+     * have claimed the exchange.
+     */
     void respond(Exchange exchange, Response response) {
         exchange.accounting().leaveWindow();
         if (isClosed) {
@@ -562,9 +598,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         channel.flush();
     }
 
-    // The end.
+    // Closing.
 
-    /** Makes room for another connection. One that is not in use is closed without lingering. */
+    /** Closes this connection in favour of a new one. If it is unused, it does not linger. */
     void evict() {
         if (pending.isEmpty()
                 && (!hasAnswered || System.nanoTime() - idleSinceNanos >= EVICTABLE_IDLE_NANOS)) {
@@ -574,7 +610,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Lets the requests in work be answered, and takes no more. */
+    /** Accepts no more requests, and closes once those in flight are answered. */
     void closeWhenDone() {
         if (state == State.OPEN) {
             state = State.DRAINING;
@@ -601,7 +637,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         } else if (tls == null) {
             var _ = channel.shutdownOutput();
         } else {
-            // Says that nothing was cut off, before the connection itself is shut down.
+            // TLS's close_notify goes first: it shows the client that nothing was truncated.
             tls.closeOutbound().addListener(closed -> channel.shutdownOutput());
         }
     }
@@ -627,7 +663,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Requests that were read behind one that waits for its turn are still answered. */
+    /**
+     * Starts to close after the end of input, unless a request is blocked: those that were read
+     * behind it are still answered.
+     */
     private void endInput() {
         if (blocked == null) {
             closeWhenDone();
@@ -654,7 +693,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         var _ = channel.close();
     }
 
-    /** Ends what has taken too long. */
+    /** Fails requests or closes the connection where a timeout has expired. */
     void checkTimeouts(long nowNanos) {
         HttpServerConfig.Timeouts timeouts = server.config().timeouts();
         if (state == State.LINGERING) {
@@ -677,7 +716,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Those that wait longest come first. */
+    /** Fails the requests that are past their deadline, oldest first. */
     private void failOverdue(long nowNanos) {
         Exchange first = pending.peek();
         while (first != null

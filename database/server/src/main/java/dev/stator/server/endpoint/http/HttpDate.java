@@ -7,7 +7,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** The Date header, made once a second. Owned by one event loop. */
+/** The Date header, formatted once a second. Owned by one event loop. */
 final class HttpDate {
     /** RFC 9110, section 5.6.7; the JDK's own format of RFC 1123 has days of one digit. */
     private static final DateTimeFormatter FORMAT =
@@ -17,7 +17,7 @@ final class HttpDate {
     private long second = Long.MIN_VALUE;
     private byte[] text = {};
 
-    /** In ASCII; not to be changed. */
+    /** Returns the current date in ASCII. The caller must not change the array. */
     byte[] now() {
         long currentSecond = Math.floorDiv(System.currentTimeMillis(), 1_000L);
         if (currentSecond != second) {

@@ -31,7 +31,7 @@ final class HttpResponses {
 
     private HttpResponses() {}
 
-    /** For methods and content types that the API does not have. */
+    /** Returns the response to a method or content type that the API does not have. */
     static Response unknown(RequestHead head) {
         return response(HttpResponseStatus.NOT_FOUND, head, text(UNKNOWN_OPERATION)).withChecksum();
     }
@@ -45,15 +45,17 @@ final class HttpResponses {
                 .with(CONTENT_TYPE, ascii("text/plain"));
     }
 
-    /** A bare status, for what is not even a request of the API. */
+    /** Returns a response without a body, for input that is not a request of the API. */
     static Response bare(HttpResponseStatus status, RequestHead head) {
         return withRetryAfter(status, new Response(status, head.requestId(), text(NO_BODY)));
     }
 
     /**
-     * Has clients wait before they ask again a server that is overloaded or has nobody to ask: by
-     * themselves they wait 25 ms. Current SDKs know the first header, older ones the second. They
-     * take the number as it is, so it differs, or all would come back at once.
+     * Adds a retry delay to a 503, which means that the server is overloaded or cannot reach the
+     * cluster. Without it, clients wait only 25 ms.
+     *
+     * <p>Current SDKs read the header in milliseconds, older ones that in seconds. SDKs add no
+     * jitter to it, so the milliseconds are random, or all clients would retry at once.
      */
     static Response withRetryAfter(HttpResponseStatus status, Response response) {
         if (!status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE)) {
@@ -79,7 +81,7 @@ final class HttpResponses {
         return bodyBuffer(text.length, ByteBufAllocator.DEFAULT).writeBytes(text);
     }
 
-    /** An empty buffer for a body, with room for the head before it. */
+    /** Returns an empty buffer for a body, with free space for the head before it. */
     static ByteBuf bodyBuffer(int bodyBytes, ByteBufAllocator allocator) {
         int headBytes = ResponseHead.RESERVED_BYTES;
         return allocator.buffer(headBytes + bodyBytes).setIndex(headBytes, headBytes);

@@ -66,7 +66,7 @@ public final class HttpServer implements AutoCloseable {
     /**
      * Starts to listen.
      *
-     * @param tls what to prove itself with; empty for plain HTTP
+     * @param tls the server's certificate and key; empty for plain HTTP
      * @throws IOException if the address cannot be listened on
      */
     public static HttpServer start(
@@ -79,8 +79,8 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * The same on threads that have other work besides, if any are given. These go on when the
-     * server is closed, and connections that are left end with them.
+     * Starts to listen, on shared threads if any are given. Shared threads keep running after the
+     * server is closed, and the remaining connections end with them.
      */
     public static HttpServer start(
             HttpServerConfig config,
@@ -156,7 +156,7 @@ public final class HttpServer implements AutoCloseable {
         HttpConnection connection =
                 loop == null ? null : new HttpConnection(context, loop, channel);
         if (connection == null || !connections.tryOpen(connection)) {
-            LOG.debug("A connection was not taken: there are {}", connections);
+            LOG.debug("A connection was refused: there are {}", connections);
             var _ = channel.close();
             return;
         }
@@ -172,7 +172,7 @@ public final class HttpServer implements AutoCloseable {
         channel.pipeline().addLast(new HttpRequestDecoder(decoding)).addLast(connection);
     }
 
-    /** A client that does not even come to an agreement is given as long as for a body. */
+    /** Returns a connection's TLS handler. The handshake has the same timeout as a body. */
     private static SslHandler tls(
             ServerContext context, TlsIdentity identity, SocketChannel channel) {
         SslHandler handler = identity.context().newHandler(channel.alloc());
@@ -189,13 +189,13 @@ public final class HttpServer implements AutoCloseable {
         return context.config().audit();
     }
 
-    /** What each event loop has answered. */
+    /** Returns the request meter of each event loop. */
     public List<RequestMeter> meters() {
         return loops.values().stream().map(LoopContext::meter).toList();
     }
 
     /**
-     * Returns the queues of the event loops that answer within a second. Called by none of them.
+     * Returns the queues of the event loops that answer within a second. No event loop may call it.
      */
     public List<WaitingRequests.QueueStatus> queues() {
         var queries =
@@ -212,17 +212,19 @@ public final class HttpServer implements AutoCloseable {
         return context.budget().maxBytes();
     }
 
-    /** Has each event loop pass its requests and its freezes to the measures. */
+    /** Has each event loop report its requests and its pauses for the availability counts. */
     public void countInto(Measurements measurements) {
         countInto(0, measurements);
     }
 
-    /** The same for the requests of {@linkplain ApiCall#setRegion one region} of several. */
+    /**
+     * Has each event loop report the requests of {@linkplain ApiCall#setRegion one region} of
+     * several.
+     */
     public void countInto(int region, Measurements measurements) {
         loops.values().forEach(loop -> loop.countInto(region, measurements));
     }
 
-    /** How many connections are open. */
     public int openConnections() {
         return context.openConnections().open();
     }
@@ -232,14 +234,13 @@ public final class HttpServer implements AutoCloseable {
         return context.budget().usedBytes();
     }
 
-    /** The threads of the server. */
     public List<EventLoop> eventLoops() {
         return List.copyOf(loops.keySet());
     }
 
     /**
-     * Takes no more connections and requests, and waits for the answers to those in work as long as
-     * the configuration says. The event loops go on. Called by none of them.
+     * Stops accepting connections and requests, and waits up to the close timeout for the requests
+     * in flight. The event loops keep running. No event loop may call it.
      */
     public void finish() {
         if (!listeners.areOpen()) {
@@ -263,7 +264,10 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    /** Finishes, and ends its own threads with the connections that are left. */
+    /**
+     * Calls {@link #finish}, and stops the server's own threads, which closes their remaining
+     * connections.
+     */
     @Override
     public void close() {
         finish();

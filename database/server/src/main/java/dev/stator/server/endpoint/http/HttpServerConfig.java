@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * How the server listens, and what it bounds.
+ * The address, limits and timeouts of the HTTP server.
  *
  * @param host address or name to listen on; localhost is both loopback addresses
  * @param port 0 lets the system choose one
- * @param eventLoops threads
+ * @param eventLoops the number of threads
  * @param region named in the answer to health checks
  * @param console empty to serve none
  * @param remoteRegions the other regions that may call
@@ -59,7 +59,7 @@ public record HttpServerConfig(
         require(eventLoops > 0, "eventLoops", eventLoops);
     }
 
-    /** Loopback only, one loop for each processor. */
+    /** Returns a configuration for the loopback address, with one event loop for each processor. */
     public static HttpServerConfig local(int port) {
         return new HttpServerConfig(
                 "127.0.0.1",
@@ -73,15 +73,14 @@ public record HttpServerConfig(
     /**
      * Bounds on what clients can make the server hold.
      *
-     * @param connections open at a time; see {@link OpenConnections} for what becomes of one more
-     * @param bodyBytes of a request, also after decompression; more is answered with 413
-     * @param headerBytes of all headers; more is answered with 400
-     * @param requestLineBytes more is answered with 400
-     * @param pipelined requests of one connection that wait for their answers; it is not read from
-     *     while there are as many
-     * @param bufferedBytes of all connections together, for the bodies of requests and responses
-     *     and for the {@linkplain Reservation work} on requests; a request that does not fit is
-     *     answered with 503
+     * @param connections the most open connections; {@link OpenConnections} describes what happens
+     *     beyond it
+     * @param bodyBytes the largest body, also after decompression; a larger one gets 413
+     * @param headerBytes the size of all headers; more gets 400
+     * @param requestLineBytes the longest request line; a longer one gets 400
+     * @param pipelined the number of unanswered requests at which a connection is no longer read
+     * @param bufferedBytes the memory of all connections for requests, responses and {@linkplain
+     *     Reservation work in flight}; a request that does not fit gets 503
      */
     public record Limits(
             int connections,
@@ -109,14 +108,15 @@ public record HttpServerConfig(
     /**
      * How long the server waits.
      *
-     * @param idle for the first or next request, its headers included. Longer than clients keep
-     *     connections that they do not use (60 s in Java's SDK, 90 s in Go, 120 s in .NET): who
-     *     closes first may cut off a request that is on its way
-     * @param body for the rest of a request whose headers are there; then it is answered with 408
+     * @param idle for the first or next request, its headers included. It is longer than clients
+     *     keep unused connections (60 s in Java's SDK, 90 s in Go, 120 s in .NET): a server that
+     *     closes first may lose a request in flight
+     * @param body for the rest of a request whose headers have arrived; then it is answered with
+     *     408
      * @param answer for the answer to a request; then it is answered with 500
-     * @param write for a client that does not take its answers
-     * @param linger for a client to take the answer and to hang up, where the connection is closed
-     * @param close for the requests in work, when the server is closed
+     * @param write for a client that does not read its answers
+     * @param linger for a client to read the last answer and disconnect
+     * @param close for the requests in flight, when the server is closed
      */
     public record Timeouts(
             Duration idle,
@@ -140,7 +140,7 @@ public record HttpServerConfig(
             }
         }
 
-        /** How often timeouts are looked at, so that none is more than an eighth late. */
+        /** Returns how often timeouts are checked, so that none is more than an eighth late. */
         long tickMillis() {
             long shortest = Long.MAX_VALUE;
             for (Duration timeout : new Duration[] {idle, body, answer, write, linger}) {

@@ -18,10 +18,10 @@ import java.util.Optional;
 final class JsonFormat implements ResponseFormat {
     private static final byte[] CONTENT_ENCODING = ascii("content-encoding: ");
 
-    /** A typical item fits. */
+    /** The initial size of a body's buffer, which holds a typical item. */
     private static final int INITIAL_BYTES = 1536;
 
-    /** Smaller bodies are not compressed, as the service does not. */
+    /** Smaller bodies are not compressed, as in DynamoDB. */
     private static final int COMPRESSED_FROM_BYTES = 4096;
 
     private final ApiJson json;
@@ -42,7 +42,8 @@ final class JsonFormat implements ResponseFormat {
             HttpResponseStatus status) {
         ByteBuf body = HttpResponses.bodyBuffer(INITIAL_BYTES, allocator);
         if (LargeBodies.isLarge(answer)) {
-            // It grows by pieces. A buffer that grows by copying takes twice its size meanwhile.
+            // A composite buffer grows in chunks. One that grows by copying needs twice its size
+            // meanwhile.
             int headBytes = body.writerIndex();
             body =
                     allocator
@@ -100,7 +101,7 @@ final class JsonFormat implements ResponseFormat {
         return response;
     }
 
-    /** The compressed form of a body, which is released. */
+    /** Returns the compressed body, and releases the plain one. */
     private static ByteBuf compressed(ByteBuf plain, ContentCoding coding) {
         ByteBuf compressed = HttpResponses.bodyBuffer(plain.readableBytes() / 2, plain.alloc());
         try {

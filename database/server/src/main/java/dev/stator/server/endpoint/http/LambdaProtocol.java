@@ -63,7 +63,10 @@ final class LambdaProtocol implements ClientProtocol {
         return true;
     }
 
-    /** A page that reads mappings sends no Origin, but it has no key where keys are checked. */
+    /**
+     * A web page can GET mappings without an Origin header. That matters only if every key is
+     * accepted, since the page has no valid key.
+     */
     @Override
     public boolean needsAllowedHost(RequestHead head) {
         return head.method().equals(HttpMethod.GET) && checks.acceptsAnyKey();

@@ -69,7 +69,7 @@ record LambdaRoute(
                     .build(target.pathAndQuery())
                     .parameters()
                     .forEach((name, values) -> {
-                        if (!name.startsWith("X-Amz-")) { // Those hold a signature.
+                        if (!name.startsWith("X-Amz-")) { // These parameters hold a signature.
                             members.add(parameter(name, values));
                         }
                     });

@@ -10,9 +10,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that parse large requests and write large results of searches beside the event loops,
- * which vectors as text would hold for many milliseconds. What waits for them keeps its memory and
- * its place in the router's window, and these bound the queues.
+ * The thread pools that parse large requests and serialize large search results. Vectors as text
+ * would block an event loop for many milliseconds.
+ *
+ * <p>A waiting task keeps its request's memory and permit, which bounds the pools' queues.
  */
 final class LargeBodies {
     private static final int LARGE_REQUEST_BYTES = 64 << 10;
@@ -35,7 +36,10 @@ final class LargeBodies {
         return threads;
     }
 
-    /** A write of one item is too short to pay for two more changes of thread. */
+    /**
+     * Returns whether to parse a request off the event loop. A write of one item parses too quickly
+     * to justify two more thread switches.
+     */
     static boolean isLarge(Operation operation, int bodyBytes) {
         return bodyBytes >= LARGE_REQUEST_BYTES && operation.has(Trait.SLOW_TO_PARSE);
     }

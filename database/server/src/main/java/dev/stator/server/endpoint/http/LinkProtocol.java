@@ -33,15 +33,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Serves the calls of other regions. It knows only the peers' keys, and no other door knows those.
- * Each peer takes its turns and its memory as an account of its own, so its flood holds up neither
- * clients nor other peers.
+ * Serves the calls of remote regions. It accepts only their keys, and no other protocol accepts
+ * those. Each remote region is queued and gets memory as a separate account, so its flood delays
+ * neither clients nor other regions.
  */
 final class LinkProtocol implements ClientProtocol {
-    /** The accounts of peers lie above those of clients, jobs and probes. */
+    /** The account numbers of remote regions lie above those of clients, jobs and probes. */
     private static final long FIRST_ACCOUNT = 2 * Tenant.JOBS;
 
-    /** About what a call takes once it is decoded: a multiple of its bytes, and each value. */
+    /**
+     * A decoded call takes about this multiple of its bytes, plus {@link #VALUE_BYTES} for each
+     * value.
+     */
     private static final long DECODED_FACTOR = 4;
 
     private static final long VALUE_BYTES = 96;
@@ -59,11 +62,12 @@ final class LinkProtocol implements ClientProtocol {
     private record RemoteAccount(RemoteAccess access, String account) {}
 
     /**
-     * A call whose signature is right. It writes the answer.
+     * A call with a valid signature. It encodes and signs the answer.
      *
-     * @param key the one that has verified the call; the caller knows no other
-     * @param account the one whose turns and memory the peer takes
-     * @param isCurrent false if it must get an empty answer, which only tells the clock
+     * @param key the key that verified the call; the caller knows no other
+     * @param account the account whose queue and memory the remote region uses
+     * @param isCurrent false if the signing time is too far off; the call then gets an empty
+     *     answer, which only reports this server's clock
      */
     private record VerifiedCall(
             RemoteAccess remote,
@@ -90,7 +94,9 @@ final class LinkProtocol implements ClientProtocol {
                     .with(SIGNATURE, ascii(key.signAnswer(authorization, time, body)));
         }
 
-        /** Returns who makes the call, or throws if its account is not the peer's. */
+        /**
+         * Returns the caller, or throws if the call's account is not shared with the remote region.
+         */
         CallerIdentity callerOf(RemoteCall<?> call) {
             if (!remote.allows().test(call.target().accountId())) {
                 throw new ApiException(
@@ -111,7 +117,7 @@ final class LinkProtocol implements ClientProtocol {
         }
     }
 
-    /** Returns the account whose share a key takes, without proof that a request is of it. */
+    /** Returns the account whose share a key uses. No signature is verified. */
     @Override
     public Optional<String> accountOf(String accessKeyId) {
         return Optional.ofNullable(remoteRegions.get(accessKeyId)).map(RemoteAccount::account);
@@ -171,7 +177,7 @@ final class LinkProtocol implements ClientProtocol {
         }
     }
 
-    /** Throws an ApiException unless a peer has signed the request. */
+    /** Throws an ApiException unless a remote region has signed the request. */
     private VerifiedCall verify(HttpRequest request, RequestBody body) {
         SignedMessage message =
                 new SignedMessage(
@@ -204,7 +210,10 @@ final class LinkProtocol implements ClientProtocol {
         }
     }
 
-    /** No call takes the entire budget, so that any valid one can be served. */
+    /**
+     * Decodes a call and reserves its memory. The reservation is capped below the budget, so that
+     * every valid call can be served.
+     */
     static RemoteCall<?> decode(RequestBody body, Reservation memory, long budgetBytes)
             throws LinkCodec.UnreadableCall {
         reserve(memory, Math.min(DECODED_FACTOR * body.length(), budgetBytes / 4));

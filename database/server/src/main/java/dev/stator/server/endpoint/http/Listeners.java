@@ -15,7 +15,9 @@ final class Listeners {
     private static final String IPV4 = "127.0.0.1";
     private static final String IPV6 = "::1";
 
-    /** A port of the system's choice is free for IPv4; for IPv6 somebody may have it. */
+    /**
+     * Bounds the search for a port: one that the system chooses for IPv4 may be in use for IPv6.
+     */
     private static final int ATTEMPTS_MAX = 20;
 
     private final List<Channel> channels;
@@ -63,7 +65,7 @@ final class Listeners {
                 "cannot listen on " + host + ":" + port + ": " + cause.getMessage(), cause);
     }
 
-    /** The address, or the first of two on one port. */
+    /** Returns the bound address. For localhost it is the IPv4 address. */
     InetSocketAddress address() {
         return (InetSocketAddress) channels.getFirst().localAddress();
     }

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * What the connections of one event loop share. Everything but the two identities is the loop's
- * own.
+ * The state that the connections of one event loop share. Any thread may read the index and the
+ * event loop. The loop owns the rest, unless a method states otherwise.
  */
 final class LoopContext {
     private final int index;
@@ -71,7 +71,7 @@ final class LoopContext {
         return date;
     }
 
-    /** Counts what is answered. */
+    /** Returns the meter of this loop's answered requests. */
     RequestMeter meter() {
         return meter;
     }
@@ -82,7 +82,7 @@ final class LoopContext {
                 : otherRegionCounts.computeIfAbsent(region, _ -> new LoopCounts());
     }
 
-    /** Hands the counts over at each tick, from now on. Any thread may call it. */
+    /** Publishes a region's counts at each tick, from now on. Any thread may call it. */
     void countInto(int region, Measurements measurements) {
         reports.put(region, new ApplicationReports(measurements));
         Runnable tick = () -> counts(region).tick(measurements, System.currentTimeMillis());
@@ -92,7 +92,7 @@ final class LoopContext {
                         tick, 0, LoopCounts.TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Takes what an application reports. Before counting has begun, nobody would see it. */
+    /** Records an application's availability report. It is dropped if counting has not begun. */
     void report(int region, String account, String header) {
         ApplicationReports regionReports = reports.get(region);
         if (regionReports != null) {
@@ -100,7 +100,7 @@ final class LoopContext {
         }
     }
 
-    /** Hands the last counts over, and waits a little for that. Called by no event loop. */
+    /** Publishes the final counts, and waits up to one tick for that. No event loop may call it. */
     void finishCounting() throws InterruptedException {
         var _ =
                 eventLoop
@@ -108,14 +108,14 @@ final class LoopContext {
                         .await(LoopCounts.TICK_MILLIS);
     }
 
-    /** Where the heads of responses are written. */
+    /** Returns the reusable writer of response heads. */
     ResponseHead head() {
         return head;
     }
 
     /**
-     * The connection has written. It is told to flush at the end of this turn of the event loop,
-     * once for all that it has written by then.
+     * Flushes the connection at the end of this iteration of the event loop, once for all that it
+     * has written by then.
      */
     void scheduleFlush(HttpConnection connection) {
         unflushed.add(connection);
@@ -141,7 +141,7 @@ final class LoopContext {
         connections.remove(connection);
     }
 
-    /** Looks at the timeouts of all connections, from now on until the loop ends. */
+    /** Starts to detect pauses and to check the connections' timeouts, until the loop ends. */
     void startTicking(long tickMillis) {
         eventLoop.execute(this::detectPauses);
         var _ =
@@ -158,7 +158,7 @@ final class LoopContext {
                         this::detectPauses, pauses.onTick(System.nanoTime()), TimeUnit.NANOSECONDS);
     }
 
-    /** Does something to every connection, which may end it. */
+    /** Applies an action to every connection. The action may close it. */
     void forEach(Consumer<HttpConnection> action) {
         List<HttpConnection> all = new ArrayList<>(connections);
         all.forEach(action);

@@ -5,11 +5,13 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells which requests may have arrived while an event loop did not run. Their clients may have
- * given up long ago, and a proxy need not pass that on. Owned by the loop.
+ * Finds the requests that may have arrived while an event loop was paused. Their clients may have
+ * timed out long ago, and a proxy need not report that. The loop owns it.
  *
- * <p>After a pause the loop looks at its sockets a number of times, and for as long as the listener
- * hands it connections. The pause lasts until then.
+ * <p>A long gap between two ticks is a pause. The loop then catches up: it polls its sockets a
+ * fixed number of times, and longer while the listener still accepts connections from its backlog.
+ * The pause counts as ended only after that. Any request that was read before then may be old,
+ * unless its client first waited for a response from after the gap.
  */
 final class LoopPauses {
     static final long PAUSE_NANOS =
@@ -54,10 +56,11 @@ final class LoopPauses {
     }
 
     /**
-     * Whether a request may have been sent before the end of a pause.
+     * Returns whether a request may have been sent before the end of a pause.
      *
      * @param readAtNanos when its head was read
-     * @param notBeforeNanos when its client got the answer before it, if it has waited for that
+     * @param notBeforeNanos when its client got the previous response; empty if it did not wait for
+     *     one
      */
     boolean mayHaveDelayed(long readAtNanos, OptionalLong notBeforeNanos, long nowNanos) {
         detectPause(nowNanos);

@@ -20,9 +20,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** How one request counts for availability. The event loop owns it. */
+/**
+ * Adds one request to the availability counts of the service and of its tables. The event loop owns
+ * it.
+ */
 final class MeasuredRequest {
-    /** A client that hangs up after waiting this long has given up on the service. */
+    /** A client that disconnects after waiting this long counts as timed out. */
     private static final long CLIENT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final String SELECT = "SELECT";
@@ -65,12 +68,12 @@ final class MeasuredRequest {
         return account.equals(CanaryAccount.ID);
     }
 
-    /** Whether the request, which is parsed, may change anything. */
+    /** Returns whether the parsed request may change anything. */
     boolean writes(Operation operation) {
         return !operation.isReadOnly() && !selects(request);
     }
 
-    /** The router has looked this table up for the request. */
+    /** Records a table that the router has looked up for the request. */
     void addTable(String tableName) {
         if (table == null) {
             table = tableName;
@@ -82,13 +85,14 @@ final class MeasuredRequest {
         }
     }
 
-    /** Returns whether a client that has hung up after this time has seen a failure. */
+    /** Returns whether a client that has disconnected after this time has seen a failure. */
     static boolean isClientTimeout(long nanos) {
         return nanos >= CLIENT_TIMEOUT_NANOS;
     }
 
     /**
-     * A request that could not be authenticated or parsed counts only if the server is at fault.
+     * Counts the outcome. A request that could not be authenticated or parsed counts only if the
+     * server is at fault.
      *
      * @param isAccountFault whether the failure counts for the alarm of its account alone
      */
@@ -112,7 +116,7 @@ final class MeasuredRequest {
         }
         boolean countsForTables = operation.metering().consumesCapacity() && !account.isEmpty();
         if (countsForTables && table == null && outcome == RequestOutcome.FAILED) {
-            // It was refused before any look-up.
+            // The request was refused before the router looked up a table.
             Collection<String> named = parsed == null ? List.of() : parsed.namedTables();
             if (!named.isEmpty()) {
                 named.forEach(given -> addTable(nameIn(given)));
@@ -142,7 +146,10 @@ final class MeasuredRequest {
         return at < 0 ? nameOrArn : nameOrArn.substring(at + TABLE_IN_ARN.length());
     }
 
-    /** All statements of one request read, or all write, so the first one tells. */
+    /**
+     * Returns whether the request consists of SELECT statements. The first one decides, since a
+     * request cannot mix reads and writes.
+     */
     private static boolean selects(@Nullable ApiRequest parsed) {
         if (parsed instanceof ExecuteStatementRequest one) {
             return selects(one.statement());

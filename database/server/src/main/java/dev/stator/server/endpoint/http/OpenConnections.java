@@ -10,15 +10,16 @@ import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The open connections, by the account that last used them. Shared by all threads.
+ * Bounds the open connections, and shares them fairly between accounts. A connection belongs to the
+ * account that last used it. Any thread may call it.
  *
- * <p>Nobody knows whose a new connection is. So at the bound it is still taken, and the oldest
- * connection of the account that has the most is evicted. Connections that have shown no account
- * count as those of one.
+ * <p>The account of a new connection is unknown. So at the bound it is still accepted, and the
+ * oldest connection of the account that has the most is evicted. All connections without a verified
+ * request count as one account.
  *
  * <p>An evicted connection may finish its requests, in the reserve of {@link FairShares}. Once half
- * of the reserve is taken, the connection that was evicted first is cut off. A new connection is
- * closed at once only if the event loops do not keep up with that.
+ * of the reserve is used, the connection that was evicted first is closed by force. A new
+ * connection is refused only if the event loops do not keep up with that.
  */
 final class OpenConnections {
     private final FairShares shares;
@@ -28,7 +29,9 @@ final class OpenConnections {
 
     private final Map<HttpConnection, Long> accounts = new HashMap<>();
 
-    /** The evicted connections that are still open and were not cut off, the earliest first. */
+    /**
+     * The evicted connections that are still open and were not closed by force, the earliest first.
+     */
     private final SequencedSet<HttpConnection> draining = new LinkedHashSet<>();
 
     private int open;
@@ -37,7 +40,10 @@ final class OpenConnections {
         this.shares = new FairShares(max);
     }
 
-    /** Counts one more, if there may be one more. */
+    /**
+     * Adds a connection, and evicts another if necessary. Returns false if the reserve is
+     * exhausted.
+     */
     synchronized boolean tryOpen(HttpConnection connection) {
         if (open >= shares.withReserve()) {
             return false;
@@ -59,7 +65,7 @@ final class OpenConnections {
         return true;
     }
 
-    /** A request with a verified signature of this account came over the connection. */
+    /** Assigns the connection to the account whose signature was verified on it. */
     synchronized void usedBy(HttpConnection connection, long account) {
         if (untrack(connection)) {
             track(connection, account);
@@ -98,7 +104,7 @@ final class OpenConnections {
         return open;
     }
 
-    /** Waits until there are none; false if there still are when the time is over. */
+    /** Waits until all connections are closed. Returns false on a timeout. */
     synchronized boolean awaitNone(long nanos) throws InterruptedException {
         long endNanos = System.nanoTime() + nanos;
         while (open > 0) {
@@ -111,7 +117,6 @@ final class OpenConnections {
         return true;
     }
 
-    /** For messages. */
     @Override
     public String toString() {
         return open() + " of " + shares.bound() + " connections";

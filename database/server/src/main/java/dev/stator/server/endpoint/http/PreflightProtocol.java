@@ -8,7 +8,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-/** Answers a CORS preflight: a browser's question whether a page of another origin may call. */
+/** Answers a CORS preflight, in which a browser asks whether a page of another origin may call. */
 record PreflightProtocol(ResponseFormat format) implements ClientProtocol {
     private static final byte[] ALLOW_HEADERS = ascii("access-control-allow-headers: ");
     private static final byte[] ALLOW_METHODS = ascii("access-control-allow-methods: ");

@@ -4,17 +4,25 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 
-/** Tells whether this process is short of processors. For any thread. */
+/** Detects whether this process is short of processor time. Any thread may call it. */
 final class ProcessorLoad {
     private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Of the machine, or of the container's limit. */
+    /**
+     * The load that counts as saturated, as a fraction of the machine or of the container's limit.
+     */
     private static final double SATURATED = 0.9;
 
-    /** A process that uses less of one processor gets its turn beside others at once. */
+    /**
+     * A process that uses less than this fraction of one processor is scheduled promptly even on a
+     * busy machine.
+     */
     private static final double OWN_PROCESSORS_MIN = 0.15;
 
-    /** The platform measures since the last call of anybody, so there is one for the process. */
+    /**
+     * The only instance. The JVM measures the load since the last call by any caller, so two
+     * instances would disturb each other.
+     */
     static final ProcessorLoad OF_PROCESS = new ProcessorLoad();
 
     private final OperatingSystemMXBean system =
@@ -25,7 +33,7 @@ final class ProcessorLoad {
 
     private ProcessorLoad() {}
 
-    /** Returns false where the platform does not tell. */
+    /** Returns false if the platform does not report its load. */
     synchronized boolean isSaturated(long nowNanos) {
         long passedNanos = nowNanos - sampledAtNanos;
         if (passedNanos >= SAMPLE_NANOS) {

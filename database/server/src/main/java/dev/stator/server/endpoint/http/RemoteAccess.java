@@ -8,12 +8,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What one other region may ask of a region behind this port.
+ * The access of one remote region to a region behind this port.
  *
- * @param keys one for each secret that is accepted, at least one. All have the same ID
- * @param allows tests an account
- * @param gate returns what completes if a call may pass now, and else fails with an ApiException
- * @param lagReason returns why the region has not caught up with its peers; empty if it has
+ * @param keys one for each accepted secret, at least one. All have the same ID
+ * @param allows tests whether an account's tables are shared with the remote region
+ * @param gate returns a future that completes if a call may be served now, and otherwise fails with
+ *     an ApiException
+ * @param lagReason returns why the local region has not caught up with the remote ones; empty if it
+ *     has
  */
 public record RemoteAccess(
         List<LinkKey> keys,

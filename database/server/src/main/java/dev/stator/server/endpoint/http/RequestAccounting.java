@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports how one request ends: to the window of requests, in which it holds a turn, to the
+ * Reports how one request ends: to the window of requests, in which it holds a permit, to the
  * metrics, and to the availability counts. The event loop owns it.
  *
  * <p>A failure that an account has caused, by its own load or by a short timeout, counts only for
@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class RequestAccounting {
     private static final AsciiString REPORT = AsciiString.cached("x-stator-report");
 
-    /** A client that closes its side sooner has only sent all, and may still read the answer. */
+    /**
+     * A client that closes its side sooner has only finished sending, and may still read the
+     * answer.
+     */
     private static final long ABANDON_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final HttpConnection connection;
@@ -54,7 +57,10 @@ final class RequestAccounting {
         this.times = times;
     }
 
-    /** The request is authenticated and parsed, so its application's report has an account. */
+    /**
+     * Records the authenticated and parsed request. Only now can the application's availability
+     * report be attributed to an account.
+     */
     void onParsed(String accountId, ApiRequest request) {
         measured.onParsed(accountId, request);
         report = head.headers().get(REPORT);
@@ -74,7 +80,7 @@ final class RequestAccounting {
         }
     }
 
-    /** Ends the turn early, so that another request may begin. */
+    /** Releases the permit early, so that another request may begin. */
     void leaveWindow() {
         if (permit != null) {
             releasePermit(RequestOutcome.REFUSED, System.nanoTime());
@@ -90,8 +96,8 @@ final class RequestAccounting {
     }
 
     /**
-     * Counts the answer; what names no operation is not counted, nor are the canaries. A report
-     * counts only with a success, since its application sends it again otherwise.
+     * Counts the answer, except for canaries and requests without an operation. An application's
+     * report counts only with a success, since the application sends it again otherwise.
      */
     void count(RequestOutcome outcome) {
         long now = System.nanoTime();
@@ -146,7 +152,10 @@ final class RequestAccounting {
         }
     }
 
-    /** A request whose client has left is no success. It has failed if the client has waited. */
+    /**
+     * Counts a request whose client has disconnected. It is a failure if the client has waited, and
+     * is otherwise not counted.
+     */
     private void measureAbandoned(Operation operation, long nanos) {
         boolean followsPause = followsPause();
         if (followsPause || nanos >= ABANDON_NANOS_MIN) {
@@ -159,7 +168,7 @@ final class RequestAccounting {
         }
     }
 
-    /** Returns whether the request may have waited unread while the event loop was frozen. */
+    /** Returns whether the request may have waited unread while the event loop was paused. */
     boolean followsPause() {
         return loop().pauses()
                 .mayHaveDelayed(times.headAtNanos, times.notBeforeNanos, System.nanoTime());

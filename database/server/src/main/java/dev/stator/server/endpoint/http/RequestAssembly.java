@@ -13,7 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request that is being put together from its parts. Owned by the event loop of its connection.
+ * Assembles a connection's current request from its parts, within the memory budget. Owned by the
+ * event loop of its connection.
  */
 final class RequestAssembly {
     private static final int BODY_BYTES_INITIAL_MAX = 64 * 1024;
@@ -93,9 +94,8 @@ final class RequestAssembly {
     }
 
     /**
-     * Frees the body, and keeps nothing of its rest. The request is still read to its end: a client
-     * that is cut off while it sends sees a broken connection, and cannot know that nothing was
-     * done.
+     * Frees the body, and discards its remaining parts. The request is still read to its end: a
+     * client that is disconnected while it sends cannot know that nothing was done.
      */
     void drop(Overload cause) {
         refusal = cause;
@@ -103,12 +103,12 @@ final class RequestAssembly {
         freeBody();
     }
 
-    /** Why the body was dropped; null where it is kept. */
+    /** Returns why the body was dropped, or null if it is kept. */
     @Nullable Overload refusal() {
         return refusal;
     }
 
-    /** The body as it is, valid until {@link #clear}. */
+    /** Returns the body without copying it. It is valid until {@link #clear}. */
     RequestBody body() {
         return new RequestBody(
                 body.array(), body.arrayOffset() + body.readerIndex(), body.readableBytes());

@@ -88,7 +88,7 @@ final class RequestChecks {
         return caller;
     }
 
-    /** Refuses a write that may have waited unread while the event loop was frozen. */
+    /** Refuses a write that may have waited unread while the event loop was paused. */
     static void admit(
             Exchange exchange, Operation operation, CallerIdentity caller, ApiRequest request) {
         RequestAccounting accounting = exchange.accounting();

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What identifies one request and shapes its response: its ID, its request line and headers, and
- * the operation that it names. The event loop changes it only before the request is handed on; from
- * then on, any thread may read it.
+ * the operation that it names. The event loop changes it only before the request is dispatched;
+ * from then on, any thread may read it.
  */
 final class RequestHead {
     private static final AsciiString AMZ_TARGET = AsciiString.cached("x-amz-target");
@@ -37,7 +37,7 @@ final class RequestHead {
         amzTarget = headers.get(AMZ_TARGET);
         origin = headers.get(HttpHeaderNames.ORIGIN);
         allowedOrigin = origin == null ? null : browsers.allowed(origin);
-        // Only the first of several is looked at, as the service does.
+        // Only the first of several such headers counts, as in DynamoDB.
         acceptEncoding = headers.get(HttpHeaderNames.ACCEPT_ENCODING);
         contentType = ContentTypes.ofResponse(headers.get(HttpHeaderNames.CONTENT_TYPE));
     }
@@ -82,7 +82,7 @@ final class RequestHead {
         return requestId;
     }
 
-    /** The request is of this operation, whatever comes of it. */
+    /** Sets the operation for which the request counts, even if it is later refused. */
     void setOperation(Operation requested) {
         operation = requested;
     }
@@ -109,8 +109,8 @@ final class RequestHead {
     }
 
     /**
-     * Returns the type of the response: that of the request, if it was one of the two that are
-     * known.
+     * Returns the content type of the response: that of the request, if it is one of the two JSON
+     * types.
      */
     byte[] contentType() {
         return contentType;

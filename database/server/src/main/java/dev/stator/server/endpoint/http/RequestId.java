@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Names a request as the service does: 52 capital letters and digits, at random. */
+/** A request ID in DynamoDB's form: 52 random capital letters and digits. */
 final class RequestId {
     static final int LENGTH = 52;
     private static final byte[] ALPHABET = "0123456789ABCDEFGHIJKLMNOPQRSTUV".getBytes(US_ASCII);
@@ -22,7 +22,7 @@ final class RequestId {
         }
     }
 
-    /** Its characters; not to be changed. */
+    /** Returns the ID in ASCII. The caller must not change the array. */
     byte[] ascii() {
         return ascii;
     }

@@ -9,11 +9,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the {@link WaitingRequests} of one event loop, which owns it. While one account is alone, a
- * request with room in its window is begun as soon as it has been read.
+ * Decides when the requests of one event loop begin, by running its {@link WaitingRequests}. The
+ * loop owns it.
  *
- * <p>Requests are begun in slices of time. Between two slices the loop reads its sockets, so a
- * flood hides neither the requests of others nor the messages of nodes.
+ * <p>A request needs a permit from its window, which bounds the requests in flight. While only one
+ * account uses the loop and a permit is free, a request begins as soon as it has been read.
+ * Otherwise it is queued, and its connection is notified when it is admitted or refused.
+ *
+ * <p>Queued requests begin in time slices. Between two slices the loop reads its sockets, so one
+ * account's flood hides neither the requests of others nor the messages of nodes.
  */
 final class RequestScheduler {
     private static final long SLICE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
@@ -39,22 +43,28 @@ final class RequestScheduler {
         this.loop = loop;
     }
 
-    /** Takes note of a request whose signature may have been verified. */
+    /**
+     * Records that the sender's account uses this loop. Unverified senders and probes do not count.
+     */
     void recordUse(RequestSender sender, long nowNanos) {
         if (sender.isVerified() && sender.account() != Tenant.PROBES) {
             contention.onUse(sender.account(), nowNanos);
         }
     }
 
-    /** Returns the turn of the request that the connection has read. */
+    /** Returns the permit, not yet granted, of the request that the connection has read. */
     WaitingRequests<QueuedConnection>.Permit arrive(
             QueuedConnection connection, RequestSender sender, RequestKind kind, long nowNanos) {
-        // A wrong secret does not use up the share of the right one.
+        // Unverified senders have a separate queue, so a wrong secret cannot use up the account's
+        // share.
         long account = sender.isVerified() ? sender.account() : ~sender.account();
         return waiting.arrive(connection, account, kind, nowNanos);
     }
 
-    /** Returns true if the request may begin at once. Otherwise its connection is told later. */
+    /**
+     * Returns true if the request may begin at once. Otherwise it is queued, and its connection is
+     * notified later.
+     */
     boolean beginOrQueue(WaitingRequests<QueuedConnection>.Permit permit) {
         if (!contention.isShared() && permit.tryBegin()) {
             return true;
@@ -69,12 +79,15 @@ final class RequestScheduler {
         return waiting.isOverloaded();
     }
 
-    /** The server ends. What is not begun within a second could not be finished. */
+    /**
+     * Prepares for shutdown: refuses the requests that are still queued after a second, since they
+     * could not finish in time.
+     */
     void finish() {
         var _ = loop.schedule(waiting::refuseAll, 1, TimeUnit.SECONDS);
     }
 
-    /** Whether the bodies of any requests wait. */
+    /** Returns whether any request is queued, and so holds its body in memory. */
     boolean hasBacklog() {
         return !waiting.isEmpty();
     }
@@ -83,7 +96,10 @@ final class RequestScheduler {
         return waiting.status();
     }
 
-    /** To be called when a request has left its window. */
+    /**
+     * Schedules a slice if a queued request may begin. To be called when a request has released its
+     * permit.
+     */
     void wake() {
         if (!isSliceScheduled && waiting.mayHaveNext()) {
             isSliceScheduled = true;
@@ -114,7 +130,7 @@ final class RequestScheduler {
     private void scheduleNextSlice() {
         isSliceScheduled = waiting.mayHaveNext();
         if (isSliceScheduled) {
-            // A task that is executed would run before the loop reads its sockets.
+            // With execute, the slice would run before the loop reads its sockets.
             var _ = loop.schedule(slice, 0, TimeUnit.NANOSECONDS);
         }
     }

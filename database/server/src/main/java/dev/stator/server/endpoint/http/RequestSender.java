@@ -12,12 +12,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The account that sends the present request of a connection, as far as its head tells. Owned by
+ * The account that sends a connection's current request, according to the request's head. Owned by
  * the connection's event loop.
  *
- * <p>A body takes memory before its signature can be verified. So the account is first the one that
- * the access key claims. Until a signature of that key was verified on this connection, memory is
- * held apart from the account's own: a wrong secret does not use up the share of the right one.
+ * <p>A body takes memory before its signature can be verified. So a sender starts as unverified,
+ * with the account of the access key that the request names. It becomes verified with the first
+ * valid signature, and stays so until a request names another key. An unverified sender's memory is
+ * counted separately, so a wrong secret cannot use up the account's share.
  */
 final class RequestSender {
     /** Stands for all requests that name no known access key in their headers. */
@@ -38,7 +39,7 @@ final class RequestSender {
     private BufferBudget.AccountShare memory;
 
     /**
-     * @param onVerified is told the account when another access key has been verified
+     * @param onVerified receives the account when another access key has been verified
      */
     RequestSender(
             Function<String, Optional<String>> accountOfKey,
@@ -50,7 +51,7 @@ final class RequestSender {
         this.memory = budget.of(~UNKNOWN);
     }
 
-    /** The head of the next request has arrived. */
+    /** Reads the access key from the head of the next request. */
     void begin(HttpRequest request) {
         String header = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
         if (credentialPrefix != null && header.startsWith(credentialPrefix)) {
@@ -83,7 +84,7 @@ final class RequestSender {
                 : null;
     }
 
-    /** The signature of the present request is right, and is of this account. */
+    /** Records that the current request has a valid signature of this account. */
     void setVerified(String accountId) {
         if (!isVerified) {
             isVerified = true;
@@ -101,7 +102,7 @@ final class RequestSender {
         return account;
     }
 
-    /** Returns the part of the budget from which the present request takes. */
+    /** Returns the share of the budget that the current request uses. */
     BufferBudget.AccountShare memory() {
         return memory;
     }

@@ -5,11 +5,11 @@ import io.netty.handler.codec.http.HttpRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request line names (RFC 9112, section 3.2). Clients that are told to use a proxy name the
- * whole URL there, and a server has to take that as well.
+ * The target of a request line (RFC 9112, section 3.2). A client that is configured with a proxy
+ * sends a full URL, which a server must accept too.
  *
  * @param pathAndQuery as signatures cover it; at least a slash, or an asterisk
- * @param host and port that the client has called, if it says so
+ * @param host the host and port that the client has called; null if it names none
  */
 record RequestTarget(String pathAndQuery, @Nullable String host) {
     private static final String[] SCHEMES = {"http://", "https://"};
@@ -25,7 +25,7 @@ record RequestTarget(String pathAndQuery, @Nullable String host) {
         return new RequestTarget(uri, host);
     }
 
-    /** The host of the URL counts, whatever the header says (section 3.2.2). */
+    /** Parses a full URL. Its host overrides the Host header (section 3.2.2). */
     private static RequestTarget absolute(String uri, int from, @Nullable String header) {
         int end = from;
         while (end < uri.length() && uri.charAt(end) != '/' && uri.charAt(end) != '?') {

@@ -5,9 +5,9 @@ import dev.stator.router.routing.Overload;
 import dev.stator.server.endpoint.json.ParseMemory;
 
 /**
- * What one request holds of the {@link BufferBudget} while it is worked on: for the objects that
- * its body was read into, and for the items that were read for its answer. It is held until the
- * work ends, also where the client has gone before. For any thread.
+ * The part of the {@link BufferBudget} that one request in flight holds for its parsed objects, and
+ * for the items of its answer. It is held until the work ends, even if the client has disconnected.
+ * Any thread may call it.
  */
 final class Reservation {
 
@@ -20,7 +20,7 @@ final class Reservation {
         this.budget = budget;
     }
 
-    /** False where the bytes are not there, or the request has ended. */
+    /** Reserves more bytes. Returns false if the budget lacks them, or the request has ended. */
     synchronized boolean tryReserve(long bytes) {
         if (isReleased || !budget.tryReserve(heldBytes, bytes)) {
             return false;
@@ -30,9 +30,9 @@ final class Reservation {
     }
 
     /**
-     * The memory for reading the request.
+     * Returns the memory for parsing the request.
      *
-     * @param bodyBytes that the connection has taken for its body meanwhile
+     * @param bodyBytes what the connection holds for the body meanwhile
      */
     ParseMemory forParsing(long bodyBytes) {
         return bytes -> reserve(bodyBytes, bytes);

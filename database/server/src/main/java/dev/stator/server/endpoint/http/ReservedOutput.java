@@ -5,7 +5,7 @@ import dev.stator.server.endpoint.json.ParseMemory;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
-/** A bounded answer in the making. It takes its memory from the budget for requests. */
+/** A bounded buffer for a response. It takes its memory from the budget for requests. */
 final class ReservedOutput extends ByteArrayOutputStream {
     static final int BYTES_MAX = 64 << 20;
 

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.zip.CRC32;
 
 /**
- * A response that waits for its turn: the body, and what its head will say. The head is written
- * when the response is sent, for only then is it known whether the connection goes on. It goes into
- * the room before the body, so that one buffer is handed to the system. Owned by one event loop.
+ * A response that waits to be sent: its body, status and headers. Owned by one event loop.
+ *
+ * <p>The head is encoded on sending, because only then is it known whether the connection stays
+ * open. It goes into the free space before the body, so that the socket gets a single buffer.
  */
 final class Response {
     private static final byte[] SERVER = ascii("server: ");
@@ -23,9 +24,9 @@ final class Response {
     private static final byte[] CRC32_HEADER = ascii("x-amz-crc32: ");
     private static final byte[] CONNECTION = ascii("connection: ");
 
-    /** What the head says of the connection. */
+    /** The values of the Connection header. */
     enum ConnectionHeader {
-        /** Nothing: it stays open, as is usual. */
+        /** No header is sent. The connection stays open, which is the default of HTTP/1.1. */
         OPEN(""),
         KEEP_ALIVE("keep-alive"),
         CLOSE("close");
@@ -50,7 +51,8 @@ final class Response {
     private boolean withoutBody;
 
     /**
-     * @param body with {@link ResponseHead#RESERVED_BYTES} before it; belongs to the response
+     * @param body has {@link ResponseHead#RESERVED_BYTES} of free space before it. The response
+     *     takes ownership of it
      */
     Response(HttpResponseStatus status, RequestId requestId, ByteBuf body) {
         this.status = status;
@@ -90,7 +92,7 @@ final class Response {
         body.release();
     }
 
-    /** All of it, for the wire; it is the receiver's to release. */
+    /** Returns the head and the body for the wire. The caller must release the buffer. */
     ByteBuf encode(ResponseHead head, HttpDate date, ConnectionHeader connection) {
         head.begin(status);
         head.header(SERVER, SERVER_NAME);

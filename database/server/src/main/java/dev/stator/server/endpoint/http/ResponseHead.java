@@ -8,12 +8,12 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 
 /**
- * Writes the heads of responses (RFC 9112), one after the other, in memory that is used again. What
- * goes in has no line ends: it is ours, or has come through the validating decoder. Owned by one
- * event loop.
+ * Writes the heads of responses (RFC 9112), one at a time, into a reused array. Names and values
+ * contain no line ends: they are the server's own, or have passed the validating decoder. Owned by
+ * one event loop.
  */
 final class ResponseHead {
-    /** What a body leaves free before it; nearly all heads need less. */
+    /** The free space before a body, which is enough for nearly all heads. */
     static final int RESERVED_BYTES = 512;
 
     private static final byte[] OK = statusLine(HttpResponseStatus.OK);
@@ -23,7 +23,7 @@ final class ResponseHead {
     private byte[] bytes = new byte[RESERVED_BYTES];
     private int length;
 
-    /** Text that is written often, as bytes. */
+    /** Returns the bytes of a text, one for each character. */
     static byte[] ascii(String text) {
         return text.getBytes(ISO_8859_1);
     }
@@ -37,14 +37,14 @@ final class ResponseHead {
         append(status.equals(HttpResponseStatus.OK) ? OK : statusLine(status));
     }
 
-    /** A header whose name ends in a colon and a blank. */
+    /** Appends a header. The name must end in a colon and a space. */
     void header(byte[] name, byte[] value) {
         append(name);
         append(value);
         append(LINE_END);
     }
 
-    /** A header whose value is a number that is not negative. */
+    /** Appends a header with a non-negative number. */
     void header(byte[] name, long value) {
         append(name);
         ensureCapacity(DIGITS_MAX);
@@ -61,7 +61,9 @@ final class ResponseHead {
         append(LINE_END);
     }
 
-    /** Ends the head and returns it with the body: in one buffer, if the head has room there. */
+    /**
+     * Ends the head and returns it with the body: in one buffer, if the head fits before the body.
+     */
     ByteBuf inFrontOf(ByteBuf body) {
         append(LINE_END);
         int start = body.readerIndex() - length;

@@ -4,11 +4,9 @@ import dev.stator.server.security.tls.TlsIdentity;
 import java.util.Optional;
 
 /**
- * What all connections of a server share.
+ * The state that all connections of a server share.
  *
  * @param tls empty for plain HTTP
- * @param budget of the bytes of bodies
- * @param openConnections counts them
  */
 record ServerContext(
         HttpServerConfig config,

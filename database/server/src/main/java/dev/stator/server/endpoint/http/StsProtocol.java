@@ -145,7 +145,7 @@ final class StsProtocol implements ClientProtocol {
     private record StsReply(HttpResponseStatus status, RequestOutcome outcome, byte[] body) {}
 
     /**
-     * Fails with an ApiException for the errors that DynamoDB has too.
+     * Runs a call. The result fails with an ApiException for the errors that DynamoDB has too.
      *
      * @param loop completes a reply that has waited for the keys of an issuer
      */

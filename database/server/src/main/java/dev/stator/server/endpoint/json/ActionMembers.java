@@ -31,8 +31,8 @@ final class ActionMembers {
     private Optional<String> malformedItem = Optional.empty();
 
     /**
-     * @param kind the name of the action's member
-     * @param element where the element stands that has the action, as messages say it
+     * @param kind the name of the action's member, such as Put
+     * @param element the path of the action's list element, as error messages show it
      */
     ActionMembers(String kind, String element) {
         this.kind = kind;
@@ -89,9 +89,9 @@ final class ActionMembers {
     }
 
     /**
-     * The action, once it was checked.
+     * Returns the action, after it was read and checked.
      *
-     * @param isOneOfSeveral where one alone may be
+     * @param isOneOfSeveral whether its list element has several actions, which is an error
      */
     TransactWriteItem item(boolean isOneOfSeveral) {
         return new TransactWriteItem(
@@ -106,7 +106,9 @@ final class ActionMembers {
                 isOneOfSeveral ? Optional.of(SEVERAL) : malformedItem.or(() -> malformedValue));
     }
 
-    /** Those of an action without expressions the service passes over. */
+    /**
+     * Returns the expression attributes. DynamoDB ignores those of an action without expressions.
+     */
     private ExpressionAttributes placeholders() {
         return updateExpression == null && conditionExpression == null
                 ? new ExpressionAttributes(Optional.empty(), Optional.empty())

@@ -33,10 +33,15 @@ import tools.jackson.core.util.JsonRecyclerPools;
  * sizes that {@link SizeLimit} counts. The length of the text is for the caller to bound.
  */
 public final class ApiJson {
-    /** Far beyond what an item may have, so that items too deep get the message they deserve. */
+    /**
+     * This is far deeper than a valid item, so that an item that is too deep gets its specific
+     * error.
+     */
     private static final int NESTING_MAX = 1000;
 
-    /** Names of attributes may have 64 KB; the operations word the refusal up to this length. */
+    /**
+     * An attribute name may have 64 KB. Up to this length, the operation chooses the error message.
+     */
     private static final int NAME_LENGTH_MAX = 1024 * 1024;
 
     private final OperationCodecs codecs = new OperationCodecs();
@@ -61,7 +66,7 @@ public final class ApiJson {
                     .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
                     .build();
 
-    /** Reads a request whose memory is bounded by its short text alone. */
+    /** Reads a request without a memory budget. Its text must be short. */
     public ApiRequest read(Operation operation, byte[] body, int offset, int length) {
         return read(operation, body, offset, length, _ -> {});
     }
@@ -77,7 +82,7 @@ public final class ApiJson {
         try (JsonParser parser = parser(body, offset, length)) {
             return codecs.read(operation, new RequestReader(parser, body, offset, length, memory));
         } catch (StreamConstraintsException beyond) {
-            // Only its message tells which of the parser's limits was passed.
+            // Only the message shows which of the parser's limits was exceeded.
             throw beyond.getOriginalMessage().startsWith("Name length")
                     ? ApiException.validation(Messages.NAME_TOO_LONG)
                     : RequestReader.malformed();
@@ -85,7 +90,7 @@ public final class ApiJson {
             throw RequestReader.malformed();
         } catch (ApiException refused) {
             boolean typeError = refused.error() instanceof ApiError.Serialization;
-            // The service looks whether all of the text is JSON before it looks at types.
+            // DynamoDB checks the syntax of the whole text before it checks types.
             if (typeError && !isWellFormed(body, offset, length)) {
                 throw RequestReader.malformed();
             }
@@ -147,7 +152,7 @@ public final class ApiJson {
         }
     }
 
-    /** Writes a stream record as it stands in an event of Lambda. */
+    /** Writes a stream record as it appears in an event of Lambda. */
     public void writeEventRecord(
             StreamRecord record, String streamArn, boolean hasShortNumbers, OutputStream target) {
         try (JsonGenerator out = factory.createGenerator(ObjectWriteContext.empty(), target)) {

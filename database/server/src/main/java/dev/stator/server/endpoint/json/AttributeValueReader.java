@@ -17,19 +17,22 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads attribute values. What is no attribute value, though of the right JSON types, is noted in
- * {@link ValueErrors} and replaced by a null value: the request is refused, but not before it has
- * been read to its end. Only the {@link SizeLimit} refuses it at once.
+ * Reads attribute values. An invalid value with the right JSON types is recorded in {@link
+ * ValueErrors} and replaced by NULL, and the request is refused after it has been read to its end.
+ * Only the {@link SizeLimit} refuses it at once.
  */
 final class AttributeValueReader {
-    /** The arrays of a longer list take too much memory while they grow. */
+    /**
+     * A list's numbers beyond this count reserve memory, because the arrays of such a list take
+     * much of it while they grow.
+     */
     private static final int UNCOUNTED_NUMBERS_MAX = VectorSchema.DIMENSIONS_MAX;
 
     private final RequestReader in;
     private final ValueErrors errors;
     private final SetReader sets;
 
-    /** Takes numbers as they are written, while somebody wants to know. */
+    /** Collects the original text of numbers during {@link #keyInList}; otherwise null. */
     private @Nullable StringBuilder numerals;
 
     AttributeValueReader(RequestReader in, ValueErrors errors) {
@@ -38,16 +41,16 @@ final class AttributeValueReader {
         sets = new SetReader(in, errors);
     }
 
-    /** An item, or a key, as a member of a structure. */
+    /** Reads an item or a key that is a member of a structure. */
     Item item() {
         in.beginMap();
         return attributes();
     }
 
     /**
-     * A key as the element of a list.
+     * Reads a key that is an element of a list.
      *
-     * @param written takes its numbers as they are written
+     * @param written receives the original text of its numbers
      */
     Item keyInList(StringBuilder written) {
         in.beginNestedMap();
@@ -69,7 +72,7 @@ final class AttributeValueReader {
         return in.size().end(attributes.toItem());
     }
 
-    /** Puts the value that follows; a null is told of with the name it stands for. */
+    /** Reads the next value into the attributes. The error for a JSON null names the attribute. */
     private void put(String name, int level, AttributesBuilder attributes) {
         errors.checkName(name);
         in.size().count(name.length());
@@ -80,14 +83,15 @@ final class AttributeValueReader {
         }
     }
 
-    /** A value as a member of a structure. */
+    /** Reads a value that is a member of a structure. */
     AttributeValue member() {
         in.size().begin(RequestPart.VALUES);
         return in.size().end(value(Position.MEMBER, 1));
     }
 
     /**
-     * The values of ExpressionAttributeValues, which may be a level deeper than an item can hold.
+     * Reads the values of ExpressionAttributeValues, which may be a level deeper than an item can
+     * hold.
      */
     SequencedMap<String, AttributeValue> expressionValues() {
         in.beginMap();
@@ -103,13 +107,13 @@ final class AttributeValueReader {
         return in.size().end(values);
     }
 
-    /** The parameters of a statement, which may be a level deeper than an item can hold. */
+    /** Reads the parameters of a statement, which may be a level deeper than an item can hold. */
     List<AttributeValue> parameters() {
         in.size().begin(RequestPart.VALUES);
         return in.size().end(elements(0));
     }
 
-    /** The values of an AttributeValueList. */
+    /** Reads the values of an AttributeValueList. */
     List<AttributeValue> list() {
         in.size().begin(RequestPart.VALUES);
         return in.size().end(elements(1));
@@ -207,10 +211,11 @@ final class AttributeValueReader {
     }
 
     /**
-     * Reads the rest of a list that may have only numbers. They take less memory than their text,
-     * which is counted already.
+     * Reads the rest of a list as numbers, or returns null at the first element that does not fit.
+     * The numbers take less memory than their text, which is already counted.
      *
-     * @param elements those read so far; it has all that were read if the result is null
+     * @param elements the elements read so far; if the result is null, all further ones that were
+     *     read are added
      */
     private @Nullable NumberList asNumbers(List<AttributeValue> elements, int level) {
         NumberList.Builder numbers = new NumberList.Builder(elements.size());

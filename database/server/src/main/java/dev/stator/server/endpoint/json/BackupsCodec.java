@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
-/** CreateBackup, DescribeBackup, DeleteBackup and ListBackups. */
+/** Reads and writes the JSON of CreateBackup, DescribeBackup, DeleteBackup and ListBackups. */
 final class BackupsCodec {
     private static final int PAGE_MAX = 100;
     private static final StringMember NAME = new StringMember("backupName", 3, 255, true);

@@ -6,9 +6,9 @@ import java.util.Arrays;
 import java.util.Base64;
 
 /**
- * Base64 of binary values, as the service reads it (observed in November 2026): padding may be left
- * out or cut short, and in a last group with padding characters that are none of Base64 pass,
- * unless they come last.
+ * Decodes Base64 as DynamoDB does (observed in November 2026). Padding may be missing or
+ * incomplete. A padded last group may have invalid characters, except as its last one before the
+ * padding.
  */
 final class Base64Text {
     private Base64Text() {}
@@ -30,7 +30,7 @@ final class Base64Text {
                 : decodeUnpadded(chars, chars.length - padding);
     }
 
-    /** The same where nothing may be left out: BatchWriteItem alone is that strict. */
+    /** Decodes a text that must have its full padding. Only BatchWriteItem is that strict. */
     static Bytes decodePadded(String text) {
         if (text.length() > 1 && text.length() % 4 != 0) {
             throw badLength(text.getBytes(StandardCharsets.UTF_8));
@@ -49,7 +49,7 @@ final class Base64Text {
         return decodeLoosely(chars, padding);
     }
 
-    /** Only what would be right if the padding were there. */
+    /** Decodes a text with missing padding, which must be valid in every other way. */
     private static Bytes decodeUnpadded(byte[] chars, int length) {
         if (length % 4 > 1 && endsWithByte(chars, length)) {
             try {
@@ -67,7 +67,10 @@ final class Base64Text {
                         + chars.length);
     }
 
-    /** Whether the last of so many characters leaves no bits that belong to no byte. */
+    /**
+     * Returns whether the last of the first {@code length} characters is valid and has its unused
+     * bits clear.
+     */
     private static boolean endsWithByte(byte[] chars, int length) {
         int last = valueOf(chars[length - 1]);
         int unusedBits = (-length & 3) * 2;
@@ -95,9 +98,7 @@ final class Base64Text {
         return Bytes.wrap(decoded);
     }
 
-    /**
-     * What is no character of Base64 has the value -1, also in the bytes that the service reads.
-     */
+    /** Returns a character's value, or -1 for an invalid one. DynamoDB decodes with that -1 too. */
     private static int valueOf(byte c) {
         if (c >= 'A' && c <= 'Z') {
             return c - 'A';

@@ -5,7 +5,7 @@ import dev.stator.api.shapes.ReturnConsumedCapacity;
 import dev.stator.router.operations.statements.BatchExecuteStatementRequest;
 import tools.jackson.core.JsonGenerator;
 
-/** BatchExecuteStatement. */
+/** Reads and writes the JSON of BatchExecuteStatement. */
 final class BatchExecuteStatementCodec {
     private static final int STATEMENTS_MAX = 25;
     private static final String STATEMENTS = "statements";

@@ -18,7 +18,7 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** BatchGetItem. */
+/** Reads and writes the JSON of BatchGetItem. */
 final class BatchGetItemCodec {
     private static final int KEYS_MAX = 100;
     private static final String KEYS = "The list of keys in RequestItems for BatchGetItem ";

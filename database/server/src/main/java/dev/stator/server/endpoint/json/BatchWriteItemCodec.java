@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.SequencedMap;
 import tools.jackson.core.JsonGenerator;
 
-/** BatchWriteItem. */
+/** Reads and writes the JSON of BatchWriteItem. */
 final class BatchWriteItemCodec {
     private static final int REQUESTS_MAX = 25;
     private static final String NO_REQUEST =
@@ -121,7 +121,7 @@ final class BatchWriteItemCodec {
             }
         }
         if (request == null || several) {
-            // The service takes it for an attribute value.
+            // DynamoDB reports this with the message for an attribute value of several types.
             in.valueErrors().add(Messages.SEVERAL_DATATYPES);
         }
         return request == null ? new WriteRequest.Delete(Item.EMPTY) : request;

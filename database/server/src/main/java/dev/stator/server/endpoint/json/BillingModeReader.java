@@ -5,14 +5,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads how a table is billed. The service has a second name for it that its published model does
- * not know; BillingMode decides where both are given.
+ * Reads a table's billing mode. DynamoDB also accepts it as TableThroughputMode, which its
+ * published model lacks. BillingMode wins if both are given.
  */
 final class BillingModeReader {
     private @Nullable String billingMode;
     private @Nullable String throughputMode;
 
-    /** Reads the member if it is one of these; false if it is not. */
+    /** Reads the member and returns true if it is a billing mode. */
     boolean read(String member, RequestReader in) {
         switch (member) {
             case "BillingMode" -> billingMode = in.string();

@@ -20,7 +20,7 @@ final class CapacityWriter {
         }
     }
 
-    /** Writes one per table; nothing where none was asked for. */
+    /** Writes one entry for each table, or nothing if consumed capacity was not requested. */
     static void writeList(List<ConsumedCapacity> consumed, JsonGenerator out) {
         if (consumed.isEmpty()) {
             return;

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** CreateTable. */
+/** Reads and writes the JSON of CreateTable. */
 final class CreateTableCodec {
     private static final int KEY_LENGTH_MAX = 2;
 
@@ -42,7 +42,10 @@ final class CreateTableCodec {
         TableDescriptionWriter.write("TableDescription", response.tableDescription(), out);
     }
 
-    /** What was read; the violations of each member wait for their turn in the message. */
+    /**
+     * The members that were read. Their violations are kept separately, so that the message lists
+     * them in DynamoDB's order.
+     */
     private static final class Members {
         private @Nullable String tableName;
         private @Nullable List<AttributeDefinition> attributeDefinitions;

@@ -5,7 +5,7 @@ import dev.stator.model.Item;
 import dev.stator.router.operations.items.DeleteItemRequest;
 import tools.jackson.core.JsonGenerator;
 
-/** DeleteItem. */
+/** Reads and writes the JSON of DeleteItem. */
 final class DeleteItemCodec {
     private DeleteItemCodec() {}
 

@@ -3,7 +3,7 @@ package dev.stator.server.endpoint.json;
 import dev.stator.router.operations.tables.DeleteTableRequest;
 import tools.jackson.core.JsonGenerator;
 
-/** DeleteTable. */
+/** Reads and writes the JSON of DeleteTable. */
 final class DeleteTableCodec {
     private DeleteTableCodec() {}
 

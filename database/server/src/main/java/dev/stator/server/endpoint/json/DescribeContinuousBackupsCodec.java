@@ -5,7 +5,7 @@ import dev.stator.api.shapes.DescribeContinuousBackupsResponse.PointInTimeRecove
 import dev.stator.router.operations.backups.DescribeContinuousBackupsRequest;
 import tools.jackson.core.JsonGenerator;
 
-/** DescribeContinuousBackups. */
+/** Reads and writes the JSON of DescribeContinuousBackups. */
 final class DescribeContinuousBackupsCodec {
     private DescribeContinuousBackupsCodec() {}
 

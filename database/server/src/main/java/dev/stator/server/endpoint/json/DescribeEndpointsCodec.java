@@ -4,11 +4,14 @@ import dev.stator.router.operations.tables.DescribeEndpointsRequest;
 import dev.stator.router.operations.tables.DescribeEndpointsRequest.Response.Endpoint;
 import tools.jackson.core.JsonGenerator;
 
-/** DescribeEndpoints. */
+/** Reads and writes the JSON of DescribeEndpoints. */
 final class DescribeEndpointsCodec {
     private DescribeEndpointsCodec() {}
 
-    /** A request says nothing; where it was sent to, the head of the message tells. */
+    /**
+     * Reads the request, which has no members. The HTTP server later sets the host that the client
+     * has called.
+     */
     static DescribeEndpointsRequest read(RequestReader in) {
         TableNameReader.readNone(in);
         return new DescribeEndpointsRequest("localhost");

@@ -6,7 +6,7 @@ import dev.stator.model.error.ApiException;
 import dev.stator.router.operations.tables.DescribeKeyRequest;
 import tools.jackson.core.JsonGenerator;
 
-/** DescribeKey of KMS. */
+/** Reads and writes the JSON of DescribeKey of KMS. */
 final class DescribeKeyCodec {
     private DescribeKeyCodec() {}
 

@@ -3,7 +3,7 @@ package dev.stator.server.endpoint.json;
 import dev.stator.router.operations.tables.DescribeLimitsRequest;
 import tools.jackson.core.JsonGenerator;
 
-/** DescribeLimits. */
+/** Reads and writes the JSON of DescribeLimits. */
 final class DescribeLimitsCodec {
     private DescribeLimitsCodec() {}
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** DescribeStream. */
+/** Reads and writes the JSON of DescribeStream. */
 final class DescribeStreamCodec {
     private DescribeStreamCodec() {}
 

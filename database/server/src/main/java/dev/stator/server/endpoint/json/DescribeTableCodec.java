@@ -3,7 +3,7 @@ package dev.stator.server.endpoint.json;
 import dev.stator.router.operations.tables.DescribeTableRequest;
 import tools.jackson.core.JsonGenerator;
 
-/** DescribeTable. */
+/** Reads and writes the JSON of DescribeTable. */
 final class DescribeTableCodec {
     private DescribeTableCodec() {}
 

@@ -3,7 +3,7 @@ package dev.stator.server.endpoint.json;
 import dev.stator.router.operations.tables.DescribeTimeToLiveRequest;
 import tools.jackson.core.JsonGenerator;
 
-/** DescribeTimeToLive. */
+/** Reads and writes the JSON of DescribeTimeToLive. */
 final class DescribeTimeToLiveCodec {
     private DescribeTimeToLiveCodec() {}
 

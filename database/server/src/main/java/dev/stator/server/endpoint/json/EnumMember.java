@@ -12,7 +12,7 @@ final class EnumMember<E extends Enum<E>> {
     private final String constraint;
 
     /**
-     * @param name as messages call it
+     * @param name the member's name in error messages
      * @param constants in the order in which messages list them
      */
     EnumMember(String name, List<E> constants) {
@@ -31,12 +31,12 @@ final class EnumMember<E extends Enum<E>> {
         return value == null ? absent : checkAt(name, value, violations).orElse(absent);
     }
 
-    /** Checks a value whose parent stands at the given path. */
+    /** Checks a value whose parent has the given path. */
     Optional<E> check(String parent, @Nullable String value, Violations violations) {
         return checkAt(parent + "." + name, value, violations);
     }
 
-    /** Checks a value whose parent stands at the given path; an absent one violates. */
+    /** Checks a required value whose parent has the given path. */
     Optional<E> checkRequired(String parent, @Nullable String value, Violations violations) {
         if (value == null) {
             violations.addNull(parent + "." + name);
@@ -54,7 +54,7 @@ final class EnumMember<E extends Enum<E>> {
         return Optional.empty();
     }
 
-    /** The value as an operation gets it that refuses unknown names itself. */
+    /** Returns the value for an operation that refuses unknown names itself. */
     Optional<EnumChoice<E>> choice(@Nullable String value) {
         if (value == null) {
             return Optional.empty();

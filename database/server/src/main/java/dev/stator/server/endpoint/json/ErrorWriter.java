@@ -19,7 +19,7 @@ final class ErrorWriter {
                     writeReasons("ThrottlingReasons", throttled.reasons(), out);
             case ApiError.RequestLimitExceeded throttled ->
                     writeReasons("ThrottlingReasons", throttled.reasons(), out);
-            // The name begins in lower case here, so it is in the service model.
+            // For this error, the service model starts the name in lower case.
             case ApiError.Throttling throttled ->
                     writeReasons("throttlingReasons", throttled.reasons(), out);
             default -> {}

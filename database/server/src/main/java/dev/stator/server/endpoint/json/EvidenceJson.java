@@ -47,7 +47,7 @@ public final class EvidenceJson {
                     ? Optional.of(StoredItem.parse(row.value()).item())
                     : Optional.empty();
         } catch (MalformedEncodingException e) {
-            return Optional.empty(); // The bytes are all that a wrong row can show.
+            return Optional.empty(); // A corrupt row is shown only as bytes.
         }
     }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import tools.jackson.core.JsonGenerator;
 
-/** ExecuteStatement. */
+/** Reads and writes the JSON of ExecuteStatement. */
 final class ExecuteStatementCodec {
     private ExecuteStatementCodec() {}
 

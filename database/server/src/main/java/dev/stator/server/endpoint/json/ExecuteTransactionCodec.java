@@ -7,7 +7,7 @@ import dev.stator.router.operations.statements.ExecuteTransactionRequest;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
-/** ExecuteTransaction. */
+/** Reads and writes the JSON of ExecuteTransaction. */
 final class ExecuteTransactionCodec {
     private static final int STATEMENTS_MAX = 100;
     private static final StringMember TOKEN = new StringMember("clientRequestToken", 1, 36, false);

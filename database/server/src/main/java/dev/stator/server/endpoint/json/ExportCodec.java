@@ -21,7 +21,7 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** ExportTableToPointInTime, and the description of an export. */
+/** Reads and writes the JSON of ExportTableToPointInTime, and the description of an export. */
 final class ExportCodec {
     private static final EnumMember<Format> FORMAT =
             new EnumMember<>("exportFormat", List.of(Format.DYNAMODB_JSON, Format.ION));

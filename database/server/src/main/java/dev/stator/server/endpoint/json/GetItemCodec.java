@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import tools.jackson.core.JsonGenerator;
 
-/** GetItem. */
+/** Reads and writes the JSON of GetItem. */
 final class GetItemCodec {
     private GetItemCodec() {}
 

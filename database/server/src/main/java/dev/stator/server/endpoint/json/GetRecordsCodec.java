@@ -7,7 +7,7 @@ import dev.stator.router.operations.streams.GetRecordsRequest;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
-/** GetRecords. */
+/** Reads and writes the JSON of GetRecords. */
 final class GetRecordsCodec {
     private static final int ITERATOR_MAX = 2048;
 
@@ -44,7 +44,7 @@ final class GetRecordsCodec {
         out.writeEndArray();
     }
 
-    /** With the stream's ARN, writes the record as an event of Lambda has it. */
+    /** Writes a stream record. Given the stream's ARN, it uses the form of a Lambda event. */
     static void write(StreamRecord record, Optional<String> streamArn, JsonGenerator out) {
         out.writeStartObject();
         out.writeStringProperty("awsRegion", record.awsRegion());

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import tools.jackson.core.JsonGenerator;
 
-/** GetShardIterator. */
+/** Reads and writes the JSON of GetShardIterator. */
 final class GetShardIteratorCodec {
-    /** In the order of the service's messages. */
+    /** The types, in the order of DynamoDB's error messages. */
     private static final List<ShardIteratorType> TYPES =
             List.of(
                     ShardIteratorType.AFTER_SEQUENCE_NUMBER,

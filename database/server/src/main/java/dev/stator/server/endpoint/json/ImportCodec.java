@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** ImportTable, and the description of an import. */
+/** Reads and writes the JSON of ImportTable, and the description of an import. */
 final class ImportCodec {
     private static final String TABLE = "tableCreationParameters";
     private static final String CSV = "inputFormatOptions.csv";
@@ -246,8 +246,8 @@ final class ImportCodec {
     }
 
     /**
-     * Writes the members that an import's summary and its description have, but for the common
-     * ones.
+     * Writes the members that an import's summary and description share, except those that exports
+     * have too.
      */
     static void writeSummary(ImportExportResponse response, JsonGenerator out) {
         ImportExportSpec spec = response.importExport().spec();

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import tools.jackson.core.JsonGenerator;
 
-/** ListExports and ListImports, and what the descriptions of exports and imports share. */
+/**
+ * Reads and writes the JSON of ListExports and ListImports, and what the descriptions of exports
+ * and imports share.
+ */
 final class ImportExportCodec {
     private static final int PAGE_MAX = 25;
     private static final Pattern IMPORT_TOKEN = Pattern.compile("[0-9a-f]+");

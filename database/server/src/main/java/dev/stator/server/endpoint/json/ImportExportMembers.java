@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The members that the requests of exports and imports share. One for each request. */
 final class ImportExportMembers {
-    /** The service has no such bound. A token is kept in the transfer's record. */
+    /**
+     * DynamoDB does not bound the token. Stator does, because it stores the token in the record of
+     * the import or export.
+     */
     private static final StringMember TOKEN = new StringMember("clientToken", 0, 1024, false);
 
     private static final String TOKEN_FORM = "^[^\\$]+$";
@@ -56,7 +59,7 @@ final class ImportExportMembers {
         }
     }
 
-    /** Reads a member of the bucket's path, or passes over any other. */
+    /** Reads a member of the bucket's path, or skips any other. */
     void readOrSkip(String member, RequestReader in, Violations violations) {
         if (member.equals("S3Bucket")) {
             String path = parent + "s3Bucket";

@@ -17,8 +17,8 @@ final class IndexReader {
     private static final int GLOBAL_KEY_LENGTH_MAX = 8;
 
     /**
-     * Where a request has its indexes. The service reports their violations in another order in
-     * each place.
+     * The kinds of request that contain indexes. DynamoDB orders the violations differently in
+     * each.
      */
     enum IndexParent {
         TABLE("localSecondaryIndexes", "globalSecondaryIndexes"),
@@ -137,7 +137,10 @@ final class IndexReader {
                 members.indexName, members.keySchema, members.projection, members.throughput);
     }
 
-    /** The members of an index. Where one is absent that is noted, and something stands for it. */
+    /**
+     * The members of an index. A missing one is recorded as a violation, and replaced by a
+     * placeholder.
+     */
     private record Members(
             String indexName,
             List<KeySchemaElement> keySchema,

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import tools.jackson.core.JsonGenerator;
 
-/** DescribeContributorInsights, UpdateContributorInsights and ListContributorInsights. */
+/**
+ * Reads and writes the JSON of DescribeContributorInsights, UpdateContributorInsights and
+ * ListContributorInsights.
+ */
 final class InsightsCodec {
     private enum InsightsAction {
         ENABLE,
@@ -117,7 +120,10 @@ final class InsightsCodec {
                         : maxResults);
     }
 
-    /** A token is a position, with a slash for its blank so that it needs no quotes in a shell. */
+    /**
+     * Returns the list position in a NextToken. The token has a slash in place of the space, so
+     * that it needs no quotes in a shell.
+     */
     private static String position(String token) {
         String position = token.replace('/', ' ');
         if (!POSITION.matcher(position).matches()) {

@@ -29,7 +29,6 @@ final class ItemWriter {
     private static final SerializedString L = new SerializedString("L");
     private static final SerializedString M = new SerializedString("M");
 
-    /** In chars. */
     private static final int LONG_TEXT_CHARS = 64;
 
     private ItemWriter() {}
@@ -131,7 +130,10 @@ final class ItemWriter {
                 out instanceof ShortNumbers ? ShortNumbers.textOf(number) : number.toString());
     }
 
-    /** Long ones as bytes, which are made and searched for what needs escapes much faster. */
+    /**
+     * Writes a string. A long one is first encoded as UTF-8, which is much faster to produce and to
+     * scan for escapes.
+     */
     private static void writeText(String text, JsonGenerator out) {
         if (text.length() < LONG_TEXT_CHARS) {
             out.writeString(text);
@@ -159,7 +161,10 @@ final class ItemWriter {
         out.writeEndArray();
     }
 
-    /** The service gives the members of a set in their own order, not as they were written. */
+    /**
+     * Sorts the members of a set. DynamoDB returns them sorted, and not in the order in which they
+     * were written.
+     */
     private static <T> Collection<T> ordered(Collection<T> members, Comparator<T> order) {
         return members.size() < 2 ? members : members.stream().sorted(order).toList();
     }

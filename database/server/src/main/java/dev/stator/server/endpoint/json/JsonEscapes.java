@@ -5,9 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Tells, many bytes at a time, whether text can stand in a JSON string as it is: whether it has no
- * quotation mark, no backslash and no control character (RFC 8259, section 7); and whether a JSON
- * text may have any escapes, and where a string without any ends.
+ * Scans text, eight bytes at a time, for the characters that a JSON string must escape: quotation
+ * marks, backslashes and control characters (RFC 8259, section 7).
  */
 final class JsonEscapes {
     private static final VarHandle LONG =
@@ -37,8 +36,8 @@ final class JsonEscapes {
     }
 
     /**
-     * Where the string ends whose first character is at {@code from}: the index of its quotation
-     * mark; -1 if it has an escape, a control character or no end.
+     * Returns the index of the quotation mark that ends the string starting at {@code from}.
+     * Returns -1 if the string has an escape, a control character or no end.
      */
     static int endOfString(byte[] text, int from, int to) {
         int at = from;
@@ -52,8 +51,8 @@ final class JsonEscapes {
     }
 
     /**
-     * Whether a whole JSON text has ASCII only and no backslash, so that no string in it can have
-     * half a surrogate pair: far cheaper than to look at each string.
+     * Returns whether a JSON text is ASCII without a backslash. Then no string in it can have an
+     * unpaired surrogate. This is far cheaper than checking each string.
      */
     static boolean isPlain(byte[] text, int from, int length) {
         int to = from + length;
@@ -77,10 +76,12 @@ final class JsonEscapes {
     }
 
     /**
-     * Looks at eight bytes together. A byte below n, taken less n, borrows into its high bit; one
-     * that had the high bit before, part of a character beyond ASCII, is left out. A byte that is
-     * equal to another is below one when the two are xored. A borrow can only come from a byte that
-     * is found itself.
+     * Tests eight bytes at once.
+     *
+     * <p>Subtracting n from a byte below n sets its high bit. Bytes whose high bit was already set
+     * belong to non-ASCII characters, and are masked out. Equality is tested as an xor that is
+     * below 1. A borrow comes only from a byte that matches itself, so it cannot falsify the
+     * result.
      */
     private static boolean areNeeded(long eight) {
         long control = (eight - FIRST_PRINTABLE * ONES) & ~eight;

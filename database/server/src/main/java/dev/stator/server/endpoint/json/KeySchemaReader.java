@@ -39,7 +39,7 @@ final class KeySchemaReader {
     /**
      * Reads a key schema.
      *
-     * @param maxLength attributes at most
+     * @param maxLength the most attributes that it may have
      */
     static List<KeySchemaElement> keySchema(
             RequestReader in, String path, int maxLength, Violations violations) {
@@ -69,7 +69,7 @@ final class KeySchemaReader {
         return new KeySchemaElement(read.nameOrEmpty(), known.orElse(KeyType.HASH));
     }
 
-    /** The name of an attribute and something that is said of it, as far as they are given. */
+    /** An attribute's name with its data type or key type. Each is null if the request lacks it. */
     record TypedName(@Nullable String name, @Nullable String type) {
         static TypedName read(RequestReader in, @Nullable String typeMember) {
             String name = null;

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** The members of a structure in a request of Lambda's API. Each is taken once, or is refused. */
+/**
+ * The members of a structure in a request of Lambda's API. Each can be read once, and those that
+ * stay unread are refused.
+ */
 final class LambdaMembers {
     private static final int SHOWN_CHARS_MAX = 128;
 
@@ -27,7 +30,10 @@ final class LambdaMembers {
         return read;
     }
 
-    /** Clients send empty members to turn off what this server lacks anyway. */
+    /**
+     * Refuses the unread members, except empty ones: clients send those to turn off features that
+     * this server lacks anyway.
+     */
     void refuseRest() {
         unread.forEach((name, value) -> {
             if (!isEmpty(value)) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the maps of the legacy parameters, and the lists and maps of names. */
 final class LegacyReader {
-    /** The quotation mark is the service's (observed in October 2026). */
+    /** DynamoDB's message has the stray quotation mark too (observed in October 2026). */
     private static final String UNKNOWN_ACTION =
             "Member must satisfy enum value set: [ADD, DELETE, PUT]' for Action";
 
@@ -27,7 +27,7 @@ final class LegacyReader {
 
     private LegacyReader() {}
 
-    /** Expected of the single writes. */
+    /** Reads the member Expected of PutItem, UpdateItem and DeleteItem. */
     static SequencedMap<String, ExpectedAttributeValue> expected(
             RequestReader in, Violations violations) {
         SequencedMap<String, ExpectedAttributeValue> map = new LinkedHashMap<>();
@@ -76,10 +76,10 @@ final class LegacyReader {
     }
 
     /**
-     * KeyConditions, QueryFilter and ScanFilter.
+     * Reads KeyConditions, QueryFilter or ScanFilter.
      *
-     * @param member as messages call it
-     * @param violations takes absent operators; it is the operation that refuses unknown ones
+     * @param member its name in error messages
+     * @param violations receives missing operators. The operation refuses unknown ones
      */
     static SequencedMap<String, LegacyCondition> conditions(
             RequestReader in, String member, Violations violations) {
@@ -124,7 +124,7 @@ final class LegacyReader {
                 Optional.ofNullable(list));
     }
 
-    /** AttributeUpdates of UpdateItem. */
+    /** Reads the member AttributeUpdates of UpdateItem. */
     static SequencedMap<String, AttributeValueUpdate> updates(
             RequestReader in, Violations violations) {
         SequencedMap<String, AttributeValueUpdate> map = new LinkedHashMap<>();
@@ -165,7 +165,7 @@ final class LegacyReader {
         return new AttributeValueUpdate(Optional.ofNullable(value), known);
     }
 
-    /** ExpressionAttributeNames; a null counts as an empty name. */
+    /** Reads ExpressionAttributeNames. A null counts as an empty name. */
     static SequencedMap<String, String> names(RequestReader in) {
         SequencedMap<String, String> names = new LinkedHashMap<>();
         in.beginMap();
@@ -176,7 +176,7 @@ final class LegacyReader {
         return names;
     }
 
-    /** A list of strings; elements that are null are left out. */
+    /** Reads a list of strings, and skips null elements. */
     static List<String> strings(RequestReader in) {
         List<String> strings = new ArrayList<>();
         in.beginList();
@@ -194,7 +194,6 @@ final class LegacyReader {
         return attributes;
     }
 
-    /** Checks AttributesToGet. */
     static void checkAttributesToGet(@Nullable List<String> attributes, Violations violations) {
         if (attributes != null && attributes.isEmpty()) {
             violations.add("[]", "attributesToGet", Violations.NOT_EMPTY);

@@ -5,7 +5,7 @@ import dev.stator.router.operations.streams.ListStreamsRequest;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
-/** ListStreams. */
+/** Reads and writes the JSON of ListStreams. */
 final class ListStreamsCodec {
     private ListStreamsCodec() {}
 

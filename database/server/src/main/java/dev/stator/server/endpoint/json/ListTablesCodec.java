@@ -4,7 +4,7 @@ import dev.stator.router.operations.tables.ListTablesRequest;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
-/** ListTables. */
+/** Reads and writes the JSON of ListTables. */
 final class ListTablesCodec {
     private ListTablesCodec() {}
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** ListTagsOfResource. */
+/** Reads and writes the JSON of ListTagsOfResource. */
 final class ListTagsOfResourceCodec {
     private ListTagsOfResourceCodec() {}
 
@@ -29,7 +29,9 @@ final class ListTagsOfResourceCodec {
                 requireArn(resourceArn), Optional.ofNullable(nextToken));
     }
 
-    /** The ARN of a tagged resource; the operation looks at its form. */
+    /**
+     * Checks the presence and length of a tagged resource's ARN. The operation checks its format.
+     */
     static String requireArn(@Nullable String resourceArn) {
         if (resourceArn == null) {
             throw ApiException.validation("Invalid TableArn");

@@ -21,7 +21,7 @@ final class MappingReader {
     static final String ITEM_FAILURES = "ReportBatchItemFailures";
     static final String EVENT_COUNT = "EventCount";
 
-    /** Bounds names, ARNs and tags here. The operations know their forms. */
+    /** Bounds names, ARNs and tags. The operations check their formats. */
     private static final int TEXT_CHARS_MAX = 1_024;
 
     private static final int FILTERS_MAX = 5;
@@ -29,7 +29,7 @@ final class MappingReader {
     private static final int METRICS_MAX = 3;
     private static final int TAG_KEYS_MAX = 50;
 
-    /** The service answers with no more, whatever MaxItems is. */
+    /** Lambda lists at most this many mappings, whatever MaxItems is. */
     private static final int LISTED_MAX = 100;
 
     private final LambdaMembers members;
@@ -78,7 +78,10 @@ final class MappingReader {
         };
     }
 
-    /** What another event source needs is refused before what a stream needs is missed. */
+    /**
+     * Reads CreateEventSourceMapping. Members for other kinds of event source are refused before
+     * missing members are reported.
+     */
     private MappingRequest create() {
         Optional<String> source = text("EventSourceArn");
         Optional<String> position = text("StartingPosition");
@@ -129,7 +132,10 @@ final class MappingReader {
                         .map(it -> structure("MetricsConfig", it, MappingReader::asksForMetrics)));
     }
 
-    /** Lambda's other metrics are those of Kafka. */
+    /**
+     * Returns whether EventCount is requested. Lambda's other metrics apply only to Kafka, and are
+     * refused.
+     */
     private static boolean asksForMetrics(LambdaMembers config) {
         List<Json> metrics = config.list("Metrics", METRICS_MAX).orElse(List.of());
         if (!metrics.stream().allMatch(new Json.Text(EVENT_COUNT)::equals)) {

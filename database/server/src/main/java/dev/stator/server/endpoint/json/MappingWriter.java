@@ -94,7 +94,10 @@ final class MappingWriter {
         }
     }
 
-    /** The service has no RecordCounts, so SDKs skip it. The console shows it. */
+    /**
+     * Writes the state and progress. Lambda has no RecordCounts, so SDKs skip it. The console shows
+     * it.
+     */
     private static void writeState(MappingRequest.Described described, JsonGenerator out) {
         StoredMapping stored = described.stored();
         MappingProgress progress = stored.progress();

@@ -19,13 +19,13 @@ import java.util.List;
 
 /**
  * The constraints that the service model declares, by member. Enumerations are listed in the order
- * in which the service's messages list them, which is not that of the model.
+ * in which DynamoDB's messages list them, which is not that of the model.
  */
 final class MemberConstraints {
-    /** A name; ARNs are told apart before, see {@link TableNames}. */
+    /** A table name in an operation on items. {@link TableNames} handles ARNs first. */
     static final StringMember TABLE_NAME = new StringMember("tableName", 3, 255, true);
 
-    /** The same for operations on tables. */
+    /** A table name in an operation on tables, where the length counts UTF-16 units. */
     static final StringMember CONTROL_PLANE_TABLE_NAME =
             new StringMember("tableName", 3, 255, true, StringMember.LengthUnit.UTF16_UNITS);
 

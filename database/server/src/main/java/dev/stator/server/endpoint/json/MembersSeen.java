@@ -5,14 +5,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of the structures that are being read, each after a null, the innermost last. They
- * are few, and the parser gives equal names as one object: to go through them costs next to
- * nothing.
+ * Detects duplicate members. It is a stack of the member names of all open structures, in which a
+ * null begins each structure. A linear search is cheap, since the names are few and the parser
+ * canonicalizes them.
  */
 final class MembersSeen {
     private static final int USUAL_COUNT = 16;
 
-    /** No structure of the API has 30. The time to go through them grows with their square. */
+    /**
+     * Bounds the members of a structure, since the search is quadratic. No structure of the API has
+     * 30.
+     */
     private static final int COUNT_MAX = 200;
 
     private @Nullable String[] names = new String[USUAL_COUNT];

@@ -3,20 +3,20 @@ package dev.stator.server.endpoint.json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the service model demands of a number: its range, both ends included.
+ * The service model's constraint on a number: an inclusive range.
  *
- * @param name as messages call it
+ * @param name the member's name in error messages
  */
 record NumberMember(String name, long min, long max) {
 
-    /** Checks a value at the top of a request; an absent one satisfies. */
+    /** Checks an optional top-level member. */
     void check(@Nullable Integer value, Violations violations) {
         if (value != null) {
             checkAt(name, value, violations);
         }
     }
 
-    /** The same for members whose value the service does not show. */
+    /** Checks an optional member whose value DynamoDB omits from the message. */
     void checkUnquoted(@Nullable Integer value, Violations violations) {
         if (value != null && (value < min || value > max)) {
             violations.addUnquoted(
@@ -27,7 +27,7 @@ record NumberMember(String name, long min, long max) {
         }
     }
 
-    /** Checks a value whose parent stands at the given path; an absent one violates. */
+    /** Checks a required value whose parent has the given path. */
     void checkRequired(String parent, @Nullable Long value, Violations violations) {
         String path = parent + "." + name;
         if (value == null) {

@@ -62,7 +62,7 @@ import java.util.function.Function;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * The map from the catalogue of operations to what reads their requests and writes their responses.
+ * Maps each operation of the catalogue to the reader of its request and the writer of its response.
  */
 final class OperationCodecs {
     /** Writes a response whose body is empty, and not an empty object. */
@@ -370,7 +370,8 @@ final class OperationCodecs {
         addWriter(response, writer);
     }
 
-    @SuppressWarnings("unchecked") // It is only given responses of the class that it is found by.
+    // A writer is looked up by the class of the response that it gets.
+    @SuppressWarnings("unchecked")
     private <R extends ApiResponse> void addWriter(
             Class<R> response, BiConsumer<? super R, JsonGenerator> writer) {
         writers.put(response, (BiConsumer<ApiResponse, JsonGenerator>) writer);
@@ -380,7 +381,7 @@ final class OperationCodecs {
         return Objects.requireNonNull(readers.get(operation)).apply(in);
     }
 
-    /** What writes the members of a response, or {@link #NO_BODY}. */
+    /** Returns the writer of the members of a response, or {@link #NO_BODY}. */
     BiConsumer<ApiResponse, JsonGenerator> writer(ApiResponse response) {
         return Objects.requireNonNull(writers.get(response.getClass()));
     }

@@ -2,13 +2,13 @@ package dev.stator.server.endpoint.json;
 
 import dev.stator.model.error.ApiException;
 
-/** The memory for the objects that reading one request makes. */
+/** The memory budget for the objects that parsing one request creates. */
 @FunctionalInterface
 public interface ParseMemory {
     /**
-     * Takes so many bytes more.
+     * Reserves more bytes.
      *
-     * @throws ApiException where they are not there; the request is read no further
+     * @throws ApiException if the budget lacks them, which ends the parsing
      */
     void reserve(long bytes);
 }

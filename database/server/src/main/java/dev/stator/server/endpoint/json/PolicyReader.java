@@ -28,10 +28,11 @@ import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Reads the JSON of a policy, which {@link Policy#of} checks. It brings a resource-based policy
- * into the form in which the service gives it back: without white space, members in one order,
- * lists of one as strings, accounts as the ARNs of their roots. Policies that differ in form only
- * come out equal. One reader for each policy.
+ * Parses the JSON of one policy, which {@link Policy#of} then checks.
+ *
+ * <p>It normalizes a resource-based policy to the form that DynamoDB returns: no white space,
+ * members in a fixed order, single-element lists as strings, and accounts as the ARNs of their
+ * roots. Policies that differ only in form become equal.
  */
 public final class PolicyReader {
     private static final int BYTES_MAX = 20_480;
@@ -73,16 +74,18 @@ public final class PolicyReader {
     private PolicyReader() {}
 
     /**
-     * @param name says where the policy is from
-     * @throws IllegalArgumentException names what is wrong with it
+     * Parses a policy.
+     *
+     * @param name identifies the policy's source
+     * @throws IllegalArgumentException if the policy is invalid
      */
     public static Policy parse(String name, Policy.Kind kind, String json) {
         return new PolicyReader().policy(name, kind, json);
     }
 
     /**
-     * The same, with the statements that cannot mean what they say. Their places are the name and a
-     * line.
+     * Parses a policy, and finds the statements that cannot have their intended effect. Each is
+     * located by the policy's name and a line.
      */
     public static ReviewedPolicy review(
             String name, Policy.Kind kind, String json, List<String> regions) {
@@ -99,7 +102,9 @@ public final class PolicyReader {
     }
 
     /**
-     * @throws ApiException if the text is no policy that a table or a stream may be given
+     * Parses and normalizes a resource-based policy.
+     *
+     * @throws ApiException if it is not valid for a table or a stream
      */
     static PolicyDocument read(String text, boolean isStreamPolicy) {
         if (text.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
@@ -138,20 +143,23 @@ public final class PolicyReader {
                 throw new IllegalArgumentException(syntaxError(in.currentTokenLocation()));
             }
         } catch (JacksonException notJson) {
-            // The service names no line.
+            // DynamoDB names no line.
             TokenStreamLocation at = kind == Policy.Kind.RESOURCE ? null : notJson.getLocation();
             throw new IllegalArgumentException(
                     NOT_JSON + (at == null ? "" : " in line " + at.getLineNr()), notJson);
         }
-        // Earlier releases have accepted that without a Deny. The last counts, as the stored form
-        // shows.
+        // Earlier releases accepted duplicates in a resource-based policy without a Deny. The last
+        // one counts, as in the stored form.
         if (duplicateMember != null && (kind != Policy.Kind.RESOURCE || denies)) {
             throw new IllegalArgumentException("The field " + duplicateMember + " appears twice");
         }
         return Policy.of(name, kind, document);
     }
 
-    /** The parser bounds the depth. An empty Optional stands for null. */
+    /**
+     * Reads a JSON value recursively. The parser bounds the depth. An empty Optional stands for
+     * null.
+     */
     private Object value(JsonParser in) {
         TokenStreamLocation at = in.currentTokenLocation();
         Object value =

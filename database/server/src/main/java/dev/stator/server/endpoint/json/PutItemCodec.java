@@ -5,7 +5,7 @@ import dev.stator.model.Item;
 import dev.stator.router.operations.items.PutItemRequest;
 import tools.jackson.core.JsonGenerator;
 
-/** PutItem. */
+/** Reads and writes the JSON of PutItem. */
 final class PutItemCodec {
     private PutItemCodec() {}
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import tools.jackson.core.JsonGenerator;
 
-/** Query. */
+/** Reads and writes the JSON of Query. */
 final class QueryCodec {
     private QueryCodec() {}
 

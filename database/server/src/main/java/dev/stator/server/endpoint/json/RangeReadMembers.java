@@ -35,7 +35,7 @@ final class RangeReadMembers {
     private @Nullable String returnConsumedCapacity;
 
     /**
-     * Made for one request.
+     * Creates the members of one request.
      *
      * @param filterName QueryFilter or ScanFilter
      */
@@ -43,7 +43,7 @@ final class RangeReadMembers {
         this.filterName = filterName;
     }
 
-    /** Reads the member if it is one of these, else passes over it. */
+    /** Reads the member if it is a common one, and otherwise skips it. */
     void read(String member, RequestReader in) {
         switch (member) {
             case "TableName" -> tableName = in.string();
@@ -83,7 +83,7 @@ final class RangeReadMembers {
         return Objects.requireNonNull(tableName);
     }
 
-    /** Checks the constraints, with those of members that only one of the operations has. */
+    /** Checks the common members, and throws their violations together with the given ones. */
     void check(Violations violations, RequestReader in) {
         MemberConstraints.LIMIT.checkUnquoted(limit, violations);
         TableNames.check(tableName, violations);
@@ -95,7 +95,7 @@ final class RangeReadMembers {
         in.valueErrors().throwIfAny();
     }
 
-    /** What was read, once it was checked. */
+    /** Returns the members as a record. They must have been checked. */
     RangeRead toRangeRead() {
         return new RangeRead(
                 Optional.ofNullable(indexName),

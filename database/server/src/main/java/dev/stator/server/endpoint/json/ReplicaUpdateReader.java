@@ -56,7 +56,8 @@ final class ReplicaUpdateReader {
                 }
             }
             if (updates.size() == before) {
-                updates.add(new ReplicaUpdate(Kind.UPDATE, "")); // The service refuses both alike.
+                // DynamoDB refuses an element without an action like an empty update.
+                updates.add(new ReplicaUpdate(Kind.UPDATE, ""));
             }
         }
         return updates;
@@ -99,7 +100,10 @@ final class ReplicaUpdateReader {
                 kind, region == null ? "" : region, new ReplicaOverrides(keyId, known, reads));
     }
 
-    /** Like the service, it accepts any index that overrides nothing, even an unknown one. */
+    /**
+     * Reads the overrides of indexes. Like DynamoDB, it accepts any index that overrides nothing,
+     * even an unknown one.
+     */
     private void indexes() {
         in.beginList();
         while (in.nextElement()) {

@@ -18,10 +18,10 @@ final class RequestParser extends UTF8StreamJsonParser {
     private static final byte[] BEFORE_NUMBER = {':', '"'};
     private static final byte[] AFTER_NUMBER = {'}'};
 
-    /** With no more digits than these, also a zero has a supported magnitude. */
+    /** Up to this length, even a zero has a supported magnitude. */
     private static final int NUMBER_BYTES_MAX = 32;
 
-    /** Below this, a long has room for one more digit. */
+    /** Below this value, one more digit cannot overflow a long. */
     private static final long DIGITS_BOUND = 100_000_000_000_000_000L;
 
     /** Creates such a parser for a text that begins as an object in UTF-8. */
@@ -61,8 +61,9 @@ final class RequestParser extends UTF8StreamJsonParser {
     }
 
     /**
-     * At the end of an element of a list: reads the next one, if it is a number without an exponent
-     * that the builder takes. Otherwise it reads nothing, so it need not know what is wrong.
+     * Reads the next element of a list, if it is a number without an exponent that the builder
+     * accepts. The parser must be at the end of an element. Otherwise it consumes nothing and
+     * returns false, so the ordinary path reports any error.
      */
     boolean nextNumber(NumberList.Builder numbers) {
         byte[] text = _inputBuffer;
@@ -99,7 +100,8 @@ final class RequestParser extends UTF8StreamJsonParser {
     }
 
     /**
-     * Passes these marks, each after one space at most. Returns the text's end if one is missing.
+     * Returns the index after these symbols, each of which may follow one space. Returns the text's
+     * end if one is missing.
      */
     private int skipSymbols(byte[] symbols, int from) {
         int at = from;

@@ -18,15 +18,21 @@ import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.exc.StreamConstraintsException;
 
 /**
- * Reads the members of a request from the parser, and refuses members of the wrong JSON type with
- * the words of the service. A member whose value is null counts as absent; members that the service
- * model does not know are skipped.
+ * Reads the members of one request from a streaming parser. It refuses a member of the wrong JSON
+ * type with DynamoDB's message. A member whose value is null counts as absent, and members that the
+ * service model lacks are skipped.
  *
- * <p>A reader serves one request. Whoever asks for a value must have been told of it by {@link
- * #nextMember}, {@link #nextKey} or {@link #nextElement}; after the call the value is consumed.
+ * <p>The reader is a cursor. {@link #nextMember}, {@link #nextKey} and {@link #nextElement} move it
+ * to a value, which the caller must then consume, by reading or skipping it.
+ *
+ * <p>Parsed objects can be much larger than their text, so the reader reserves {@link ParseMemory}
+ * for members and elements as it goes.
  */
 final class RequestReader {
-    /** Where a structure stands decides how the service words its absence. */
+    /**
+     * The position of an expected structure, which determines DynamoDB's message if a scalar is
+     * there instead.
+     */
     enum Position {
         /** The member of another structure. */
         MEMBER("Unexpected field type"),
@@ -43,13 +49,16 @@ final class RequestReader {
     private static final String UNEXPECTED_STRUCTURE =
             "Start of structure or map found where not expected";
 
-    /** From this length on, in bytes, a request may have strings whose chars are worth saving. */
+    /**
+     * In a body of at least this length, strings are copied directly from the bytes; see {@link
+     * #text}.
+     */
     private static final int LONG_BODY_BYTES = 4_096;
 
     /** What a member or an element takes in memory besides its text: objects and references. */
     private static final int ENTRY_BYTES = 96;
 
-    /** Memory is taken for so many members and elements at a time. */
+    /** Memory is reserved for this many members and elements at a time. */
     private static final int ENTRIES_PER_RESERVATION = 64;
 
     private final JsonParser parser;
@@ -82,14 +91,14 @@ final class RequestReader {
     }
 
     /**
-     * The SerializationException of a text that is not JSON, and of a list where none may be; the
-     * service gives it no message.
+     * Returns the SerializationException for invalid JSON or an unexpected list. DynamoDB gives it
+     * no message.
      */
     static ApiException malformed() {
         return typeError("");
     }
 
-    /** Puts an entry of a map, which may not be there yet. */
+    /** Adds an entry to a map, and refuses a duplicate key. */
     static <T> void putOnce(Map<String, T> map, String key, T value) {
         if (map.put(key, value) != null) {
             throw duplicateKey();
@@ -101,7 +110,7 @@ final class RequestReader {
         return typeError("Duplicate key found in payload");
     }
 
-    /** For values that are attribute values, items among them. */
+    /** Returns the reader of attribute values and items. */
     AttributeValueReader values() {
         return values;
     }
@@ -122,7 +131,7 @@ final class RequestReader {
         beginStructure(Position.VALUE);
     }
 
-    /** After the last member: there must be nothing more. */
+    /** Refuses any text after the request's closing brace. */
     void endRequest() {
         if (parser.nextToken() != null) {
             throw malformed();
@@ -135,7 +144,7 @@ final class RequestReader {
         membersSeen.beginStructure();
     }
 
-    /** Begins an attribute value: a structure, but with members of which one alone may be. */
+    /** Begins an attribute value, which is a structure that may have only one member. */
     void beginValue(Position position) {
         switch (parser.currentToken()) {
             case START_OBJECT -> {}
@@ -145,7 +154,10 @@ final class RequestReader {
         }
     }
 
-    /** The next member of a structure that is not null; null after the last one. */
+    /**
+     * Moves to a structure's next non-null member, and returns its name, or null after the last
+     * one.
+     */
     @Nullable String nextMember() {
         String name;
         do {
@@ -161,7 +173,7 @@ final class RequestReader {
         return name;
     }
 
-    /** Takes the memory for the objects of a member or an element. */
+    /** Reserves the memory for the objects of a member or an element. */
     void countEntry() {
         if (--entriesLeft == 0) {
             entriesLeft = ENTRIES_PER_RESERVATION;
@@ -184,7 +196,9 @@ final class RequestReader {
         }
     }
 
-    /** The next key of a map; null after the last one. Its value may be null. */
+    /**
+     * Moves to a map's next value, which may be null. Returns its key, or null after the last one.
+     */
     @Nullable String nextKey() {
         String key = nextType();
         if (key != null) {
@@ -193,7 +207,10 @@ final class RequestReader {
         return key;
     }
 
-    /** The same for an attribute value, whose memory is counted with its name or place. */
+    /**
+     * Returns the next type key of an attribute value. It reserves no memory, since the enclosing
+     * entry or element has done so.
+     */
     @Nullable String nextType() {
         String key = parser.nextName();
         if (key != null) {
@@ -230,7 +247,10 @@ final class RequestReader {
         return nextUncountedElement();
     }
 
-    /** The same for an element that becomes no object. */
+    /**
+     * Moves like {@link #nextElement}, but reserves no memory. It is for elements that create no
+     * object.
+     */
     boolean nextUncountedElement() {
         return parser.nextToken() != JsonToken.END_ARRAY;
     }
@@ -251,8 +271,9 @@ final class RequestReader {
     }
 
     /**
-     * The string that the parser is at. The parser would collect it char by char, which for a long
-     * one makes garbage of six times its length; a plain one can be taken from the body as it is.
+     * Returns the current string. The parser would collect it char by char, which for a long one
+     * creates garbage of six times its length. So an ASCII string without escapes is copied
+     * directly from the body.
      */
     private String text() {
         if (isPlain && length >= LONG_BODY_BYTES) {
@@ -272,7 +293,7 @@ final class RequestReader {
         }
     }
 
-    /** A truth value; the service takes a few words for one, in any case. */
+    /** Reads a boolean. DynamoDB also accepts a few strings for one, ignoring case. */
     boolean bool() {
         JsonToken token = parser.currentToken();
         return switch (token) {
@@ -288,16 +309,12 @@ final class RequestReader {
                 .orElseThrow(() -> typeError("Unexpected token received from parser"));
     }
 
-    /**
-     * An integer; fractions are cut off, and what is too large for an int becomes the nearest one.
-     */
+    /** Reads an int. A fraction is truncated, and a value out of range is clamped. */
     int integer() {
         return Math.clamp(number("Integer"), Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
-    /**
-     * An integer; fractions are cut off, and what is too large for a long becomes the nearest one.
-     */
+    /** Reads a long. A fraction is truncated, and a value out of range is clamped. */
     long longInteger() {
         return number("Long");
     }
@@ -307,19 +324,25 @@ final class RequestReader {
         return parser.currentToken() == JsonToken.VALUE_NUMBER_FLOAT;
     }
 
-    /** Returns the text of a number, a truth value or a null. */
+    /** Returns the text of a number, a boolean or a null. */
     String literal() {
         return parser.getString();
     }
 
-    /** Tells where a literal or a closing brace ends, as the messages of SearchVectors do. */
+    /**
+     * Returns where the current literal or closing brace ends, in the form of SearchVectors' error
+     * messages.
+     */
     String location() {
         TokenStreamLocation start = parser.currentTokenLocation();
         return " at line %s column %s"
                 .formatted(start.getLineNr(), start.getColumnNr() + literal().length() - 1);
     }
 
-    /** A time: seconds since 1970, with a fraction or not; in milliseconds, rounded half up. */
+    /**
+     * Reads a time in seconds since 1970, with an optional fraction. Returns milliseconds, rounded
+     * half up.
+     */
     long timeMillis() {
         return Math.round(seconds() * 1_000);
     }
@@ -348,7 +371,7 @@ final class RequestReader {
         return fitsLong ? parser.getLongValue() : (long) parser.getDoubleValue();
     }
 
-    /** Has binary values refused from now on whose Base64 lacks its padding. */
+    /** From now on, refuses binary values whose Base64 lacks its padding. */
     void requirePadding() {
         requiresPadding = true;
     }
@@ -395,7 +418,7 @@ final class RequestReader {
                 : new Json.Raw(parser.getString());
     }
 
-    /** Passes over the value, whatever it is. */
+    /** Skips the current value, whatever its type. */
     void skip() {
         parser.skipChildren();
     }
@@ -414,7 +437,7 @@ final class RequestReader {
                 });
     }
 
-    /** Half a surrogate pair has no UTF-8 form, so it cannot be kept. */
+    /** Refuses an unpaired surrogate, which has no UTF-8 form and so cannot be stored. */
     private void checkWellFormed(String text) {
         if (!isPlain && !Utf8.isWellFormed(text)) {
             throw malformed();

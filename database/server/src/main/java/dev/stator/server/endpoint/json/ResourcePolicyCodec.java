@@ -15,14 +15,17 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * PutResourcePolicy, GetResourcePolicy and DeleteResourcePolicy. The member RestoredFrom is
- * Stator's own, for {@code stator import --create}.
+ * Reads and writes the JSON of PutResourcePolicy, GetResourcePolicy and DeleteResourcePolicy. The
+ * member RestoredFrom is Stator's own, for {@code stator import --create}.
  */
 final class ResourcePolicyCodec {
     private static final StringMember REVISION =
             new StringMember("expectedRevisionId", 1, 255, false);
 
-    /** Over twice what a request may bring, since the stored form has accounts as ARNs. */
+    /**
+     * The bound of a restored policy. It is over twice that of a new one, since the stored form has
+     * accounts as ARNs.
+     */
     private static final int STORED_BYTES_MAX = 49_152;
 
     private static final Pattern RESTORED_FROM =
@@ -105,7 +108,7 @@ final class ResourcePolicyCodec {
         return members;
     }
 
-    /** Checks what the service model demands, and returns the ARN. */
+    /** Checks the constraints of the service model, and returns the ARN. */
     private String check(boolean needsPolicy) {
         Violations violations = new Violations();
         if (resourceArn == null) {

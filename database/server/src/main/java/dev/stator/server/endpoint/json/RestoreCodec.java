@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** RestoreTableToPointInTime and RestoreTableFromBackup. */
+/** Reads and writes the JSON of RestoreTableToPointInTime and RestoreTableFromBackup. */
 final class RestoreCodec {
 
     private static final StringMember TARGET = new StringMember("targetTableName", 3, 255, true);
@@ -63,7 +63,7 @@ final class RestoreCodec {
                 members.overrides());
     }
 
-    /** Checks the names of an operator's restore as the service checks them. */
+    /** Checks the names of an operator's restore as DynamoDB checks them. */
     static void checkNames(String source, String target) {
         Violations violations = new Violations();
         MemberConstraints.CONTROL_PLANE_TABLE_NAME.check(source, violations);

@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** Scan. */
+/** Reads and writes the JSON of Scan. */
 final class ScanCodec {
     private ScanCodec() {}
 

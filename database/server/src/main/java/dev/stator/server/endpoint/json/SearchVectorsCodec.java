@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * SearchVectors. The service reads it more strictly than other requests, and has other messages for
- * members that are missing or null.
+ * Reads and writes the JSON of SearchVectors. DynamoDB reads it more strictly than other requests,
+ * and has other messages for members that are missing or null.
  */
 final class SearchVectorsCodec {
     private static final NumberMember TOP_K = new NumberMember("topK", 1, Integer.MAX_VALUE);
     private static final int TOP_K_MAX = 100;
 
-    /** In the order in which their absence is reported. */
+    /** The required members, in the order in which their absence is reported. */
     private static final List<String> REQUIRED =
             List.of("IndexName", "SearchVector", "TableName", "TopK");
 
@@ -177,7 +177,7 @@ final class SearchVectorsCodec {
         out.writeEndArray();
     }
 
-    /** The service prints the index's floats, so that 1 reads "1.0". */
+    /** DynamoDB prints the index's floats, so that 1 reads "1.0". */
     private static void writeVector(float[] vector, List<Integer> dimensions, JsonGenerator out) {
         out.writeStartObject();
         out.writeArrayPropertyStart("L");

@@ -74,7 +74,7 @@ final class SetReader {
         }
         LinkedHashSet<Bytes> members = new LinkedHashSet<>(sent);
         if (members.size() < sent.size()) {
-            // There is no blank before "of" in the service's message either.
+            // There is no blank before "of" in DynamoDB's message either.
             errors.add(
                     Messages.INVALID_PARAMETERS
                             + "Input collection "
@@ -103,7 +103,10 @@ final class SetReader {
         return members;
     }
 
-    /** Lists what came before the first repeat in order, then the rest as sent. */
+    /**
+     * Formats a set for an error message: the members before the first duplicate sorted, then the
+     * rest as sent.
+     */
     private static <T> String show(
             List<T> sent, Comparator<T> order, String separator, Function<T, String> form) {
         Set<T> seen = new LinkedHashSet<>();

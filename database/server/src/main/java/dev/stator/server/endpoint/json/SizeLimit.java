@@ -6,10 +6,10 @@ import dev.stator.model.error.Messages;
 
 /**
  * Ends the reading of a request at the first item or value that is certainly too large. It counts
- * no more than {@link ItemSize} does, so the operations still check what it lets pass.
+ * no more than {@link ItemSize} does, so the operations still check the exact size.
  */
 final class SizeLimit {
-    /** Above the Base64 of the largest value that an expression may be given. */
+    /** This exceeds the Base64 of the largest value that an expression may be given. */
     static final int STRING_LENGTH_MAX = 3 << 20;
 
     /** What is being read, and how large it may be. */
@@ -17,7 +17,10 @@ final class SizeLimit {
         /** An item or a key. */
         ITEM(ItemSize.MAX_ITEM_BYTES, Messages.ITEM_TOO_LARGE),
 
-        /** Twice what they may have: up to that, each operation words the refusal in its way. */
+        /**
+         * ExpressionAttributeValues, at twice their limit. Below that, each operation has its own
+         * error message.
+         */
         EXPRESSION_VALUES(4 << 20, "ExpressionAttributeValues exceeds max size"),
 
         /** The parameters of a statement, or the values of one legacy condition or update. */
@@ -42,7 +45,7 @@ final class SizeLimit {
         bytes = 0;
     }
 
-    /** Ends the present part, and returns what was read of it. */
+    /** Ends the current part, and returns the argument. */
     <T> T end(T read) {
         begin(RequestPart.OTHER);
         return read;

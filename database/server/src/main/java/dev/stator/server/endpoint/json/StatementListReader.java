@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the statements of a batch or transaction. */
 final class StatementListReader {
-    /** More than any list may have, and than the refusal of a list shows. */
+    /**
+     * Reading stops at this many statements. It is more than any list may have, and more than the
+     * error message shows.
+     */
     private static final int READ_MAX = 128;
 
     private final String name;
@@ -19,9 +22,9 @@ final class StatementListReader {
     private @Nullable List<StatementReader> statements;
 
     /**
-     * @param name of the member, as messages call it
-     * @param max elements at most
-     * @param formatter an element as messages show it
+     * @param name the member's name in error messages
+     * @param max the most statements allowed
+     * @param formatter formats a statement for error messages
      */
     StatementListReader(String name, int max, Function<StatementReader, String> formatter) {
         this.formatter = formatter;
@@ -51,7 +54,6 @@ final class StatementListReader {
         statements = read;
     }
 
-    /** Checks the constraints. */
     void check(Violations violations) {
         if (statements == null) {
             violations.addNull(name);
@@ -63,7 +65,7 @@ final class StatementListReader {
         }
     }
 
-    /** What was read, once it was checked. */
+    /** Returns the statements. They must have been checked. */
     List<StatementText> texts() {
         List<StatementText> texts = new ArrayList<>();
         Objects.requireNonNull(statements).forEach(statement -> texts.add(statement.text()));

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the members that every statement has, wherever in a request it stands. */
+/** Reads the members of a PartiQL statement, alone or in a batch or transaction. */
 final class StatementReader {
     private static final StringMember STATEMENT = new StringMember("statement", 1, 8192, false);
     private static final String PARAMETERS = "parameters";
@@ -24,7 +24,7 @@ final class StatementReader {
     private ReturnValuesOnConditionCheckFailure knownOnFailure =
             ReturnValuesOnConditionCheckFailure.NONE;
 
-    /** Reads the member if it is one of these, else passes over it. */
+    /** Reads the member if it belongs to a statement, and otherwise skips it. */
     void read(String member, RequestReader in) {
         switch (member) {
             case "Statement" -> statement = in.string();
@@ -52,7 +52,7 @@ final class StatementReader {
                 ON_FAILURE.check(onFailure, ReturnValuesOnConditionCheckFailure.NONE, violations);
     }
 
-    /** Checks the constraints of a statement whose structure stands at the given path. */
+    /** Checks the constraints of a statement whose structure has the given path. */
     void check(String parent, Violations violations) {
         STATEMENT.checkRequired(parent, statement, violations);
         checkParameters(parent + "." + PARAMETERS, violations);
@@ -68,7 +68,10 @@ final class StatementReader {
         }
     }
 
-    /** As the service shows it in the refusal of a list, but for the values of parameters. */
+    /**
+     * Formats the statement as DynamoDB does in the error for a list, but without the values of
+     * parameters.
+     */
     String describeInBatch() {
         return "BatchStatementRequest(statement=%s, parameters=%s, consistentRead=%s, returnValuesOnConditionCheckFailure=%s)"
                 .formatted(

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The constraints of requests about streams. The service names a member that violates one, but does
- * not show its value. One for each request; violations are told in the order of the checks.
+ * Checks the constraints of one request about streams. DynamoDB names the member that violates one,
+ * but omits its value. Violations are reported in the order of the checks.
  */
 final class StreamMembers {
     private static final int SHARD_ID_MIN = 28;
@@ -23,9 +23,9 @@ final class StreamMembers {
     private final Violations violations = new Violations();
 
     /**
-     * A stream that a request must name.
+     * Returns a required stream ARN.
      *
-     * @throws ApiException if there is no name; nothing else is looked at then
+     * @throws ApiException if it is missing or empty; no other member is checked then
      */
     static String requiredArn(@Nullable String streamArn) {
         if (streamArn == null || streamArn.isEmpty()) {

@@ -3,13 +3,13 @@ package dev.stator.server.endpoint.json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the service model demands of a string member: bounds of its length, and whether it consists
- * of the characters of names.
+ * The service model's constraints on a string.
  *
- * @param name as messages call it
+ * @param name the member's name in error messages
+ * @param isName whether only the characters of table names are allowed
  */
 record StringMember(String name, int minLength, int maxLength, boolean isName, LengthUnit unit) {
-    /** What a length counts (observed on the service in 33 Regions, November 2026). */
+    /** What a length counts (observed on DynamoDB in 33 Regions, November 2026). */
     enum LengthUnit {
         CHARACTERS,
         UTF16_UNITS
@@ -21,12 +21,12 @@ record StringMember(String name, int minLength, int maxLength, boolean isName, L
         this(name, minLength, maxLength, isName, LengthUnit.CHARACTERS);
     }
 
-    /** Checks a value at the top of a request; an absent one satisfies. */
+    /** Checks an optional top-level member. */
     void check(@Nullable String value, Violations violations) {
         checkAt(name, value, violations);
     }
 
-    /** Checks a value whose parent stands at the given path; an absent one violates. */
+    /** Checks a required value whose parent has the given path. */
     void checkRequired(String parent, @Nullable String value, Violations violations) {
         String path = parent + "." + name;
         if (value == null) {
@@ -44,7 +44,7 @@ record StringMember(String name, int minLength, int maxLength, boolean isName, L
         checkText(path, value, violations);
     }
 
-    /** As {@link #check}, for members of which the service tells one violation alone. */
+    /** Checks like {@link #check}, for members of which DynamoDB reports only one violation. */
     void checkOnce(String value, Violations violations) {
         if (isLengthSatisfiedBy(value)) {
             checkText(name, value, violations);
@@ -72,7 +72,7 @@ record StringMember(String name, int minLength, int maxLength, boolean isName, L
         }
     }
 
-    /** Checks the length of a member whose value the service does not show. */
+    /** Checks the length of a member whose value DynamoDB does not show. */
     void checkUnquoted(String value, Violations violations) {
         if (!isLengthSatisfiedBy(value)) {
             violations.addUnquoted(
@@ -99,7 +99,7 @@ record StringMember(String name, int minLength, int maxLength, boolean isName, L
         };
     }
 
-    /** The constraint of map keys, as the service words it. */
+    /** The constraint of map keys, as DynamoDB words it. */
     String asMapKeyConstraint() {
         return "Map keys must satisfy constraint: [Member must have length less than or equal to "
                 + maxLength

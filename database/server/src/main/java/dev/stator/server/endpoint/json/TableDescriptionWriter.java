@@ -20,9 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
-/**
- * Writes descriptions of tables and indexes, with their members by name as the service has them.
- */
+/** Writes descriptions of tables and indexes. Members are sorted by name, as in DynamoDB. */
 final class TableDescriptionWriter {
     private TableDescriptionWriter() {}
 
@@ -102,7 +100,10 @@ final class TableDescriptionWriter {
         out.writeEndObject();
     }
 
-    /** A table that is billed on demand is described with zero units, and was asked for none. */
+    /**
+     * Writes the units that were requested. An on-demand table is described with zero units, but
+     * its request had none.
+     */
     private static void writeRequestedUnits(
             ProvisionedThroughputDescription units, JsonGenerator out) {
         if (units.readCapacityUnits() > 0) {
@@ -163,7 +164,10 @@ final class TableDescriptionWriter {
         out.writeEndObject();
     }
 
-    /** The service tells the same a second time, which its published model does not know. */
+    /**
+     * Writes the billing mode under a second name, as DynamoDB does. Its published model lacks this
+     * member.
+     */
     private static void writeThroughputMode(BillingModeSummary summary, JsonGenerator out) {
         out.writeObjectPropertyStart("TableThroughputModeSummary");
         writeLastUpdate(summary, out);

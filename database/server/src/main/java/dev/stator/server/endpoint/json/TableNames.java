@@ -5,8 +5,8 @@ import dev.stator.model.error.Messages;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the TableName of a request, which may be a name or an ARN. Whether an ARN names a table is
- * for the operation to say.
+ * Checks the TableName of a request, which may be a name or an ARN. The operation checks whether an
+ * ARN names a table.
  */
 final class TableNames {
     private static final String ARN_PREFIX = "arn:";
@@ -14,7 +14,7 @@ final class TableNames {
 
     private TableNames() {}
 
-    /** A table name of an operation on items; it looks no further if the name is empty. */
+    /** Checks the table name of an operation on items. An empty name is refused at once. */
     static void check(@Nullable String tableName, Violations violations) {
         if (tableName == null) {
             violations.addNull(MemberConstraints.TABLE_NAME.name());
@@ -27,21 +27,21 @@ final class TableNames {
         }
     }
 
-    /** The table name of one action of a transaction, whose path is given. */
+    /** Checks the table name of the transaction's action at the given path. */
     static void checkAt(String parent, @Nullable String tableName, Violations violations) {
         if (tableName == null || !isArn(tableName)) {
             MemberConstraints.TABLE_NAME.checkRequired(parent, tableName, violations);
         }
     }
 
-    /** A table name of an operation on tables; it is there. */
+    /** Checks the table name of an operation on tables. It must not be null. */
     static void checkControlPlane(String tableName, Violations violations) {
         if (!isArn(tableName)) {
             MemberConstraints.CONTROL_PLANE_TABLE_NAME.check(tableName, violations);
         }
     }
 
-    /** Operations on tables look no further if the name is absent. */
+    /** Refuses a missing name at once, as operations on tables do. */
     static String required(@Nullable String tableName) {
         if (tableName == null) {
             throw ApiException.validation(Messages.TABLE_NAME_REQUIRED);
@@ -49,7 +49,7 @@ final class TableNames {
         return tableName;
     }
 
-    /** A key of RequestItems. */
+    /** Checks a key of RequestItems. */
     static void checkKey(String tableName, Violations violations) {
         if (!isArn(tableName) && !MemberConstraints.TABLE_NAME.isSatisfiedBy(tableName)) {
             violations.add(

@@ -21,7 +21,7 @@ final class TableOptionsReader {
     private @Nullable String tableClass;
     private final Map<String, TableChange.Immediate> immediate = new HashMap<>();
 
-    /** Reads the member if it is one of these; false if it is not. */
+    /** Reads the member and returns true if it is one of the shared settings. */
     boolean read(String member, RequestReader in, Violations violations) {
         switch (member) {
             case "StreamSpecification" -> stream = stream(in, violations);
@@ -50,7 +50,10 @@ final class TableOptionsReader {
                 immediate);
     }
 
-    /** An unknown class is refused in words of its own, after all violations. */
+    /**
+     * Refuses an unknown table class. That error has its own message, and comes after all
+     * violations.
+     */
     void checkTableClass() {
         if (tableClass != null && MemberConstraints.TABLE_CLASS.find(tableClass).isEmpty()) {
             throw ApiException.validation(

@@ -4,7 +4,7 @@ import dev.stator.api.shapes.Tag;
 import dev.stator.router.operations.tables.TagResourceRequest;
 import java.util.List;
 
-/** TagResource. Its response has no members. */
+/** Reads and writes the JSON of TagResource. Its response has no members. */
 final class TagResourceCodec {
     private TagResourceCodec() {}
 

@@ -16,9 +16,9 @@ final class ThroughputReader {
     private @Nullable WarmThroughput warm;
 
     /**
-     * Reads the member if it is one of these; false if it is not.
+     * Reads the member and returns true if it is a throughput.
      *
-     * @param parent the path of the structure that has them, with a dot at its end, or empty
+     * @param parent the path of the enclosing structure with a trailing dot, or empty
      */
     boolean read(String member, String parent, RequestReader in, Violations violations) {
         switch (member) {
@@ -62,7 +62,7 @@ final class ThroughputReader {
         return units == null ? OptionalLong.empty() : OptionalLong.of(units);
     }
 
-    /** Units of reads and of writes, as far as they are given. */
+    /** Read and write units. Each is null if the request lacks it. */
     private record Units(@Nullable Long read, @Nullable Long write) {
         static Units read(RequestReader in, String readMember, String writeMember) {
             Long read = null;

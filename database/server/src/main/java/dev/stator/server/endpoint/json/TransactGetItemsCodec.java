@@ -16,7 +16,7 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** TransactGetItems. */
+/** Reads and writes the JSON of TransactGetItems. */
 final class TransactGetItemsCodec {
     private TransactGetItemsCodec() {}
 
@@ -95,7 +95,7 @@ final class TransactGetItemsCodec {
             violations.addNull(path + ".key");
         }
         TableNames.checkAt(path, tableName, violations);
-        // Without an expression they are passed over.
+        // Without an expression, the attribute names are ignored.
         SequencedMap<String, String> used = projection == null ? null : names;
         return read(tableName == null ? "" : tableName, key, projection, used, malformed);
     }

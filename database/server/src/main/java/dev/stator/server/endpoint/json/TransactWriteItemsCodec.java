@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
-/** TransactWriteItems. */
+/** Reads and writes the JSON of TransactWriteItems. */
 final class TransactWriteItemsCodec {
     static final String ITEMS = "transactItems";
 
@@ -96,7 +96,7 @@ final class TransactWriteItemsCodec {
         return action.item(actions > 1);
     }
 
-    /** Where an element stands, counted from 1, as messages say it. */
+    /** Returns the path of a list element for error messages. Elements are numbered from 1. */
     static String path(int number) {
         return ITEMS + "." + number + ".member";
     }

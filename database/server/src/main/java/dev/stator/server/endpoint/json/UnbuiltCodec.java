@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * The operations whose feature is not built. Of a request only what it is about is read, and
- * whether it has the members that it must have.
+ * Reads the requests of operations whose feature is not built. It validates their members, and
+ * keeps only the table or other resource that they name.
  */
 final class UnbuiltCodec {
     private static final int NAME_LENGTH_MIN = 3;
@@ -57,7 +57,10 @@ final class UnbuiltCodec {
                 operation, Optional.ofNullable(tableName), Optional.ofNullable(resource));
     }
 
-    /** Some operations tell in words of their own that a name is too short or long. */
+    /**
+     * Refuses a name that is too short or too long, with the special message that some operations
+     * have.
+     */
     static void checkLength(String member, @Nullable String name) {
         int length = name == null ? NAME_LENGTH_MIN : name.length();
         if (length < NAME_LENGTH_MIN || length > NAME_LENGTH_MAX) {
@@ -78,7 +81,10 @@ final class UnbuiltCodec {
         };
     }
 
-    /** The member that says what an operation is about, where that is no TableName. */
+    /**
+     * Returns the member other than TableName that names the operation's resource, or an empty
+     * string.
+     */
     private static String resourceMember(Operation operation) {
         return switch (operation) {
             case CREATE_GLOBAL_TABLE,
@@ -95,7 +101,7 @@ final class UnbuiltCodec {
         };
     }
 
-    /** The members that a request must have, TableName apart. */
+    /** Returns the required members other than TableName. */
     private static List<String> requiredMembers(Operation operation) {
         return switch (operation) {
             case CREATE_GLOBAL_TABLE -> List.of("GlobalTableName", "ReplicationGroup");

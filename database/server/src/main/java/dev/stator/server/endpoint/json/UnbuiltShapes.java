@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the service model says of requests whose feature is not built: their members are checked
- * against it, and then forgotten. The shapes are in a file beside this class.
+ * The service model's shapes for the requests of features that are not built. Members are checked
+ * against them, and then discarded. The shapes are in a resource beside this class.
  */
 final class UnbuiltShapes {
     private static final String FILE = "unbuilt-shapes.txt";
@@ -42,7 +42,10 @@ final class UnbuiltShapes {
     private record MemberShape(String shape, boolean required) {}
 
     private record ValueRange(long min, long max) {
-        /** Where there is a bound, it stands after the kind of the shape; a hyphen is none. */
+        /**
+         * Parses the minimum and maximum from a line of the file. A hyphen or a missing word means
+         * no bound.
+         */
         static ValueRange of(String[] words, int at) {
             return new ValueRange(
                     bound(words, at, Long.MIN_VALUE), bound(words, at + 1, Long.MAX_VALUE));
@@ -113,7 +116,7 @@ final class UnbuiltShapes {
         return new Shape.Structure(members);
     }
 
-    /** Checks a member of a request, or passes over it if the service does not know it. */
+    /** Checks a member of a request, or skips it if the service model lacks it. */
     static void checkMember(
             String operation, String member, RequestReader in, Violations violations) {
         if (SHAPES.get(operation) instanceof Shape.Structure(var members)

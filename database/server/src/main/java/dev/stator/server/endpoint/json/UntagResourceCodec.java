@@ -3,7 +3,7 @@ package dev.stator.server.endpoint.json;
 import dev.stator.router.operations.tables.UntagResourceRequest;
 import java.util.List;
 
-/** UntagResource. Its response has no members. */
+/** Reads and writes the JSON of UntagResource. Its response has no members. */
 final class UntagResourceCodec {
     private UntagResourceCodec() {}
 

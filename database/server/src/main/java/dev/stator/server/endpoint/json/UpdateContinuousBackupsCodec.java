@@ -7,7 +7,10 @@ import dev.stator.server.endpoint.json.RequestReader.Position;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** UpdateContinuousBackups. It is answered as DescribeContinuousBackups is. */
+/**
+ * Reads and writes the JSON of UpdateContinuousBackups. It is answered as DescribeContinuousBackups
+ * is.
+ */
 final class UpdateContinuousBackupsCodec {
     private static final String PATH = "pointInTimeRecoverySpecification";
     private static final NumberMember PERIOD =

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import tools.jackson.core.JsonGenerator;
 
-/** UpdateItem. */
+/** Reads and writes the JSON of UpdateItem. */
 final class UpdateItemCodec {
     private UpdateItemCodec() {}
 

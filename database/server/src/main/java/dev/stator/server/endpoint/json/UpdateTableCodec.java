@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
-/** UpdateTable. */
+/** Reads and writes the JSON of UpdateTable. */
 final class UpdateTableCodec {
     /** Members of the service model that the request record has no shape for. */
     private static final List<String> OTHER_MEMBERS =

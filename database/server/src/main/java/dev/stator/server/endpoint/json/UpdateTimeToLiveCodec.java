@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** UpdateTimeToLive. */
+/** Reads and writes the JSON of UpdateTimeToLive. */
 final class UpdateTimeToLiveCodec {
     private static final String SPECIFICATION = "timeToLiveSpecification";
     private static final StringMember ATTRIBUTE_NAME =

@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first attribute value of a request that is none, but for an empty name, which is told before
- * all others. It is thrown only when everything was read, for wrong JSON types and violated
- * constraints come before it.
+ * Keeps the error of the first invalid attribute value in a request. An empty attribute name
+ * overrides all other errors. The error is thrown only after the whole request is read, because
+ * wrong JSON types and violated constraints take precedence.
  */
 final class ValueErrors {
     private static final String EMPTY_NAME = "Empty attribute name";
@@ -19,7 +19,7 @@ final class ValueErrors {
     private @Nullable String first;
     private boolean isFirstUntyped;
 
-    /** Whose value in ExpressionAttributeValues is being read. */
+    /** The key in ExpressionAttributeValues whose value is being read; otherwise null. */
     private @Nullable String placeholder;
 
     private boolean isInStartKey;
@@ -31,8 +31,9 @@ final class ValueErrors {
     }
 
     /**
-     * Notes what is null, or has no type, or several. Single writes do not tell of that as of a
-     * violated constraint; it is told where it stands, if that is no item.
+     * Records a value that is null, or has no type or several. Writes of one item do not report
+     * this as a violated constraint. The message names the placeholder or the start key, if the
+     * value is in one.
      */
     void addUntyped(String message) {
         if (first != null) {
@@ -50,17 +51,17 @@ final class ValueErrors {
         }
     }
 
-    /** What is noted from now on is wrong with the value of that placeholder. */
+    /** Attributes the following errors to this placeholder, or to none for null. */
     void inValueOf(@Nullable String name) {
         placeholder = name;
     }
 
-    /** Whether what is noted from now on is wrong with a start key. */
+    /** Sets whether the following errors belong to ExclusiveStartKey. */
     void inStartKey(boolean isIn) {
         isInStartKey = isIn;
     }
 
-    /** Notes a name that no attribute can have, be it of an item or of a map. */
+    /** Records an error if the name of an attribute or a map entry is empty or too long. */
     void checkName(String name) {
         if (name.isEmpty()) {
             isFirstUntyped = false;
@@ -69,14 +70,14 @@ final class ValueErrors {
         checkLength(name);
     }
 
-    /** Notes a name that is too long for an attribute. */
+    /** Records an error if the name is too long for an attribute. */
     void checkLength(String name) {
         if (ValueRules.isTooLong(name)) {
             add(Messages.NAME_TOO_LONG);
         }
     }
 
-    /** Parses a number; what is none is noted and replaced by zero. */
+    /** Parses a number. For an invalid one, it records the error and returns zero. */
     DecimalNumber number(String text) {
         try {
             return Numbers.parse(text);
@@ -86,7 +87,7 @@ final class ValueErrors {
         }
     }
 
-    /** The first one since it was last asked for, which is no longer held against the request. */
+    /** Returns and clears the recorded error, which then no longer fails the request. */
     Optional<String> take() {
         Optional<String> taken = Optional.ofNullable(first);
         first = null;
@@ -103,7 +104,7 @@ final class ValueErrors {
         }
     }
 
-    /** As {@link #throwIfAny}, for the operations that write a single item. */
+    /** Throws like {@link #throwIfAny}, in the form that writes of one item use. */
     void throwAsViolation() {
         if (first != null && !isFirstUntyped) {
             throw Violations.single(first);

@@ -15,7 +15,8 @@ import java.util.function.Function;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Reads and writes vector indexes. A member that is absent is noted, and something stands for it.
+ * Reads and writes vector indexes. A missing member is recorded as a violation, and replaced by a
+ * placeholder.
  */
 final class VectorIndexCodec {
     private static final NumberMember DIMENSIONS =

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The constraints of the service model that a request violates, in the order in which the service
+ * The constraints of the service model that a request violates, in the order in which DynamoDB
  * names them. Up to ten are named in one message.
  */
 final class Violations {
@@ -17,7 +17,10 @@ final class Violations {
     private static final String NOT_LONGER = "Member must have length less than or equal to ";
     private static final int REPORTED_MAX = 10;
 
-    /** A value is echoed up to here, so that the answer to a huge value is not as huge. */
+    /**
+     * A quoted value is truncated to this length, so that a huge value does not cause a huge
+     * response.
+     */
     private static final int ECHOED_CHARS_MAX = 8192;
 
     private final int reportedMax;
@@ -31,17 +34,17 @@ final class Violations {
         this.reportedMax = reportedMax;
     }
 
-    /** For operations that tell of one alone. */
+    /** Returns a collector for operations that report only the first violation. */
     static Violations firstOnly() {
         return new Violations(1);
     }
 
-    /** A value does not satisfy a constraint. */
+    /** Records that a value violates a constraint. */
     void add(@Nullable String value, String path, String constraint) {
         add(text(value, path, constraint));
     }
 
-    /** The same where the service does not show the value. */
+    /** Records a violation whose message omits the value. */
     void addUnquoted(String path, String constraint) {
         String shown = Character.toUpperCase(path.charAt(0)) + path.substring(1);
         add("Value at '" + shown + "' failed to satisfy constraint: " + constraint);
@@ -50,7 +53,7 @@ final class Violations {
     /**
      * Checks how many elements a list has.
      *
-     * @param formatter an element as the service shows it
+     * @param formatter formats an element as DynamoDB does
      */
     <T> void checkCount(List<T> elements, Function<T, String> formatter, String path, int max) {
         if (elements.isEmpty()) {
@@ -64,7 +67,10 @@ final class Violations {
         }
     }
 
-    /** The same where the service does not show the value. Too many end the reading at once. */
+    /**
+     * Checks the size of a list whose message omits the value. It throws at once if the list is too
+     * long.
+     */
     void checkCountUnquoted(int count, String path, int max) {
         if (count == 0) {
             addUnquoted(path, NOT_EMPTY);
@@ -74,18 +80,18 @@ final class Violations {
         }
     }
 
-    /** What is said of a value that does not satisfy a constraint. */
+    /** Returns the message for a value that violates a constraint. */
     static String text(@Nullable String value, String path, String constraint) {
         String shown = value == null ? "null" : "'" + shortened(value) + "'";
         return "Value " + shown + " at '" + path + "' failed to satisfy constraint: " + constraint;
     }
 
-    /** A required member is absent. */
+    /** Records that a required member is missing. */
     void addNull(String path) {
         add(null, path, "Member must not be null");
     }
 
-    /** A violation that the service words in another way. */
+    /** Records a violation with its complete message. */
     void add(String text) {
         if (texts == null) {
             texts = new ArrayList<>();
@@ -95,7 +101,7 @@ final class Violations {
         }
     }
 
-    /** Those of a nested member take their place here. */
+    /** Appends the violations of a nested member. */
     void addAll(@Nullable Violations nested) {
         if (nested != null && nested.texts != null) {
             nested.texts.forEach(this::add);
@@ -108,7 +114,7 @@ final class Violations {
         }
     }
 
-    /** The refusal of a request for a single violation, where the service looks no further. */
+    /** Returns the error for a single violation, after which DynamoDB checks nothing more. */
     static ApiException single(String text) {
         return refusal(List.of(text));
     }

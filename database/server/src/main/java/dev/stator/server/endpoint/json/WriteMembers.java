@@ -34,7 +34,7 @@ final class WriteMembers {
     private @Nullable String returnItemCollectionMetrics;
     private @Nullable String returnValuesOnFailure;
 
-    /** Reads the member if it is one of these, else passes over it. */
+    /** Reads the member if it is a common one, and otherwise skips it. */
     void read(String member, RequestReader in) {
         switch (member) {
             case "TableName" -> tableName = in.string();
@@ -51,7 +51,7 @@ final class WriteMembers {
         }
     }
 
-    /** Where members of members tell what is wrong with them. */
+    /** Returns the collector for the violations of nested members. */
     Violations nested() {
         return nested;
     }
@@ -59,9 +59,9 @@ final class WriteMembers {
     /**
      * Checks the constraints, then the attribute values.
      *
-     * @param key the item or key, which must be there
-     * @param keyName what messages call it
-     * @param violations which is empty
+     * @param key the item or key, which is required
+     * @param keyName its name in error messages
+     * @param violations an empty collector
      * @return the item or key
      */
     Item check(@Nullable Item key, String keyName, Violations violations, RequestReader in) {

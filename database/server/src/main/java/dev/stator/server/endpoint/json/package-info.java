@@ -1,12 +1,12 @@
 /**
- * The JSON form of the API (protocol AWS JSON 1.0): requests are read straight from a streaming
- * parser into the records of {@code dev.stator.api.shapes}, responses are written straight from
- * them.
+ * The JSON form of the API (protocol AWS JSON 1.0). Requests are read directly from a streaming
+ * parser into the records of {@code dev.stator.api.shapes}, and responses are written directly from
+ * them. The <i>service model</i> is AWS's published definition of the API's members and their
+ * constraints.
  *
- * <p>A request is refused in the order of the service: text that is not JSON, then members of the
- * wrong JSON type, then violated constraints of the service model (all of them in one message),
- * then attribute values that are none. As all that is found in one pass, constraint violations and
- * bad values are noted down while reading and thrown at the end.
+ * <p>Errors take precedence in DynamoDB's order: invalid JSON, members of the wrong JSON type,
+ * violated constraints (all in one message), then invalid attribute values. A request is read in
+ * one pass, so the last two kinds are collected while reading and thrown at the end.
  */
 @NullMarked
 package dev.stator.server.endpoint.json;

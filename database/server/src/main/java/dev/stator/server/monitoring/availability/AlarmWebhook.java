@@ -21,14 +21,14 @@ import tools.jackson.core.json.JsonFactory;
 
 /**
  * Posts alarms to one receiver in the form of Alertmanager's API v2, on a virtual thread. It posts
- * each change, and repeats the alarms that fire: Alertmanager ends those that are not repeated.
+ * each change, and resends the alarms that fire: Alertmanager ends those that are not resent.
  */
 final class AlarmWebhook {
     private static final long CHECK_INTERVAL_MILLIS = 1_000;
     private static final long RESEND_MILLIS = 30_000;
     private static final long RETRY_MILLIS = 5_000;
 
-    /** The receiver ends an alarm by itself this long after its last repetition. */
+    /** The receiver ends an alarm by itself this long after it was last sent. */
     private static final long VALID_MILLIS = TimeUnit.MINUTES.toMillis(4);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -42,14 +42,16 @@ final class AlarmWebhook {
     private final Supplier<List<Alarm>> alarms;
     private final Thread thread = Thread.ofVirtual().name("alarm-webhook").unstarted(this::run);
 
-    /** The beginning of each alarm that the receiver takes to fire. */
+    /** The start time of each alarm that the receiver knows as firing. */
     private Map<AlarmKey, Long> delivered = Map.of();
 
     private long nextMillis;
     private volatile Optional<String> failure = Optional.empty();
 
     /**
-     * @param labels say which process of which cluster sends the alarms
+     * Creates a webhook.
+     *
+     * @param labels identify the process and the cluster that send the alarms
      */
     AlarmWebhook(URI url, Map<String, String> labels, Supplier<List<Alarm>> alarms) {
         this.url = url;
@@ -141,7 +143,10 @@ final class AlarmWebhook {
         }
     }
 
-    /** Names the receiver by its host only: the rest of a URL may be a secret. */
+    /**
+     * Returns a condition while posting fails. It names only the receiver's host, because the rest
+     * of a URL may be secret.
+     */
     List<Condition> conditions() {
         String host = url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort());
         return failure.stream()

@@ -17,19 +17,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The alarms of this process. It gathers the conditions on a virtual thread, and logs the alarms.
+ * Evaluates and logs the alarms of this process, once a second on a virtual thread.
+ *
+ * <p>Conditions come from the registered sources, and from the burn rates of failed requests. A
+ * routine failover fails some requests, and must not raise an alarm. But it is detected only after
+ * these have failed. Request counts therefore wait in a short queue before they reach the burn
+ * rates, and a failover discards the queue. Only {@link #FAILOVERS_MAX} recent failovers are
+ * exempt, so a flapping node still counts.
+ *
+ * <p>A lost quorum suppresses the conditions that it implies: missing leaders and failing canaries.
  */
 public final class Alarms {
     private static final Logger LOG = LoggerFactory.getLogger(Alarms.class);
     private static final long CHECK_INTERVAL_MILLIS = 1_000;
 
-    /** Counts wait for so many looks, since requests fail before their node counts as unheard. */
+    /**
+     * Counts are delayed by this many checks, because requests fail before their node counts as
+     * unreachable.
+     */
     private static final int DELAY_CHECKS = 3;
 
-    /** The requests that were under way to a lost node have ended within this time. */
+    /** The requests that were in flight to a lost node have ended within this time. */
     private static final long FAILOVER_SECONDS = 5;
 
-    /** Each zone may fail over in turn. More failovers in this time count for the burn rates. */
+    /**
+     * The number of failovers within {@link #FAILOVERS_WITHIN_SECONDS} that the burn rates ignore.
+     * It lets each zone fail over once.
+     */
     private static final int FAILOVERS_MAX = 3;
 
     private static final long FAILOVERS_WITHIN_SECONDS = 180;
@@ -42,7 +56,7 @@ public final class Alarms {
     private final Deque<CountSample> delayed = new ArrayDeque<>();
     private final AtomicBoolean hasFailedOver = new AtomicBoolean();
 
-    /** The seconds of the latest failovers that were left out. */
+    /** The times, in seconds, of the recent failovers that the burn rates have ignored. */
     private final Deque<Long> failovers = new ArrayDeque<>();
 
     private String ownOutage = "";
@@ -61,12 +75,12 @@ public final class Alarms {
         sources.add(source);
     }
 
-    /** A node has lost its leases, be it this one or another. Any thread may call this. */
+    /** Records that this node or another one has lost its leases. Any thread may call this. */
     public void onFailover() {
         hasFailedOver.set(true);
     }
 
-    /** Returns the alarms that have ended lately, and then those that fire. */
+    /** Returns the alarms that have ended recently, and then those that fire. */
     public List<Alarm> all() {
         return all;
     }
@@ -104,7 +118,7 @@ public final class Alarms {
         }
         conditions.addAll(
                 burnRateConditions(conditions, TimeUnit.MILLISECONDS.toSeconds(nowMillis)));
-        if (!thread.isInterrupted()) { // What a stopping process sees of itself is no alarm.
+        if (!thread.isInterrupted()) { // A stopping process raises no alarms.
             List<Alarm> toLog = registry.update(conditions, nowMillis, monotonicMillis);
             all = registry.all();
             toLog.forEach(Alarms::log);
@@ -115,7 +129,10 @@ public final class Alarms {
         return conditions.stream().filter(each -> each.kind() == kind).count();
     }
 
-    /** Leaves out the seconds around a failover, and around this node's return from a silence. */
+    /**
+     * Updates the burn rates, and returns their conditions. It ignores the seconds around a
+     * failover, and around the end of this node's own outage.
+     */
     private List<Condition> burnRateConditions(List<Condition> conditions, long second) {
         for (Condition each : conditions) {
             if (each.kind() == AlarmKind.NODE_HAD_OUTAGE && !each.message().equals(ownOutage)) {

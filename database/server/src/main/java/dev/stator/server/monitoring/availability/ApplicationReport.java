@@ -9,8 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What an application has seen, as a header of one of its requests tells it: a name, and entries
- * such as {@code r800=120} for 120 reads of 800 µs, or {@code wf5000000=1} for a failed write.
+ * The latencies and failures that an application reports in a request header. It has a name, and
+ * entries such as {@code r800=120} for 120 reads of 800 µs, or {@code wf5000000=1} for a failed
+ * write.
  */
 record ApplicationReport(String application, List<LatencyCount> entries) {
     static final int ENTRIES_MAX = 160;
@@ -22,7 +23,9 @@ record ApplicationReport(String application, List<LatencyCount> entries) {
     record LatencyCount(Access access, boolean failed, long micros, long count) {}
 
     /**
-     * @throws IllegalArgumentException if the text is not a report; the message does not repeat it
+     * Parses the header's value.
+     *
+     * @throws IllegalArgumentException if the text is not a report; the message does not quote it
      */
     static ApplicationReport parse(String text) {
         String[] words = text.split(" ", ENTRIES_MAX + 2);
@@ -52,7 +55,9 @@ record ApplicationReport(String application, List<LatencyCount> entries) {
     }
 
     /**
-     * @param account that of the request's signature: no report names one
+     * Adds the report to the process's counts.
+     *
+     * @param account the account that signed the request; a report cannot name one
      */
     void countInto(Measurements measurements, String account) {
         Subject subject = Subject.application(account, application);

@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes the reports that arrive at one event loop, which owns it. */
+/** Counts the application reports that arrive at one event loop. That loop owns it. */
 public final class ApplicationReports {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationReports.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -16,7 +16,9 @@ public final class ApplicationReports {
         this.measurements = measurements;
     }
 
-    /** A malformed report is logged, and does not fail the request that carries it. */
+    /**
+     * Counts a report. A malformed one is logged, and does not fail the request that carries it.
+     */
     public void accept(String account, String header) {
         try {
             ApplicationReport.parse(header).countInto(measurements, account);

@@ -22,32 +22,49 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * The history of one process in a directory of its own: counts, silences, and a pulse. The pulse
- * says when the process last ran, so the next run can record the time in between. Nothing that is
- * wrong with the files stops the history. One thread owns it.
+ * Stores the availability of one process in its own directory: request counts, outages and a
+ * heartbeat.
+ *
+ * <p>A process cannot record an outage while it is down. So each tick overwrites the heartbeat file
+ * with the time up to which the process has served, and the next incarnation records the time since
+ * then as an outage. Its cause is:
+ *
+ * <ul>
+ *   <li>stopped, if a clean stop wrote the heartbeat;
+ *   <li>died, if a tick wrote it;
+ *   <li>unmeasured, if the heartbeat is lost or a version without a history may have run in
+ *       between;
+ *   <li>absent, if this is the first start.
+ * </ul>
+ *
+ * <p>An ongoing outage is appended repeatedly with the same start, and readers keep the longest
+ * record. Damaged or unwritable files never stop the history. One thread owns it.
  */
 final class AvailabilityHistory {
     private static final String HEARTBEAT_FILE = "pulse";
     private static final int HEARTBEAT_BYTES_MAX = 64;
 
-    /** An answer has the newest silences only. */
+    /** An answer holds at most this many outages, the newest ones. */
     private static final int OUTAGES_MAX = 1_000;
 
-    /** Each other series gets this part of the size that the tables get. */
+    /** The size limit of each other series is that of the tables' series divided by this number. */
     private static final int OTHERS_SIZE_DIVISOR = 8;
 
     /** A shorter freeze is recorded, and raises no alarm. */
     private static final long ALARM_FREEZE_MILLIS = 5_000;
 
-    /** A silence that lasts is written again after this part of its length. */
+    /**
+     * An ongoing outage is written again when its unwritten part exceeds its length divided by this
+     * number.
+     */
     private static final int REWRITE_DIVISOR = 50;
 
     private static final int DAY_SECONDS = 86_400;
 
     /**
-     * A run of the process.
+     * One run of the process.
      *
-     * @param number counts the runs of the data directory
+     * @param number counts the starts on the data directory
      * @param mayFollowOlderVersion whether a version that keeps no history can open the directory
      */
     record Incarnation(long number, boolean mayFollowOlderVersion) {}
@@ -60,7 +77,7 @@ final class AvailabilityHistory {
     private final RecordFiles outages;
     private Optional<Outage> lastFault = Optional.empty();
 
-    /** The latest silence, while the files have only a shorter form of it. */
+    /** The latest outage, if it has grown since it was last written. */
     private Optional<Outage> unwritten = Optional.empty();
 
     private Outage written = new Outage(0, 0, Outage.Cause.ABSENT);
@@ -68,9 +85,9 @@ final class AvailabilityHistory {
     private Optional<IOException> heartbeatFailure = Optional.empty();
 
     /**
-     * Opens the files, and records the silence before this run.
+     * Opens the files, and records the outage before this incarnation.
      *
-     * @param bytesMax bounds the periods of the tables; the other bounds follow from it
+     * @param bytesMax bounds the tables' per-period files; the other bounds follow from it
      */
     AvailabilityHistory(Disk disk, Incarnation incarnation, long bytesMax, long nowMillis)
             throws IOException {
@@ -152,7 +169,7 @@ final class AvailabilityHistory {
         return TimeUnit.MILLISECONDS.toSeconds(millis);
     }
 
-    /** A silence is filed under the second in which it ends. */
+    /** Records an outage, under the second in which it ends. */
     private void record(Outage outage) {
         long millis = outage.toMillis() - outage.fromMillis();
         if (outage.cause() == Outage.Cause.DIED
@@ -206,12 +223,12 @@ final class AvailabilityHistory {
         writeHeartbeat(nowMillis, true);
     }
 
-    /** Returns the latest death or long freeze that this run has recorded. */
+    /** Returns the latest crash or long freeze that this incarnation has recorded. */
     Optional<Outage> lastFault() {
         return lastFault;
     }
 
-    /** Returns why the disk does not take the history at present. */
+    /** Returns why the history cannot be written at present. */
     Optional<IOException> failure() {
         return heartbeatFailure.or(
                 () -> files().flatMap(each -> each.failure().stream()).findFirst());
@@ -220,7 +237,8 @@ final class AvailabilityHistory {
     /**
      * Answers a query.
      *
-     * @param hasTime once it is false, older files are left out, and the answer says so
+     * @param hasTime once it is false, older files are left out, and the answer is marked as
+     *     incomplete
      */
     NodeHistory read(HistoryQuery query, String node, BooleanSupplier hasTime) {
         NodeHistory answer = new NodeHistory(query, node);

@@ -8,7 +8,7 @@ import dev.stator.server.monitoring.metrics.Metric;
 import dev.stator.server.monitoring.metrics.Scrape;
 import java.util.List;
 
-/** Metrics of the measures and the alarms of a process. */
+/** Metrics of the availability counts and the alarms of a process. */
 public final class AvailabilityMetrics {
     private static final List<Subject.Kind> MEASURES =
             List.of(Subject.Kind.SERVICE, Subject.Kind.CANARY, Subject.Kind.APPLICATION);

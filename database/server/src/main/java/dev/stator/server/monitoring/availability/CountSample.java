@@ -6,7 +6,7 @@ import dev.stator.protocol.availability.SubjectCounts;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** What was counted up to the end of a second, since the sample before. */
+/** The request counts from the previous sample up to the end of a second. */
 record CountSample(long second, Map<Subject.Kind, SubjectCounts> kinds) {
     CountSample(long second) {
         this(second, new EnumMap<>(Subject.Kind.class));

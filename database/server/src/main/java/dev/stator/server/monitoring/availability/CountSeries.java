@@ -16,31 +16,42 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * The history of one kind of subject. Each second is appended to the files of seconds, so a killed
- * process loses about one. A period that has ended is summed up from these into the files of
- * periods, if need be by the next run. One thread owns it.
+ * The stored request counts of one kind of subject, in two resolutions: seconds and periods.
+ *
+ * <p>Each second's counts are appended to the per-second files, so a killed process loses about one
+ * second. When a period has ended, its seconds are rolled up into the per-period files, if
+ * necessary by the next incarnation. {@link #rolledUpUntilSecond} is the boundary. A query by
+ * periods reads periods below it and seconds from it on, and late counts are moved up to it, so
+ * each count is read once.
+ *
+ * <p>One thread owns it.
  */
 final class CountSeries {
-    /** With more subjects, several seconds share a record. That bounds the bytes of an hour. */
+    /**
+     * With more subjects, several seconds share a record. That bounds the bytes written per hour.
+     */
     private static final int SUBJECTS_PER_SECOND = 50;
 
-    /** Counts of a second may still arrive for so long. */
+    /** The counts of a second may arrive this many seconds late. */
     private static final int LATE_SECONDS = 2;
 
     private static final int HOUR_SECONDS = 3_600;
     private static final int DAY_SECONDS = 86_400;
 
-    /** The files of seconds get this part of the size that those of periods get. */
+    /**
+     * The size limit of the per-second files is that of the per-period files divided by this
+     * number.
+     */
     private static final int SECONDS_SIZE_DIVISOR = 16;
 
     private final Subject.Kind kind;
     private final RecordFiles seconds;
     private final RecordFiles periods;
 
-    /** The periods before this second are in their files. */
+    /** The periods before this second have been rolled up. */
     private long rolledUpUntilSecond;
 
-    /** The counts that wait for their record, and the latest second among them. */
+    /** The counts that are not written yet, and the latest second among them. */
     private SubjectCounts pending;
 
     private long pendingSecond;

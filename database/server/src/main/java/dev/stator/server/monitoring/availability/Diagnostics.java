@@ -19,17 +19,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a process contributes to a bug report. It has no environment and no flags of the virtual
- * machine, which may hold passwords. Any thread may call it, and none waits.
+ * machine, which may hold passwords. Any thread may call it, and no call blocks.
  */
 public final class Diagnostics {
     private static final Logger LOG = LoggerFactory.getLogger(Diagnostics.class);
 
     static final int METRICS_LENGTH_MAX = 2 << 20;
 
-    /** Less than a router waits for a node, so that a hanging shard costs only the metrics. */
+    /**
+     * The wait for the metrics. It is below a router's timeout, so a hanging shard costs only the
+     * metrics.
+     */
     private static final long TIMEOUT_MILLIS = 1_000;
 
-    /** Metrics that came too late for one question are kept for the next. */
+    /**
+     * How long gathered metrics are reused, so that those that missed one request serve the next.
+     */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Settings settings;
@@ -75,7 +80,10 @@ public final class Diagnostics {
         }
     }
 
-    /** The metrics of tables go first: they grow with the number of tables. */
+    /**
+     * Shortens the text to its bound. The metrics of tables are dropped first, because they grow
+     * with the number of tables.
+     */
     static String bounded(String text) {
         if (text.length() <= METRICS_LENGTH_MAX) {
             return text;
@@ -104,7 +112,10 @@ public final class Diagnostics {
                         Runtime.getRuntime().availableProcessors());
     }
 
-    /** Of the properties, only numbers and switches are certainly no secrets. */
+    /**
+     * Returns the settings without secrets. System properties are shown only if they are numbers or
+     * booleans.
+     */
     private String settings() {
         StringBuilder all = new StringBuilder(settings.withoutSecrets());
         for (JavaProperty property : JavaProperty.values()) {

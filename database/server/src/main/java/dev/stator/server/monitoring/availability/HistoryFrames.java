@@ -30,7 +30,7 @@ final class HistoryFrames {
         return frame.putInt(CHECKSUM_AT, checksum(frame.array(), 0, content.length)).array();
     }
 
-    /** Visits the sound records. Returns false if the bytes hold anything else. */
+    /** Visits the intact records. Returns false if the bytes hold anything else. */
     static boolean read(byte[] bytes, Visitor visitor) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         boolean isIntact = true;

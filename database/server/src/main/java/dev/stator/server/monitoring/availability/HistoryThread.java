@@ -39,13 +39,13 @@ final class HistoryThread implements AutoCloseable {
     private static final long MEMORY_BYTES_MAX = 8L << 20;
     private static final int QUERIES_MAX = 16;
 
-    /** The answer has to reach the router within its patience of two seconds. */
+    /** The answer has to reach the router within its timeout of two seconds. */
     private static final long READ_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1_200);
 
-    /** A node counts as unheard after about a lease, which a tick notices half a tick later. */
+    /** A node counts as unreachable after about a lease, which a tick notices half a tick later. */
     private static final long DETECTION_DELAY_MILLIS = 1_700;
 
-    /** A death or a freeze is an alarm for so long after its end. */
+    /** The alarm for a crash or a freeze fires for this long after the outage has ended. */
     private static final long FAULT_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
     private static final Duration STOP_TIME_MAX = Duration.ofSeconds(2);
@@ -160,7 +160,7 @@ final class HistoryThread implements AutoCloseable {
         }
     }
 
-    /** Returns a recent death or freeze of this process, which could raise no alarm meanwhile. */
+    /** Returns a recent crash or freeze of this process, which could raise no alarm meanwhile. */
     List<Condition> faults() {
         return lastFault
                 .filter(fault ->
@@ -195,14 +195,14 @@ final class HistoryThread implements AutoCloseable {
                 .toList();
     }
 
-    /** Writes the last counts, and records that the process has stopped in good order. */
+    /** Writes the last counts, and records that the process has stopped cleanly. */
     @Override
     public void close() {
         isClosed = true;
         var _ = queries.offer(_ -> {}); // A full queue wakes the thread as well.
         try {
             if (thread.isPresent() && !thread.get().join(STOP_TIME_MAX)) {
-                LOG.warn("the disk has not taken the end of the history of availability in time");
+                LOG.warn("timed out writing the end of the availability history");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

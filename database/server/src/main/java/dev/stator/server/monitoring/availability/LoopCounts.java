@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the requests of one event loop, which owns it. Counting takes no lock, and allocates only
- * for the first request of a table. The loop hands its counts over at each tick. A tick that comes
+ * for the first request of a table. The loop publishes its counts at each tick. A tick that comes
  * late shows that the loop was frozen.
  */
 public final class LoopCounts {
@@ -25,7 +25,7 @@ public final class LoopCounts {
     /** A shorter pause shows in the latencies only. */
     static final long FROZEN_MILLIS_MIN = 1_500;
 
-    /** A table is forgotten once it has had no request between two sweeps. */
+    /** A table is evicted if it has had no request between two cleanups. */
     private static final long CLEANUP_TICKS = TimeUnit.MINUTES.toMillis(5) / TICK_MILLIS;
 
     private static final class SubjectSlot {
@@ -46,7 +46,7 @@ public final class LoopCounts {
 
     private int tables;
 
-    /** The slots that have counts to hand over. */
+    /** The slots that have unpublished counts. */
     private final List<SubjectSlot> counted = new ArrayList<>();
 
     private long ticks;
@@ -99,7 +99,7 @@ public final class LoopCounts {
                         nanos);
     }
 
-    /** Hands the counts over. The loop calls it every {@link #TICK_MILLIS}. */
+    /** Publishes the counts. The loop calls it every {@link #TICK_MILLIS}. */
     public void tick(Measurements measurements, long nowMillis) {
         if (nowMillis - FROZEN_MILLIS_MIN >= tickMillis) {
             measurements.add(new Outage(tickMillis, nowMillis, Outage.Cause.FROZEN));

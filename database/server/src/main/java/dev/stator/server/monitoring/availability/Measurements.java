@@ -16,16 +16,19 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Collects what the event loops and the clients of a process have counted, until the history and
- * the alarms take it. Any thread may call it; nobody waits for a disk while holding its lock.
+ * the alarms take it. Any thread may call it; no thread waits for a disk while holding its lock.
  */
 public final class Measurements {
     /** Further applications of an account are counted together, until the day ends. */
     static final int APPLICATIONS_OF_ACCOUNT_MAX = 100;
 
-    /** While the history is held up, counts beyond this bound join the latest sample. */
+    /**
+     * While the history's thread is blocked, counts beyond this bound are merged into the latest
+     * sample.
+     */
     private static final int WAITING_SUBJECTS_MAX = 10_000;
 
-    /** Beyond this bound, a silence lengthens the latest one. */
+    /** Beyond this bound, a new outage is merged into the latest one. */
     private static final int WAITING_OUTAGES_MAX = 100;
 
     /** What the history has not taken yet. */
@@ -79,7 +82,10 @@ public final class Measurements {
         record(subject, counts, nowMillis);
     }
 
-    /** The history has these failures like others, and the alarms have them by account. */
+    /**
+     * Adds failures that alarms attribute to an account. The history counts them like any other
+     * failures.
+     */
     synchronized void addAccountFailures(Subject subject, RequestCounts counts, long nowMillis) {
         if (subject.isAccount()) {
             forAlarms.add(subject, counts);
@@ -88,7 +94,7 @@ public final class Measurements {
         }
     }
 
-    /** Takes counts that raise no alarm. */
+    /** Adds counts to the history only, so that they raise no alarm. */
     public synchronized void record(Subject subject, RequestCounts counts, long nowMillis) {
         long second = TimeUnit.MILLISECONDS.toSeconds(nowMillis);
         List<CountSample> samples = forHistory.samples();
@@ -102,7 +108,7 @@ public final class Measurements {
         totals.computeIfAbsent(subject.kind(), _ -> new RequestCounts()).add(counts);
     }
 
-    /** Takes a silence, or the longer form of one that lasts. */
+    /** Adds an outage, or extends an ongoing one. */
     public synchronized void add(Outage outage) {
         List<Outage> outages = forHistory.outages();
         outages.removeIf(known -> known.beginning().equals(outage.beginning()));
@@ -118,7 +124,7 @@ public final class Measurements {
         tickMillis.put(loop, nowMillis);
     }
 
-    /** Returns the present, or since when an event loop is frozen. */
+    /** Returns the current time, or the last tick of a frozen event loop. */
     synchronized long servedUntilMillis(long nowMillis) {
         long oldest = tickMillis.values().stream().min(Long::compare).orElse(nowMillis);
         return nowMillis - oldest < LoopCounts.FROZEN_MILLIS_MIN ? nowMillis : oldest;

@@ -21,20 +21,20 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The measures, the history and the alarms of one process. It answers the routers of all nodes
- * itself, so it works while the roles of its own node do not.
+ * The request counts, the availability history and the alarms of one process. It answers the
+ * routers of all nodes directly, so it works even while its own node's roles do not.
  */
 public final class ProcessMonitor implements AutoCloseable {
     /** The directory of the history, within the data directory. */
     public static final String DIRECTORY = "availability";
 
     /**
-     * Where the process runs.
+     * What the monitor needs from its process.
      *
      * @param directory empty to keep the history in memory
-     * @param incarnation counts the runs of the data directory
+     * @param incarnation counts the starts on the data directory
      * @param mayFollowOlderVersion whether a version that keeps no history may have run in between
-     * @param unreachable supplies the names of the nodes that the process does not hear
+     * @param unreachable supplies the names of the nodes that the process cannot reach
      */
     public record MonitorContext(
             Optional<Path> directory,
@@ -55,6 +55,8 @@ public final class ProcessMonitor implements AutoCloseable {
             (_, reply) -> reply.accept(STARTING);
 
     /**
+     * Creates a monitor.
+     *
      * @param node names the process in answers and alarms
      */
     public ProcessMonitor(String node) {
@@ -63,7 +65,7 @@ public final class ProcessMonitor implements AutoCloseable {
         alarms.add(history::conditions);
     }
 
-    /** Sets what answers the questions for a bug report. */
+    /** Sets the source of the diagnostics for bug reports. */
     public void setDiagnostics(Diagnostics source) {
         diagnostics = Optional.of(source);
     }
@@ -76,18 +78,24 @@ public final class ProcessMonitor implements AutoCloseable {
         return alarms;
     }
 
-    /** Makes an alarm of each death and long freeze. On a developer's machine these are routine. */
+    /**
+     * Enables an alarm for each crash and long freeze. It is optional because these are routine on
+     * a developer's machine.
+     */
     public void alarmOnOutages() {
         alarms.add(history::faults);
     }
 
-    /** Sets what answers the questions for metrics. It must not wait. */
+    /** Sets the handler of requests for metrics. It must not block. */
     public void answerMetricsWith(
             BiConsumer<MonitorCall.AboutMetrics, Consumer<AdminResponse>> source) {
         metrics = source;
     }
 
-    /** Ends the silence of the process. Call it once the process takes requests. */
+    /**
+     * Starts the history, the alarms and the webhooks. Call it once the process serves requests,
+     * because it ends the recorded outage.
+     */
     public void start(MonitorContext context, UUID cluster, List<URI> receivers) {
         history.start(context);
         for (URI url : receivers) {
@@ -100,12 +108,12 @@ public final class ProcessMonitor implements AutoCloseable {
         alarms.start();
     }
 
-    /** Returns whether a message is a question for the watch. */
+    /** Returns whether a message is a request for the monitor. */
     public static boolean handles(Envelope envelope) {
         return envelope.message() instanceof AdminCall(long _, AdminRequest.ToEachMonitor _);
     }
 
-    /** Answers {@linkplain #handles such a question}. Any thread may call it. */
+    /** Answers {@linkplain #handles a request for the monitor}. Any thread may call it. */
     public void answer(Envelope envelope, Transport transport) {
         AdminCall call = (AdminCall) envelope.message();
         Consumer<AdminResponse> reply =

@@ -17,18 +17,20 @@ import java.util.function.BooleanSupplier;
 /**
  * A bounded series of {@linkplain HistoryFrames records} in the order of their seconds. Each file
  * is named after the series and its first second. Nothing is synced: the history must not compete
- * with the WAL, and a reader passes over what a power failure has torn. One thread owns it.
+ * with the WAL, and a reader skips what a power failure has torn. One thread owns it.
  */
 final class RecordFiles {
     private static final int FILE_BYTES = 1 << 20;
 
-    /** No file is written this long, so what follows is not read. */
+    /** No valid file is this long, so any further bytes are ignored. */
     private static final int READ_BYTES_MAX = 8 << 20;
 
-    /** While the disk takes nothing, the newest records wait in memory up to this size. */
+    /** While writes fail, the newest records wait in memory up to this size. */
     private static final int UNWRITTEN_BYTES_MAX = 1 << 20;
 
     /**
+     * When files are rotated and deleted.
+     *
      * @param fileSeconds the time after which a new file begins
      * @param keptSeconds older files are deleted
      * @param bytesMax beyond this size the oldest files are deleted
@@ -42,7 +44,8 @@ final class RecordFiles {
     /**
      * What a read has missed.
      *
-     * @param incompleteBeforeSecond older records were not read in time, or have given way; else 0
+     * @param incompleteBeforeSecond older records were not read in time, or were deleted for the
+     *     size limit; 0 if none is missing
      */
     record ReadGaps(long incompleteBeforeSecond, boolean isDamaged) {}
 
@@ -71,7 +74,10 @@ final class RecordFiles {
         }
     }
 
-    /** A file that cannot be opened counts as full, so nothing is appended to it. */
+    /**
+     * Returns a file's size. A file that cannot be opened counts as full, so nothing is appended to
+     * it.
+     */
     private long sizeOf(String name) {
         try (DiskFile file = disk.open(name)) {
             return Math.min(file.size(), READ_BYTES_MAX);
@@ -136,7 +142,10 @@ final class RecordFiles {
         return second;
     }
 
-    /** A clock that jumps ahead deletes little: as many files stay as the kept time has. */
+    /**
+     * Deletes the oldest files beyond the limits. Expiry leaves as many files as the retention
+     * period spans, so a clock that jumps ahead deletes little.
+     */
     private void deleteOld(long nowSecond) throws IOException {
         int filesMin = limits.keptSeconds() / limits.fileSeconds() + 1;
         while (files.size() > 1) {
@@ -204,7 +213,7 @@ final class RecordFiles {
         }
     }
 
-    /** Returns the second of the newest sound record, or 0. */
+    /** Returns the second of the newest intact record, or 0. */
     long lastSecond() {
         long[] last = {0};
         var _ =

@@ -1,5 +1,5 @@
 /**
- * The watch of a process: it counts requests, keeps their history in files of its own, and raises
+ * The monitor of a process: it counts requests, keeps their history in files of its own, and raises
  * alarms. Nothing here needs a quorum.
  */
 @NullMarked

@@ -75,9 +75,11 @@ public final class Canaries implements AutoCloseable {
     }
 
     /**
+     * Starts the canary's thread. A router also offers its endpoint for probes.
+     *
      * @param http where the node listens for clients
-     * @param key the one that the listener accepts
-     * @param events takes the lines for the cluster's journal
+     * @param key the canary key that the listener accepts
+     * @param events receives the lines for the cluster's event log
      */
     public void start(
             InetSocketAddress http, boolean hasTls, CanaryKey key, Consumer<String> events) {
@@ -149,7 +151,7 @@ public final class Canaries implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Returns what the alarms are to know. */
+    /** Returns the alarm conditions for this node's withdrawal and for failing probes. */
     public List<Condition> conditions() {
         List<Condition> conditions = new ArrayList<>();
         String name = context.self().name();
@@ -181,7 +183,10 @@ public final class Canaries implements AutoCloseable {
                                 problem));
     }
 
-    /** Call it before the listener closes, so that the canaries count no failures. */
+    /**
+     * Stops this node's part. Call it before the listener closes, so that the canaries count no
+     * failures.
+     */
     @Override
     public void close() {
         closing.countDown();

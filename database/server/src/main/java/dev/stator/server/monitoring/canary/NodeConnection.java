@@ -11,9 +11,9 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A round's connection to the port where a node listens for clients. Owned by one thread. */
+/** The connection to a node's client port for one round of canary checks. One thread owns it. */
 final class NodeConnection implements Connection, AutoCloseable {
-    /** Above every page of the API. */
+    /** This exceeds the largest page that the API returns. */
     private static final int ANSWER_BYTES_MAX = 10_000_000;
 
     private final ClientConnection connection;

@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ObjLongConsumer;
 
-/** Gives the pure role its clock, and a lock. Nothing waits or sends while it holds the lock. */
+/**
+ * Wraps the pure {@link CanaryRole} with a clock and a lock. No thread blocks or sends while it
+ * holds the lock.
+ */
 final class SynchronizedCanaryRole {
     private final CanaryTiming timing;
     private final Transport transport;
@@ -34,7 +37,7 @@ final class SynchronizedCanaryRole {
         return timing;
     }
 
-    /** Runs a step of the role at the present time, and sends what it has to say. */
+    /** Runs a step of the role at the current time, and then sends its messages. */
     private void step(ObjLongConsumer<CanaryRole> step) {
         List<Envelope> toSend;
         synchronized (this) {

@@ -38,7 +38,7 @@ final class ZoneCanary {
     private static final List<Check> ROUND =
             List.of(Check.CONDITION, Check.BATCH, Check.STATEMENT, Check.INDEX, Check.TABLE);
 
-    /** The table is created once the process has run for so many periods of probes. */
+    /** The table is created once the process has run for this many probe intervals. */
     private static final int PROBES_BEFORE_TABLE = 12;
 
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -100,7 +100,7 @@ final class ZoneCanary {
     private void prepare() throws InterruptedException {
         long warnAtNanos = createAtNanos + PROBES_BEFORE_TABLE * role.probeNanos();
         while (!hasTable) {
-            // The address of a node that is not heard may be another server's by now.
+            // The address of an unreachable node may belong to another server by now.
             List<ProbeTarget> reachable =
                     role.targets().stream().filter(ProbeTarget::isReachable).toList();
             if (!reachable.isEmpty()) {
@@ -176,7 +176,7 @@ final class ZoneCanary {
                 || role.target(node)
                         .filter(now -> now.endpoint().equals(target.endpoint()))
                         .isEmpty()) {
-            return; // One of the two nodes has stopped in good order meanwhile, or restarted.
+            return; // One of the two nodes has stopped cleanly meanwhile, or restarted.
         }
         Optional<Outcome> failure = outcomes.stream().filter(each -> !each.passed()).findFirst();
         if (checks.contains(Check.ITEM)) {

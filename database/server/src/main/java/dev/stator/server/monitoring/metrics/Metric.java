@@ -518,7 +518,11 @@ public enum Metric {
     private final String labels;
     private final String help;
 
-    /** Takes the name with the labels in braces, as a query of Prometheus has them. */
+    /**
+     * Declares a metric.
+     *
+     * @param selector the name with the labels in braces, as in a Prometheus query
+     */
     Metric(Type type, String selector, String help) {
         String[] parts = selector.split("[{}]", -1);
         this.type = type;

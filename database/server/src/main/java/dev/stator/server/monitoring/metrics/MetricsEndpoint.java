@@ -12,9 +12,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Answers GET /metrics, at an address where nothing else is answered: the API's port goes on
- * answering as the service does. Each request has a virtual thread, so a slow client holds up no
- * other.
+ * Serves GET /metrics on a separate address, so that the API's port behaves exactly like
+ * DynamoDB's. Each request has a virtual thread, so a slow client blocks no other.
  */
 public final class MetricsEndpoint implements AutoCloseable {
     private static final String PATH = "/metrics";
@@ -24,7 +23,8 @@ public final class MetricsEndpoint implements AutoCloseable {
     private static final int NO_BODY = -1;
 
     static {
-        // The JDK's server has no limits by default, and reads these once: seconds, and a count.
+        // The JDK's server has no limits by default, and reads these properties once. The times are
+        // in seconds.
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "10");
         System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "60");
         System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "256");
@@ -39,7 +39,9 @@ public final class MetricsEndpoint implements AutoCloseable {
     }
 
     /**
-     * @param metrics asked for each time anew
+     * Starts to listen.
+     *
+     * @param metrics is called for each scrape
      * @throws IOException if the address cannot be listened on
      */
     public static MetricsEndpoint start(

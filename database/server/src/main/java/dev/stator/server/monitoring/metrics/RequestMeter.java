@@ -12,22 +12,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts the requests that one event loop answers, by how long they took. Only that loop writes, so
- * an answer costs two plain additions; anybody may read.
+ * The latency histograms of the requests that one event loop answers. Only that loop writes, so a
+ * request costs two plain additions. Any thread may read.
  */
 public final class RequestMeter {
-    /**
-     * The first bucket is for what took no longer than 2^16 ns; each one after it is twice as wide.
-     */
+    /** The first bucket ends at 2^16 ns, and each further one doubles the bound. */
     private static final int FIRST_BUCKET_BITS = 16;
 
-    /** The last one has no bound; the one before ends at 17 s. */
+    /** The last bucket is unbounded. The one before it ends at 17 s. */
     private static final int BUCKETS = 20;
 
     private static final int SUM_NANOS = BUCKETS;
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** All there may be: nothing is added later, so anybody may look things up. */
+    /** The constructor creates all entries, so any thread may read these maps. */
     private final Map<Operation, Map<RequestOutcome, AtomicLongArray>> counts =
             new EnumMap<>(Operation.class);
 
@@ -50,7 +48,7 @@ public final class RequestMeter {
         return Objects.requireNonNull(Objects.requireNonNull(counts.get(operation)).get(outcome));
     }
 
-    /** By the owning loop. */
+    /** Counts a request. Only the owning loop may call it. */
     public void record(Operation operation, RequestOutcome outcome, long nanos) {
         AtomicLongArray ofKind = counts(operation, outcome);
         add(ofKind, bucket(nanos), 1);
@@ -75,7 +73,7 @@ public final class RequestMeter {
         return Math.min(Long.SIZE - Long.numberOfLeadingZeros(above), BUCKETS - 1);
     }
 
-    /** What all loops have counted together. */
+    /** Adds the sum of all loops' histograms to a scrape. */
     public static void addTo(Scrape all, List<RequestMeter> meters) {
         for (Operation operation : Operation.values()) {
             for (RequestOutcome outcome : RequestOutcome.values()) {

@@ -108,7 +108,7 @@ public final class Scrape {
     }
 
     private MetricSnapshot snapshot(Metric metric) {
-        // The library adds the ending of a counter itself.
+        // The library appends a counter's suffix itself.
         var metadata =
                 new MetricMetadata(metric.exposedName().replaceFirst("_total$", ""), metric.help());
         return switch (metric.type()) {

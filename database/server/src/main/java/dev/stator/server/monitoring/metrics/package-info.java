@@ -1,4 +1,4 @@
-/** What operators can measure, in the text format of Prometheus, at an address of its own. */
+/** Declares the metrics, and serves them in the text format of Prometheus on a separate address. */
 @NullMarked
 package dev.stator.server.monitoring.metrics;
 

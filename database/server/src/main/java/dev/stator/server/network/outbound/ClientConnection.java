@@ -56,7 +56,7 @@ public final class ClientConnection implements AutoCloseable {
 
     private static final int HEADER_BYTES_MAX = 64 << 10;
 
-    /** Heads and the sizes of chunks may take this much, and as much again as the body. */
+    /** The bytes allowed for headers and chunk sizes, in addition to twice the body's limit. */
     private static final int FRAMING_BYTES = 2 * HEADER_BYTES_MAX;
 
     private static final long CONSTANT_USE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -71,14 +71,14 @@ public final class ClientConnection implements AutoCloseable {
     private @Nullable HttpSocket current;
     private boolean hasConnected;
 
-    /** How the peer is reached and recognised. */
+    /** How the server is reached and authenticated. */
     public enum Route {
-        /** Through a proxy, if any. The certificate must be trusted, and name the host. */
+        /** Uses a proxy, if there is one. The certificate must be trusted and name the host. */
         EXTERNAL,
 
         /**
-         * Directly, with any certificate that is valid now: a node knows neither the authorities
-         * nor the names that clients use. Secrets must not leave the machine.
+         * Connects directly, and accepts any certificate that is valid now: a node knows neither
+         * the authorities nor the names that clients use. Secrets must not leave the machine.
          */
         OWN_NODE
     }
@@ -89,7 +89,10 @@ public final class ClientConnection implements AutoCloseable {
 
         void writeTo(OutputStream out) throws IOException;
 
-        /** Bounds what the kernel holds for a peer that does not read; zero for its default. */
+        /**
+         * Returns the size of the socket's send buffer, or zero for the default. It bounds the
+         * kernel memory that a stalled server ties up.
+         */
         default int sendBufferBytes() {
             return 0;
         }
@@ -111,7 +114,7 @@ public final class ClientConnection implements AutoCloseable {
 
     public record BufferedAnswer(int status, HttpHeaders headers, byte[] body) {}
 
-    /** Takes an answer while it arrives. What it leaves of the body is read and dropped. */
+    /** Reads an answer while it arrives. The connection discards the unread rest of the body. */
     public interface AnswerReader<T> {
         T read(int status, HttpHeaders headers, InputStream body) throws IOException;
 
@@ -121,7 +124,7 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    /** The answer is beyond its bound. */
+    /** The answer exceeds its size limit. */
     public static final class TooLongException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -130,7 +133,7 @@ public final class ClientConnection implements AutoCloseable {
         }
     }
 
-    /** The answer's headers are beyond their bound. */
+    /** The answer's headers exceed their size limit. */
     public static final class HeadersTooLongException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -149,8 +152,8 @@ public final class ClientConnection implements AutoCloseable {
     }
 
     /**
-     * @param url whose user and password, if any, are sent by basic authentication
-     * @param timeout of a whole call; only the look-up of the host's name can outlast it
+     * @param url its user and password, if any, are sent by basic authentication
+     * @param timeout limits a whole call; only the look-up of the host's name can outlast it
      */
     public ClientConnection(URI url, Route route, Duration timeout, int answerBytesMax) {
         this(
@@ -160,7 +163,7 @@ public final class ClientConnection implements AutoCloseable {
                 answerBytesMax);
     }
 
-    /** The same with the dialer that all connections to the URL's server share. */
+    /** Uses the dialer that all connections to the URL's server share. */
     public ClientConnection(URI url, Dialer dialer, Duration timeout, int answerBytesMax) {
         this.url = url;
         this.dialer = dialer;
@@ -169,22 +172,25 @@ public final class ClientConnection implements AutoCloseable {
         connectTimeout = timeout;
     }
 
-    /** Lets a call fail before its timeout if no connection comes about, as behind a firewall. */
+    /**
+     * Sets a shorter timeout for connecting, so that a call fails early if a firewall drops its
+     * packets.
+     */
     public ClientConnection connectingWithin(Duration limit) {
         connectTimeout = limit.compareTo(timeout) < 0 ? limit : timeout;
         return this;
     }
 
     /**
-     * Returns the answer, whatever its status.
+     * Posts a body and returns the answer, whatever its status.
      *
-     * @throws IOException if there is none within the bounds; the peer may have acted all the same
+     * @throws IOException if no answer arrives within the limits; the server may still have acted
      */
     public BufferedAnswer post(Map<String, String> headers, byte[] body) throws IOException {
         return post(headers, Upload.of(body), ClientConnection::readFully);
     }
 
-    /** The same without a copy of either body. */
+    /** Posts a request, and streams both bodies without copying them. */
     public <T> T post(Map<String, String> headers, Upload body, AnswerReader<T> reader)
             throws IOException {
         return call(HttpMethod.POST, headers, body, reader);
@@ -277,7 +283,10 @@ public final class ClientConnection implements AutoCloseable {
         close();
     }
 
-    /** A peer may refuse a call by its head, and close. It cannot have served such a call. */
+    /**
+     * Reads the answer after the send has failed. A server may refuse a call by its headers and
+     * close the connection. It cannot have served such a call, so a success status is not believed.
+     */
     private <T> T readEarlyRefusal(HttpSocket used, AnswerReader<T> reader, SocketException unsent)
             throws IOException {
         return used.receive((status, head, in) -> {
@@ -288,14 +297,14 @@ public final class ClientConnection implements AutoCloseable {
         });
     }
 
-    /** Returns false if nothing of the last call has reached the peer. */
+    /** Returns false if nothing of the last call has reached the server. */
     public boolean hasConnected() {
         return hasConnected;
     }
 
     /**
-     * Spends a millisecond to notice that the peer has closed a kept connection, unless that is in
-     * constant use. The next call then connects anew.
+     * Checks whether the server has closed the connection, so that the next call reconnects. The
+     * check takes a millisecond, so it is skipped while the connection is in constant use.
      */
     public void probe() {
         if (current != null && !current.isInConstantUse() && current.isClosedByPeer()) {
@@ -340,7 +349,10 @@ public final class ClientConnection implements AutoCloseable {
             codec.config().setAllocator(new UnpooledByteBufAllocator(false));
         }
 
-        /** Bytes that came after an answer would be taken for the next one. */
+        /**
+         * Returns whether bytes have arrived after the last answer. They would be mistaken for the
+         * next answer.
+         */
         boolean hasStrayBytes() {
             try {
                 return plain.getInputStream().available() + socket.getInputStream().available() > 0;
@@ -518,7 +530,7 @@ public final class ClientConnection implements AutoCloseable {
             }
         }
 
-        /** Ends a read or write that waits. Any thread may call it. */
+        /** Aborts a blocked read or write. Any thread may call it. */
         void abort() {
             Dialer.abort(plain);
         }

@@ -72,7 +72,7 @@ public final class Dialer {
     private record AttemptResult(@Nullable Connected connected, @Nullable IOException failure) {}
 
     /**
-     * @param url of which only the scheme, the host and the port count
+     * @param url only its scheme, host and port are used
      * @param trust replaces Java's certificate authorities on the route EXTERNAL
      * @param proxy replaces Java's proxy
      */
@@ -108,7 +108,7 @@ public final class Dialer {
         hint = new AddressHint(address, false);
     }
 
-    /** Only the look-up of the name can outlast the timeout. */
+    /** Opens a connection. Only the DNS lookup can outlast the timeout. */
     Connected connect(Duration timeout) throws IOException {
         long endNanos = System.nanoTime() + timeout.toNanos();
         try (Race race = new Race(endNanos)) {
@@ -121,7 +121,10 @@ public final class Dialer {
         }
     }
 
-    /** After a bad address it begins with the next in a fixed order, so that each gets its turn. */
+    /**
+     * Returns the addresses in the order in which to try them. After a failure the list begins with
+     * the next address in a fixed order, so that each gets its turn.
+     */
     private List<InetSocketAddress> addressesOf(String host, int port) throws UnknownHostException {
         List<InetSocketAddress> all = new ArrayList<>();
         for (InetAddress address : resolver.addressesOf(host)) {
@@ -193,7 +196,8 @@ public final class Dialer {
         }
 
         /**
-         * A proxy may know a name that this machine does not, and may allow hosts by their names.
+         * Returns the addresses to connect to. An HTTP proxy resolves the server's name itself: it
+         * may know a name that this machine does not, and may allow hosts by name.
          */
         private List<InetSocketAddress> addresses() throws UnknownHostException {
             if (httpProxy.isPresent()) {
@@ -204,7 +208,10 @@ public final class Dialer {
                     : addressesOf(peer.host(), peer.port());
         }
 
-        /** What a server has answered tells more than that another address is down. */
+        /**
+         * Returns whether a server or proxy has caused the failure. That is more informative than
+         * an address that is down.
+         */
         private static boolean isFromServer(@Nullable IOException failure) {
             return failure instanceof SSLException
                     || failure instanceof ClientConnection.ProxyException;
@@ -257,12 +264,12 @@ public final class Dialer {
         }
     }
 
-    /** Ends a connect, read or write that waits. */
+    /** Aborts a blocked connect, read or write. */
     static void abort(Socket plain) {
         try {
             plain.close();
         } catch (IOException _) {
-            // Whoever uses the socket gets its own failure.
+            // The thread that uses the socket gets its own exception.
         }
     }
 }

@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Speaks to an HTTP proxy. */
+/** The client side of an HTTP proxy: its credentials and CONNECT tunnels. */
 record HttpProxy(Proxy proxy) {
     private static final int HEAD_BYTES_MAX = 16 << 10;
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] ([0-9]{3})\\s");
 
-    /** Returns Java's choice, if that is an HTTP proxy. */
+    /** Converts the proxy that Java has selected, or returns empty if it is not an HTTP proxy. */
     static Optional<HttpProxy> of(java.net.Proxy chosen) {
         return chosen.type() == java.net.Proxy.Type.HTTP
                         && chosen.address() instanceof InetSocketAddress address
@@ -42,7 +42,10 @@ record HttpProxy(Proxy proxy) {
                 : Optional.of(proxy.basicCredentials());
     }
 
-    /** Turns a connection to the proxy into one to the peer. It reads no byte of the peer's. */
+    /**
+     * Opens a CONNECT tunnel over a connection to the proxy. It reads no byte beyond the proxy's
+     * answer.
+     */
     void tunnel(Socket socket, Endpoint peer) throws IOException {
         String request =
                 "CONNECT %s HTTP/1.1\r\nHost: %s\r\n%s\r\n"

@@ -11,10 +11,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps connections between their calls, up to a number and for a time. The newest connection of a
- * server is used first, so those that the load does not need expire. Any thread may use it.
+ * A pool of idle connections, bounded in number and age. The newest connection of a server is used
+ * first, so those that the load does not need expire. Any thread may use it.
  *
- * @param <K> names a server; the connections of equal keys can stand in for each other
+ * @param <K> names a server; the connections of equal keys are interchangeable
  */
 public final class IdleConnections<K> implements AutoCloseable {
     private final int connectionsMax;
@@ -30,7 +30,7 @@ public final class IdleConnections<K> implements AutoCloseable {
     private record Idle<K>(K server, ClientConnection connection, long sinceNanos) {}
 
     /**
-     * @param connectionsMax of all servers together
+     * @param connectionsMax the limit for all servers together
      * @param timer closes a connection when it expires; without one, the next {@link #take} does
      */
     public IdleConnections(
@@ -40,7 +40,10 @@ public final class IdleConnections<K> implements AutoCloseable {
         this.timer = timer;
     }
 
-    /** The caller owns the connection, until it closes it or gives it back. */
+    /**
+     * Removes an idle connection from the pool. The caller owns it until it closes it or gives it
+     * back.
+     */
     public synchronized Optional<ClientConnection> take(K server) {
         closeExpired();
         for (int i = idle.size() - 1; i >= 0; i--) {

@@ -1,4 +1,4 @@
-/** The HTTP client for all that the server asks of others, except object stores. */
+/** The HTTP client for all outgoing calls of the server, except those to object stores. */
 @NullMarked
 package dev.stator.server.network.outbound;
 

@@ -15,7 +15,7 @@ final class ActivityMonitor {
     /** Frames of the first polls do not count: a process may have sent them before it ended. */
     private static final int POLLS_IGNORED = 4;
 
-    /** The polls that count last longer than the time between two signs of life. */
+    /** The polls that count last longer than the time between two keep-alive frames. */
     private static final int POLLS_MAX = 16;
 
     private final Channel channel;
@@ -32,7 +32,10 @@ final class ActivityMonitor {
         frames++;
     }
 
-    /** Completes on the channel's event loop, within two seconds. Called by any thread. */
+    /**
+     * Checks whether the other end still sends. The result completes on the channel's event loop,
+     * within two seconds. Any thread may call it.
+     */
     CompletableFuture<Activity> observe() {
         CompletableFuture<Activity> activity = new CompletableFuture<>();
         channel.eventLoop().execute(() -> poll(0, frames, activity));

@@ -4,9 +4,9 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import java.util.function.IntConsumer;
 
 /**
- * The feature levels of a node and of its cluster, as connections tell them: both ends say which
- * level they offer, and which one is in force as far as they know. A node of the first release says
- * neither, and reads over it. Used by any thread.
+ * The feature levels that a node announces on its connections: the highest that it offers, and the
+ * one that it knows to be in force. A node of the first release announces neither, and ignores
+ * those of others. Any thread may use it.
  */
 public final class AnnouncedLevels {
     private final int offered;
@@ -14,9 +14,9 @@ public final class AnnouncedLevels {
     private final IntConsumer onHigher;
 
     /**
-     * What one end of a connection says.
+     * The levels that one end of a connection announces.
      *
-     * @param knowsStopping whether it knows {@link RpcFrames#STOPPING}
+     * @param knowsStopping whether that end supports {@link RpcFrames#STOPPING}
      */
     record LevelsFrame(int offered, int inForce, boolean knowsStopping) {
         private static final LevelsFrame FIRST_RELEASE =
@@ -26,7 +26,10 @@ public final class AnnouncedLevels {
             return new byte[] {(byte) offered, (byte) inForce, (byte) (knowsStopping ? 1 : 0)};
         }
 
-        /** Of a later version there may be more; of the first release there is nothing. */
+        /**
+         * Decodes a frame's content. A later version may send more bytes, and the first release
+         * sends none.
+         */
         static LevelsFrame decode(byte[] content) {
             return content.length < 2
                     ? FIRST_RELEASE
@@ -38,10 +41,10 @@ public final class AnnouncedLevels {
     }
 
     /**
-     * @param offered the highest level that this node would go along with
-     * @param inForce the highest one that it has heard to be in force
-     * @param onHigher told of each higher one that is in force, by any thread; anything of that
-     *     level is taken or sent only when it has returned
+     * @param offered the highest level that this node agrees to
+     * @param inForce the highest level known to be in force
+     * @param onHigher is called, on any thread, with each higher level that comes into force;
+     *     messages of that level are received or sent only after it returns
      */
     public AnnouncedLevels(int offered, int inForce, IntConsumer onHigher) {
         this.offered = offered;
@@ -49,7 +52,7 @@ public final class AnnouncedLevels {
         this.onHigher = onHigher;
     }
 
-    /** Of a node that nobody tells. */
+    /** Creates levels without a listener, with the first level in force. */
     AnnouncedLevels() {
         this(FeatureLevel.HIGHEST, FeatureLevel.FIRST, _ -> {});
     }
@@ -66,7 +69,7 @@ public final class AnnouncedLevels {
         return new LevelsFrame(offered, inForce(), true);
     }
 
-    /** This level is in force. Whoever says so goes on once the node has prepared itself. */
+    /** Records that a level is in force. It blocks until the node is prepared for that level. */
     public synchronized void raise(int level) {
         if (inForce < level) {
             inForce = level;
@@ -74,7 +77,7 @@ public final class AnnouncedLevels {
         }
     }
 
-    /** Why a node that offers this level can take no part; empty where it can. */
+    /** Returns why a node that offers this level cannot take part, or an empty string if it can. */
     static String refusal(int offers, int wanted) {
         return offers >= wanted
                 ? ""

@@ -1,8 +1,6 @@
 package dev.stator.server.network.rpc;
 
-/**
- * The pauses after attempts to connect that failed: each is twice the one before, up to a bound.
- */
+/** Bounded exponential backoff between failed attempts to connect. */
 final class ConnectBackoff {
     static final long MILLIS_MIN = 50;
     static final long MILLIS_MAX = 1_000;
@@ -15,7 +13,7 @@ final class ConnectBackoff {
         return pause;
     }
 
-    /** An attempt has succeeded. */
+    /** Returns to the shortest pause. */
     void reset() {
         millis = MILLIS_MIN;
     }

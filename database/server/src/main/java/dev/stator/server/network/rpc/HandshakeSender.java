@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends single hellos to nodes that may belong to no cluster yet, each over a connection of its
- * own, and one at a time to each node. Used by any thread.
+ * Sends bootstrap handshakes to nodes that may belong to no cluster yet. Each handshake has its own
+ * connection, and at most one is in flight to each node. Any thread may use it.
  */
 public final class HandshakeSender {
     private static final int CONNECT_MILLIS_MAX = 1_000;
@@ -31,9 +31,9 @@ public final class HandshakeSender {
     private final Optional<RpcTls> tls;
 
     /**
-     * The nodes that are being told something, with what they are to be told next: the latest
-     * alone, which says all that the ones before did. Handshakes may take longer than the time
-     * between two hellos.
+     * The nodes with a send in flight, each with the handshake to send next. Only the latest is
+     * kept, because it supersedes the earlier ones. Setting up a connection may take longer than
+     * the time between two sends.
      */
     private final Map<String, Optional<Outgoing>> inFlight = new HashMap<>();
 
@@ -46,9 +46,9 @@ public final class HandshakeSender {
     }
 
     /**
-     * Sends, and forgets: a lost hello is sent again by whoever wants an answer.
+     * Sends a handshake without waiting for an answer. The caller resends it if it is lost.
      *
-     * @param name of the node that is to hear it
+     * @param name the receiving node's name
      */
     public void send(String name, InetSocketAddress to, byte[] handshake) {
         Outgoing outgoing = new Outgoing(name, to, handshake);
@@ -63,10 +63,10 @@ public final class HandshakeSender {
     }
 
     /**
-     * Sends a question that is answered on the same connection.
+     * Sends a request that is answered on the same connection.
      *
-     * @return the answer; empty where the other end hangs up without one, and failed where it
-     *     cannot be reached or says nothing
+     * @return the answer; empty if the other end closes without one; failed if it is unreachable or
+     *     times out
      */
     public CompletableFuture<Optional<byte[]>> ask(
             String name, InetSocketAddress to, byte[] request) {
@@ -129,8 +129,8 @@ public final class HandshakeSender {
     }
 
     /**
-     * Says one thing. The other end hangs up when it has heard it; if this one did, the other might
-     * still be looking at its certificate.
+     * Sends one message, and waits for the other end to close the connection. If this end closed
+     * first, the other might still be verifying the certificate.
      */
     private final class SendHandler extends ChannelInboundHandlerAdapter {
         private final Outgoing outgoing;

@@ -8,18 +8,21 @@ import io.netty.handler.timeout.IdleStateHandler;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How both ends of a connection notice that the other is gone without a word (its machine lost
- * power, the network drops everything): each says something now and then, and a silent connection
- * is closed. Without this the end that only writes would wait for TCP to give up, and for minutes
- * after the network has healed.
+ * Detects that the other end of a connection is gone without having closed it, as after a power
+ * loss or a network partition. Both ends send keep-alives, and close a connection on which nothing
+ * arrives. Otherwise the end that only writes would wait for TCP's timeout, until minutes after the
+ * network has recovered.
  *
- * @param keepAliveMillis a sign of life goes out when nothing else did for so long
- * @param timeoutMillis a connection on which nothing came in for so long is closed
+ * @param keepAliveMillis a keep-alive is sent after this long without a write
+ * @param timeoutMillis the connection is closed after this long without a read
  */
 record Liveness(long keepAliveMillis, long timeoutMillis) {
     static final Liveness DEFAULT = new Liveness(1_000, 5_000);
 
-    /** Notices idleness; goes before {@link #keepAliveHandler}. */
+    /**
+     * Returns the handler that detects idleness. It must precede {@link #keepAliveHandler} in the
+     * pipeline.
+     */
     IdleStateHandler idleDetector() {
         return new IdleStateHandler(timeoutMillis, keepAliveMillis, 0, TimeUnit.MILLISECONDS);
     }

@@ -8,14 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the parts of one long message at a time together. Owned by the event loop of its connection.
+ * Reassembles long messages from their frames, one message at a time. The connection's event loop
+ * owns it.
  */
 final class MessageAssembler {
     private final List<byte[]> parts = new ArrayList<>();
     private int size;
 
     /**
-     * Takes a frame that carries a message or a part of one.
+     * Adds a frame that carries a message or a part of one.
      *
      * @return the message that is complete now, if any
      */

@@ -13,18 +13,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the short acceptances and proposals that leave together for one node into {@linkplain
- * Message.MessageBatch bundles}. Where each write goes to another group, it takes six of them; a
- * frame, two addresses and a task for each would cost as much as what they say.
+ * Combines the short Accept and Accepted messages that are sent together to one node into
+ * {@linkplain Message.MessageBatch message batches}. If each write goes to a different group, a
+ * write needs six such messages. A frame, two addresses and a task for each would cost as much as
+ * their content.
  *
- * <p>What is for a shard keeps its order. A bundle always fits one frame, so it is a short message
- * to the {@link Outbox}, and has nothing of a group whose order would be lost that way.
+ * <p>Messages for one shard keep their order. A batch always fits one frame, so the {@link Outbox}
+ * treats it as a short message, which may overtake long ones. Therefore a group's messages are not
+ * batched while the group has a long message queued.
  */
 final class MessageBatcher {
-    /** Of a bundle, which its receiver takes in one task. */
+    /** The most messages in a batch. The receiver handles a batch in one task. */
     static final int MESSAGES_MAX = 64;
 
-    /** Of the entries of a bundle. */
+    /** The most bytes of log entries in a batch. */
     static final int BYTES_MAX = RpcFrames.CONTENT_BYTES_MAX / 2;
 
     private final Predicate<GroupId> mayBeBatched;
@@ -34,8 +36,8 @@ final class MessageBatcher {
     private long bytes;
 
     /**
-     * @param mayBeBatched whether a short message of the group may, at the moment
-     * @param out takes bundles and single messages
+     * @param mayBeBatched whether a short message of the group may be batched now
+     * @param out receives batches and single messages
      */
     MessageBatcher(Predicate<GroupId> mayBeBatched, Consumer<Envelope> out) {
         this.mayBeBatched = mayBeBatched;
@@ -56,7 +58,10 @@ final class MessageBatcher {
         out.accept(envelope);
     }
 
-    /** More than any bundle has for the kinds that go alone. */
+    /**
+     * Returns the size of the message's entries, or {@code Long.MAX_VALUE} for a kind that is never
+     * batched.
+     */
     private static long entryBytes(GroupMessage message) {
         if (message instanceof GroupMessage.Accept accept) {
             return LogEntry.sizeBytes(accept.entries());
@@ -79,7 +84,7 @@ final class MessageBatcher {
         bytes += size;
     }
 
-    /** Gives out what has gathered. */
+    /** Emits the messages collected so far. */
     void flush() {
         if (first != null) {
             out.accept(

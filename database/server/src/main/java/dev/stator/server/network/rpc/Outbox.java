@@ -12,22 +12,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that wait to be sent to one node, in three queues: the urgent ones, those that fit
- * one frame, and the longer ones, which leave part by part between the others.
+ * Queues the messages for one node, so that a large message delays neither heartbeats nor other
+ * groups. There are three queues: urgent messages, short ones that fit one frame, and long ones,
+ * which are sent part by part between the others.
  *
- * <p>Messages of one group keep their order. A short one waits among the long ones while one of its
- * group does; a long one waits until the short ones that came before it have left.
+ * <p>The invariant is that the messages of one group keep their order. A short message joins the
+ * long queue while its group has a message there. A long message waits until all earlier short
+ * messages are sent.
  *
- * <p>Any thread adds, those of one group by one thread; one thread takes out.
+ * <p>Any thread may add messages, but those of one group must come from one thread. A single thread
+ * removes them.
  */
 final class Outbox {
     /**
-     * Bytes of urgent messages, which count for themselves: heartbeats that were turned away
-     * because of bulk would cost all groups between two nodes their leases.
+     * The separate limit for urgent messages. If bulk traffic could crowd out heartbeats, all
+     * groups between two nodes would lose their leases.
      */
     static final int URGENT_BYTES_MAX = 1 << 20;
 
-    /** Short messages that are put into one buffer. */
+    /** The bytes of short messages after which one write buffer is full. */
     private static final int BATCH_BYTES = 64 << 10;
 
     private final SendBudget budget;
@@ -38,21 +41,24 @@ final class Outbox {
     private final Queue<LongMessage> longMessages = new ConcurrentLinkedQueue<>();
     private final AtomicLong bytes = new AtomicLong();
 
-    /** Counted before they are added, so that none that was added before is missing. */
+    /**
+     * The number of short messages ever added. It is incremented first, so it covers every queued
+     * message.
+     */
     private final AtomicLong shortAdded = new AtomicLong();
 
-    /** How many messages of a group are among the long ones, the one that is leaving included. */
+    /** The number of each group's messages in the long queue, including the one being sent. */
     private final Map<GroupId, Integer> groupsInLong = new ConcurrentHashMap<>();
 
-    // Owned by the thread that takes out.
+    // Owned by the thread that removes messages.
     private long shortRemoved;
     private @Nullable LongMessage sending;
     private int sendingOffset;
 
     /**
-     * A message among the long ones.
+     * A message in the long queue.
      *
-     * @param group whose order it keeps
+     * @param group the group whose order it keeps
      * @param shortBefore how many short messages were added before it
      */
     @SuppressWarnings("ArrayRecordComponent") // Moved, never compared.
@@ -63,9 +69,9 @@ final class Outbox {
     }
 
     /**
-     * Copies a message from the first bytes of an array.
+     * Queues a copy of the first bytes of an array.
      *
-     * @return false where it is turned away
+     * @return false if a limit rejects the message
      */
     boolean add(byte[] content, int length, SendOrder order) {
         boolean fitsFrame = length <= RpcFrames.CONTENT_BYTES_MAX;
@@ -120,7 +126,10 @@ final class Outbox {
         return bytes.get() + urgentBytes.get();
     }
 
-    /** Urgent and short messages in one buffer, and one part of a long one; null for nothing. */
+    /**
+     * Returns a buffer with urgent and short messages and one part of a long message, or null if
+     * there is nothing to send.
+     */
     @Nullable ByteBuf nextBatch(ByteBufAllocator allocator) {
         ByteBuf batch = allocator.buffer();
         takeUrgent(batch);
@@ -175,7 +184,7 @@ final class Outbox {
         }
     }
 
-    /** Forgets all that waits. @return how many messages */
+    /** Drops all queued messages, and returns their number. */
     int clear() {
         int dropped = 0;
         LongMessage current = sending == null ? longMessages.poll() : sending;

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Stands behind TLS on a new connection and lets nothing through before the other end has shown its
- * certificate. Then it goes.
+ * Follows TLS in a new connection's pipeline, and passes nothing on until the other end has
+ * presented its certificate. It then removes itself.
  */
 final class PeerAuthenticator extends ChannelInboundHandlerAdapter {
-    // As the JDK says it.
+    // Texts of the JDK's exceptions.
     private static final String ALERT = "Received fatal alert: ";
     private static final String NO_CERTIFICATE = "Empty client certificate chain";
 
@@ -22,12 +22,12 @@ final class PeerAuthenticator extends ChannelInboundHandlerAdapter {
     private final Optional<Supplier<Optional<String>>> expectedName;
     private boolean isRefused;
 
-    /** Tells the handlers behind that TLS has failed; the connection is closed. */
+    /** Notifies the later handlers that TLS has failed. The connection is then closed. */
     record TlsFailed() {}
 
     /**
-     * @param expectedName asks for the name of the node that was looked for; empty where this end
-     *     was connected to, and a greeting will say who it is
+     * @param expectedName supplies the name of the node that was dialed; empty on the accepting
+     *     end, where the handshake names the peer
      */
     PeerAuthenticator(RpcTls tls, Optional<Supplier<Optional<String>>> expectedName) {
         this.tls = tls;
@@ -36,10 +36,13 @@ final class PeerAuthenticator extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        // Told when there is proof.
+        // The event is fired once the peer is authenticated.
     }
 
-    /** Only a connection without TLS, where that is not required, has anything to say before. */
+    /**
+     * Handles data that arrives before authentication. That is valid only on a plain connection, if
+     * TLS is optional.
+     */
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (RpcTls.isSecured(ctx.channel())) {
@@ -85,9 +88,9 @@ final class PeerAuthenticator extends ChannelInboundHandlerAdapter {
         ctx.fireUserEventTriggered(new TlsFailed());
     }
 
-    /** In words for whoever has to mend it. */
+    /** Describes a TLS failure for operators. */
     static String reason(Throwable cause) {
-        Throwable innermost = cause; // It says most.
+        Throwable innermost = cause; // It is the most specific.
         while (innermost.getCause() != null) {
             innermost = innermost.getCause();
         }
@@ -96,7 +99,7 @@ final class PeerAuthenticator extends ChannelInboundHandlerAdapter {
         if (innermost instanceof NotSslRecordException) {
             return "it does not speak TLS";
         } else if (innermost instanceof ClosedChannelException) {
-            return "it was closed before it had proven anything";
+            return "it was closed before it was authenticated";
         } else if (alert >= 0) {
             return "it refuses the certificate of this node: "
                     + detail.substring(alert + ALERT.length());
@@ -119,6 +122,6 @@ final class PeerAuthenticator extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        ctx.close(); // The handshake has failed, which was told, or the connection has.
+        ctx.close(); // A failed TLS handshake is reported already. Otherwise the connection broke.
     }
 }

@@ -11,14 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts connections whose other end did not prove to be a node of the cluster, and logs some of
- * them: strangers must not fill the disk. Used by any thread.
+ * Counts connections whose other end did not authenticate as a node of the cluster. It logs only
+ * some of them, so that outsiders cannot fill the disk. Any thread may use it.
  */
 final class RefusedConnections {
     private static final Logger LOG = LoggerFactory.getLogger(RefusedConnections.class);
     private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Different ones in a period; the next line tells how many went unsaid. */
+    /**
+     * The most distinct lines in a period. The next logged line has the number of suppressed ones.
+     */
     static final int LINES_MAX = 10;
 
     private final LongSupplier nanoClock;
@@ -36,13 +38,13 @@ final class RefusedConnections {
         this.periodStart = nanoClock.getAsLong();
     }
 
-    /** The connection is refused. */
+    /** Counts and logs a refused connection. */
     void add(SocketAddress other, String reason) {
         count();
         log(other, reason);
     }
 
-    /** One that is refused is told of elsewhere. */
+    /** Counts a refused connection without logging it. */
     void count() {
         count.incrementAndGet();
     }
@@ -54,7 +56,7 @@ final class RefusedConnections {
         }
     }
 
-    /** Empty where enough was said. */
+    /** Returns the line to log, or an empty string if it is suppressed. */
     synchronized String line(SocketAddress other, String reason) {
         long now = nanoClock.getAsLong();
         if (now - periodStart >= PERIOD_NANOS) {

@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * The frames of a connection: length of the content (4 bytes), CRC32C of kind and content (4
  * bytes), kind (1 byte), content. The first one that a connecting node sends is its {@link
- * RpcHandshake}. A frame that is too long or damaged closes the connection: what follows cannot be
- * trusted to begin where it seems to.
+ * RpcHandshake}. A frame that is too long or damaged closes the connection: the boundaries of later
+ * frames cannot be trusted.
  *
  * <p>A message that is longer than a frame goes in parts, and whole messages may come between its
  * parts, so that a snapshot does not hold a heartbeat back.
@@ -21,14 +21,14 @@ final class RpcFrames {
     static final int CONTENT_BYTES_MAX = 64 << 10;
 
     /**
-     * The longest message: larger than the largest there is, which is a chunk of entries with one
-     * item more.
+     * The size limit of a message. It exceeds the largest real message, which is a full chunk of
+     * entries plus one item.
      */
     static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     static final int HEADER_BYTES = 9;
 
-    /** A message, greeting or hello in one piece. */
+    /** A message or handshake that fits one frame. */
     static final int WHOLE = 0;
 
     /** A part of a message; more follow. */
@@ -37,44 +37,44 @@ final class RpcFrames {
     static final int LAST_PART = 2;
 
     /**
-     * A sign of life. It may carry a {@linkplain WallClocks#readingFor word} from the end that
-     * connects, and the answer to that from the other one; earlier versions pass over answers.
+     * A keep-alive. From the connecting end it may carry a {@linkplain WallClocks#readingFor clock
+     * reading}, and from the other end the answer to one. Earlier versions ignore the answers.
      */
     static final int KEEP_ALIVE = 3;
 
-    /** The greeting was refused; the content says why, in UTF-8. */
+    /** The handshake was refused; the content is the reason, in UTF-8. */
     static final int REFUSED = 4;
 
     /**
-     * The greeting was accepted; messages may follow. The content is {@link
+     * The handshake was accepted; messages may follow. The content is {@link
      * AnnouncedLevels.LevelsFrame}.
      */
     static final int ACCEPTED = 5;
 
-    /** The greeting was refused since the sender has forgotten runs of itself. */
+    /** The handshake was refused because the sender runs on a stale copy of its data directory. */
     static final int STALE_COPY = 6;
 
     /**
-     * The feature levels of the end that connects; before all messages, and again when a higher one
-     * is in force. Only to a node that has told its own.
+     * The feature levels of the connecting end. They are sent before all messages, and again when a
+     * higher level comes into force, but only to a node that has announced its own.
      */
     static final int LEVELS = 7;
 
     /**
-     * The end that takes messages is about to stop: it wants no more of them. Only to a node that
-     * knows it.
+     * The receiving end is about to stop, and wants no more messages. It is sent only to nodes that
+     * support it.
      */
     static final int STOPPING = 8;
 
-    /** The answer to that: all messages have been sent. */
+    /** The answer to {@link #STOPPING}: all messages have been sent. */
     static final int LAST = 9;
 
-    /** The greeting was refused since another process runs as the sender's node. */
+    /** The handshake was refused since another process runs as the sender's node. */
     static final int DUPLICATE = 10;
 
     private static final int KIND_MAX = DUPLICATE;
 
-    /** What a connection begins with that is to be secured: type and version of a TLS record. */
+    /** The first two bytes of a TLS connection: the record's type and major version. */
     private static final int TLS_HANDSHAKE = 0x1603;
 
     private static final byte[] EMPTY = {};
@@ -94,7 +94,7 @@ final class RpcFrames {
         return target;
     }
 
-    /** A frame of a kind that says all. */
+    /** Returns a frame without content. */
     static ByteBuf signal(ByteBufAllocator allocator, int kind) {
         ByteBuf target = allocator.buffer(HEADER_BYTES);
         append(target, kind, EMPTY);
@@ -112,7 +112,7 @@ final class RpcFrames {
                 .writeBytes(content, from, length);
     }
 
-    /** Takes frames apart. */
+    /** Splits the byte stream into frames, and verifies them. */
     static final class Decoder extends ByteToMessageDecoder {
         @Override
         protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
@@ -144,7 +144,7 @@ final class RpcFrames {
         }
     }
 
-    /** The connection carries something else than frames, or frames that make no sense. */
+    /** The connection carries bytes that are not frames, or frames that violate the protocol. */
     static final class BadFrameException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

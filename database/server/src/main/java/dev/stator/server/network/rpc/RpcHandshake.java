@@ -9,9 +9,9 @@ import dev.stator.storageengine.disk.DamagedFileException;
 import java.util.UUID;
 
 /**
- * The first frame of a connection: what it is for, and between whom. A node takes messages only if
- * they were meant for it: one whose directory was replaced has another identity and refuses what
- * was sent to the old one.
+ * The first frame of a connection, which states its purpose and the nodes at both ends. A node
+ * accepts only messages that are addressed to its identity. A node whose directory was replaced has
+ * a new identity, and refuses messages to the old one.
  */
 sealed interface RpcHandshake {
     int MAGIC = 0x53545452; // "STTR"
@@ -19,20 +19,24 @@ sealed interface RpcHandshake {
     int MESSAGES = 1;
     int FORMATION = 2;
 
-    /** As {@link #MESSAGES}, and the number of shards, which is not one. */
+    /**
+     * Like {@link #MESSAGES}, but followed by the number of shards. It is used if that number is
+     * not one.
+     */
     int MESSAGES_OF_SHARDS = 3;
 
     /**
      * Messages of a formed cluster follow.
      *
-     * @param incarnations of the sender, by which it is told whether its directory is what it was
-     * @param shards of the sender: leases are between the same shards of two nodes
+     * @param incarnations the sender's incarnations, by which the receiver detects a stale copy of
+     *     its directory
+     * @param shards the sender's number of shards; leases are between the same shards of two nodes
      */
     record ForMessages(
             UUID cluster, NodeId from, NodeId to, IncarnationHistory incarnations, int shards)
             implements RpcHandshake {}
 
-    /** One hello follows, from a node that may belong to no cluster yet. */
+    /** One bootstrap message follows, from a node that may belong to no cluster yet. */
     record ForBootstrap() implements RpcHandshake {}
 
     default byte[] encode() {
@@ -66,7 +70,7 @@ sealed interface RpcHandshake {
         out.writeFixed64(node.low());
     }
 
-    /** Reads what {@link #encode} wrote; throws a MalformedEncodingException if it is not that. */
+    /** Reads what {@link #encode} wrote; throws a MalformedEncodingException for other bytes. */
     static RpcHandshake decode(byte[] bytes) {
         BinaryReader in = new BinaryReader(bytes);
         if (in.readFixed32() != MAGIC) {
@@ -100,7 +104,8 @@ sealed interface RpcHandshake {
         try {
             return IncarnationHistory.decode(in.readBytes().toArray());
         } catch (DamagedFileException e) {
-            throw new MalformedEncodingException("not a history of runs: " + e.getMessage());
+            throw new MalformedEncodingException(
+                    "not a history of incarnations: " + e.getMessage());
         }
     }
 

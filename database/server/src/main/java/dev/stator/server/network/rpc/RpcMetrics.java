@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What a node tells of its connections with others. */
+/** The metrics of a node's connections to other nodes. */
 public final class RpcMetrics {
     private static final double SECONDS_PER_DAY = 86_400;
     private static final double MILLIS_PER_SECOND = 1_000;

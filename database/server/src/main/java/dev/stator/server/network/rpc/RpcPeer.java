@@ -32,34 +32,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way to one other node: a connection that is opened when there is something to send, and again
- * after it was lost.
+ * The outgoing connection to one other node. It is opened when there is a message to send, and
+ * reopened after a loss. Messages flow one way: the other node answers over its own connection.
  *
  * <pre>
- *  idle ──a message──► connecting ──connected──► greeting ──accepted──► open
- *   ▲                      │ failed                 │ refused, closed     │ closed
- *   └───after a pause──────┴────────────────────────┴─────────────────────┘
+ *  idle ──a message──► connecting ──connected──► handshake ──accepted──► open
+ *   ▲                      │ failed                 │ refused, closed      │ closed
+ *   └───after a pause──────┴────────────────────────┴──────────────────────┘
  * </pre>
  *
- * <p>A {@linkplain #redial greeting of the other node} cuts a pause short, and replaces an attempt
- * that is still connecting.
+ * <p>A {@linkplain #redial handshake from the other node} ends a pause early, and replaces an
+ * attempt that is still connecting.
  *
- * <p>What cannot be sent now is dropped and counted: the protocol tolerates loss, and a long queue
- * would only make it late. While the connection is open messages wait in the {@link Outbox}.
+ * <p>Messages are queued in the {@link Outbox} only while the connection is open. Otherwise they
+ * are dropped and counted: the protocol tolerates loss, and a long queue would only add delay.
  */
 final class RpcPeer {
     private static final Logger LOG = LoggerFactory.getLogger(RpcPeer.class);
 
     private static final int CONNECT_MILLIS_MAX = 2_000;
 
-    /** For how long the last answers of a node that has stopped may be on their way. */
+    /** How long the last answers of a stopped node may still be in flight. */
     private static final long ANSWERS_MILLIS_MAX = 200;
 
-    /** Bytes that the socket is given at once; what waits behind them can still be overtaken. */
+    /**
+     * Bounds the bytes handed to the socket. Messages that stay in the outbox can still be
+     * overtaken.
+     */
     private static final WriteBufferWaterMark SOCKET_BYTES =
             new WriteBufferWaterMark(64 << 10, 256 << 10);
 
-    /** Where the other node may be; the next one is tried where one fails. */
+    /** The other node's addresses. After a failure the next one is tried. */
     private volatile List<InetSocketAddress> addresses;
 
     private volatile int failures;
@@ -80,13 +83,14 @@ final class RpcPeer {
     private volatile @Nullable Channel open;
     private volatile boolean closed;
 
-    /** What the other node offers; of the connection that is open. */
+    /** The feature level that the other node has offered on the open connection. */
     private volatile int level = FeatureLevel.FIRST;
 
     // Owned by the event loop.
 
     /**
-     * The connection to a node that is about to stop. What was taken for it before still leaves.
+     * The connection to a node that is about to stop. Messages that are already queued are still
+     * sent.
      */
     private @Nullable Channel stopping;
 
@@ -101,11 +105,12 @@ final class RpcPeer {
     private String lastRefusal = "";
 
     /**
-     * As it was known last: one that was taken out of the cluster has none, and is to hear of it.
+     * The other node's last known name. A removed node is no longer listed, but must be reached to
+     * learn of its removal.
      */
     private String name = "";
 
-    /** TLS has just failed, and is not required. */
+    /** Whether the next attempt is without TLS, because TLS is optional and has just failed. */
     private boolean plainNext;
 
     RpcPeer(
@@ -122,30 +127,31 @@ final class RpcPeer {
         this.listener = listener;
     }
 
-    /** The other node is there from the next connection on. */
+    /** Sets the addresses for later connections. */
     void setAddresses(List<InetSocketAddress> changed) {
         addresses = List.copyOf(changed);
     }
 
-    /** What a connection begins with. */
+    /** The handshake and the feature levels that each new connection sends first. */
     @SuppressWarnings("ArrayRecordComponent") // Sent, never compared.
     record Preamble(NodeId to, byte[] handshake, AnnouncedLevels levels) {}
 
-    /** What becomes of the connection; called by the event loop. */
+    /** Receives the failures of the connection, on its event loop. */
     interface ConnectionListener {
         void disconnected();
 
-        /** The other node knows runs of this one that it has forgotten. */
+        /** Reports that the other node knows incarnations of this node that its directory lacks. */
         void onStaleCopy(String reason);
 
-        /** The other node hears another process that runs as this node. */
+        /** Reports that the other node is connected to a second process that runs as this node. */
         default void onDuplicateProcess(String reason) {}
     }
 
     /**
-     * From any thread. The message leaves after the next {@link #wakeUp}, or before.
+     * Queues a message, which is sent after the next {@link #wakeUp} at the latest. Any thread may
+     * call it.
      *
-     * @return false where it is certainly not going to arrive
+     * @return false if the message will certainly not arrive
      */
     boolean add(byte[] content, int length, SendOrder order) {
         if (open != null) {
@@ -164,8 +170,8 @@ final class RpcPeer {
     }
 
     /**
-     * The second half of sending. The connection may have been lost since the sender looked for it;
-     * then the loss of the message is told like that of those before it.
+     * Adds a message to the outbox. If the connection was lost since the caller's check, the
+     * message's loss is reported as a disconnection.
      */
     boolean enqueue(byte[] content, int length, SendOrder order) {
         if (!outbox.add(content, length, order)) {
@@ -180,7 +186,10 @@ final class RpcPeer {
         return outbox.holdsBack(group);
     }
 
-    /** The feature level that the other node offers; the first while it cannot be reached. */
+    /**
+     * Returns the feature level that the other node offers, or the first level while it is
+     * unreachable.
+     */
     int level() {
         return open == null ? FeatureLevel.FIRST : level;
     }
@@ -192,7 +201,7 @@ final class RpcPeer {
         return open == null ? FeatureLevel.HIGHEST : level;
     }
 
-    /** Tells the other node that a higher feature level is in force. */
+    /** Notifies the other node that a higher feature level is in force. */
     void announceLevels() {
         Channel channel = open;
         if (channel != null && level > FeatureLevel.FIRST) {
@@ -205,7 +214,7 @@ final class RpcPeer {
                 channel.alloc(), RpcFrames.LEVELS, preamble.levels().toFrame().encode());
     }
 
-    /** Messages that were certainly not sent. */
+    /** Returns the number of messages that were certainly not sent. */
     long dropped() {
         return dropped.get();
     }
@@ -214,20 +223,20 @@ final class RpcPeer {
         return outbox.queuedBytes();
     }
 
-    /** What was added is to leave. From any thread. */
+    /** Starts sending the queued messages. Any thread may call it. */
     void wakeUp() {
         if (outbox.queuedBytes() > 0 && !draining.get() && draining.compareAndSet(false, true)) {
             loop.execute(this::drain);
         }
     }
 
-    /** Writes as much as the socket takes; it calls again when it takes more. */
+    /** Writes while the socket is writable. It runs again when the socket becomes writable. */
     private void drain() {
         draining.set(false);
         Channel channel = open == null ? stopping : open;
         if (channel == null) {
             if (dropQueued()) {
-                listener.disconnected(); // They were taken after the loss had been told.
+                listener.disconnected(); // They were queued after the disconnection was reported.
             }
             return;
         }
@@ -245,16 +254,14 @@ final class RpcPeer {
         }
     }
 
-    /**
-     * @return whether there was anything
-     */
+    /** Drops the queued messages, and returns whether there were any. */
     private boolean dropQueued() {
         int count = outbox.clear();
         dropped.addAndGet(count);
         return count > 0;
     }
 
-    /** Connects now, unless the connection is open. From any thread. */
+    /** Connects now, unless the connection is open. Any thread may call it. */
     void redial() {
         if (open == null && !loop.isShuttingDown()) {
             loop.execute(this::endWaiting);
@@ -270,7 +277,7 @@ final class RpcPeer {
         if (pauseEnd != null && pauseEnd.cancel(false)) {
             connecting.set(false);
         } else if (attempt != null && !attempt.isDone() && attempt.channel().isRegistered()) {
-            skipsPause = true; // TCP would repeat a lost SYN only after a second.
+            skipsPause = true; // TCP would retransmit a lost SYN only after a second.
             attempt.channel().close();
         }
         connect();
@@ -286,7 +293,8 @@ final class RpcPeer {
             connect(address);
             return;
         }
-        // Each time, as a name may have got another address; not by a thread that others need.
+        // Resolve each time, because the address may have changed. The lookup must not block a
+        // shared thread.
         Thread.ofVirtual()
                 .start(() ->
                         connect(new InetSocketAddress(address.getHostString(), address.getPort())));
@@ -329,7 +337,7 @@ final class RpcPeer {
         });
     }
 
-    /** Adds nothing where there is no TLS. */
+    /** Adds TLS to the pipeline, if this attempt uses it. */
     private void secure(SocketChannel connection) {
         if (io.tls().isPresent() && !plainNext) {
             RpcTls tls = io.tls().get();
@@ -343,7 +351,7 @@ final class RpcPeer {
         return name.isEmpty() ? Optional.empty() : Optional.of(name);
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // By the event loop only.
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes it.
     private void pauseAfterFailure() {
         if (skipsPause) {
             skipsPause = false;
@@ -370,7 +378,9 @@ final class RpcPeer {
         }
     }
 
-    /** The connecting end: greets, waits to be accepted, and then only writes. */
+    /**
+     * The connecting end. It sends the handshake, waits to be accepted, and then sends messages.
+     */
     private final class Outbound extends SimpleChannelInboundHandler<Frame> {
         private final InetSocketAddress address;
         private boolean accepted;
@@ -405,7 +415,10 @@ final class RpcPeer {
             }
         }
 
-        /** The other node answers what it has been asked, and is gone for all that comes later. */
+        /**
+         * Stops accepting messages for a node that is about to stop. That node still answers the
+         * earlier requests.
+         */
         private void sendLast(ChannelHandlerContext ctx) {
             open = null;
             stopping = ctx.channel();
@@ -468,11 +481,11 @@ final class RpcPeer {
             stopClockReadings = () -> schedule.cancel(false);
         }
 
-        /** Once, however often it is tried again. */
+        /** Logs a refusal, unless it repeats the previous one. */
         private void logRefusal(String reason) {
             if (!reason.equals(lastRefusal)) {
                 lastRefusal = reason;
-                LOG.warn("{} takes no messages from here: {}", address, reason);
+                LOG.warn("{} refuses messages from this node: {}", address, reason);
             }
         }
 
@@ -498,7 +511,10 @@ final class RpcPeer {
             }
         }
 
-        /** Answers come over another connection, and the last of them may still be on the way. */
+        /**
+         * Reports the disconnection. After a clean stop it waits first, because the last answers
+         * may still be in flight on another connection.
+         */
         private void reportDisconnected(boolean hasStopped) {
             if (hasStopped && !loop.isShuttingDown()) {
                 loop.schedule(listener::disconnected, ANSWERS_MILLIS_MAX, TimeUnit.MILLISECONDS);
@@ -517,7 +533,7 @@ final class RpcPeer {
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
             if (!accepted && cause.getCause() instanceof SSLException refused) {
-                // The other end looks at the certificate of this one last (RFC 8446, section 2).
+                // The server verifies the client's certificate last (RFC 8446, section 2).
                 io.tls()
                         .ifPresent(tls -> {
                             tls.failed(address, PeerAuthenticator.reason(refused));

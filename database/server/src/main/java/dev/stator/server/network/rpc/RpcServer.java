@@ -47,21 +47,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens for the other nodes, and takes from them what is meant for this one. A connection says
- * first for whom it is; one that is for another node (this address was given to a new one, or its
- * directory was replaced) is refused.
+ * Accepts connections from other nodes, and delivers their messages. Addresses can be reused and
+ * data directories copied, so each connection is checked before any of its messages is delivered:
  *
- * <p>With TLS, a node that is not known here may only tell who the nodes are, and that it has
- * replicas. So one that was cut off while all others were replaced learns of them, and one that was
- * taken out of the cluster meanwhile is told so.
+ * <ol>
+ *   <li>Its handshake must name this cluster and this node, and have the same number of shards.
+ *       That fails if this address was given to a new node, or this node's directory was replaced.
+ *   <li>From {@link FeatureLevel#START_CHECK} on, no other incarnation of the sender may still be
+ *       sending.
+ *   <li>The {@link PeerAdmission} must record the sender's incarnation durably. It refuses a stale
+ *       copy.
+ * </ol>
+ *
+ * <p>Accepting a connection closes that of the sender's earlier incarnation. A bootstrap connection
+ * skips these steps: it carries one request, and is then closed.
+ *
+ * <p>With TLS, an unlisted node may send only the list of nodes and the list of its replicas. So a
+ * node that was cut off while all others were replaced learns of the new ones, and a node that was
+ * removed meanwhile learns of its removal.
  */
 public final class RpcServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RpcServer.class);
 
-    /** Refusals that are logged once each, however often a node tries again; beyond it none is. */
+    /**
+     * The most distinct refusals that are logged. Each is logged once, however often the node
+     * retries.
+     */
     private static final int REFUSALS_LOGGED_MAX = 1_000;
 
-    /** By so much a node that hangs delays a stop at most; what is on its way takes far less. */
+    /**
+     * The longest time for which a hanging peer delays a stop. Messages in flight take far less.
+     */
     private static final long DRAIN_MILLIS_MAX = 1_000;
 
     private final Set<String> refusalsLogged = ConcurrentHashMap.newKeySet();
@@ -74,7 +90,7 @@ public final class RpcServer implements AutoCloseable {
     private volatile Function<String, CompletableFuture<StartCheckMessage>> onStartCheck =
             _ -> CompletableFuture.completedFuture(new StartCheckMessage.InNoCluster());
 
-    /** Which cluster this node belongs to, and who takes the messages that are for it. */
+    /** This node's identity in its cluster, and the receiver of its messages. */
     private record Membership(
             UUID cluster,
             NodeId self,
@@ -85,13 +101,14 @@ public final class RpcServer implements AutoCloseable {
     /** Decides whether another node may take part; called by a thread that may wait for a disk. */
     public interface PeerAdmission {
         /**
-         * @return false where the node has forgotten runs of itself that were heard of before
-         * @throws IOException where its run could not be recorded; it may try again
+         * @return false if the node is a stale copy: its history lacks incarnations that are known
+         *     here
+         * @throws IOException if its incarnation could not be recorded; the node may retry
          */
         boolean admit(NodeId node, IncarnationHistory incarnations) throws IOException;
     }
 
-    /** The latest connection over which each node sends: one of another run takes its place. */
+    /** The latest connection from each node. That of a new incarnation replaces it. */
     private final Map<NodeId, InboundConnection> connections = new ConcurrentHashMap<>();
 
     private record InboundConnection(
@@ -100,13 +117,13 @@ public final class RpcServer implements AutoCloseable {
             DrainState drainState,
             ActivityMonitor monitor) {}
 
-    /** How a connection ends without a message lost. */
+    /** Tracks the draining of a connection, which lets it close without losing a message. */
     private static final class DrainState {
         private volatile boolean isSupported;
         private final CompletableFuture<Void> lastReceived = new CompletableFuture<>();
     }
 
-    /** Listens; nothing is taken before the handlers are given. */
+    /** Starts to listen. No message is accepted until the handlers are set. */
     public RpcServer(InetSocketAddress address, RpcTransport.Io io) throws IOException {
         this.tls = io.tls();
         this.clocks = io.clocks();
@@ -148,7 +165,7 @@ public final class RpcServer implements AutoCloseable {
         return (InetSocketAddress) listener.localAddress();
     }
 
-    /** How many other nodes send messages here, by TLS or without. */
+    /** Returns the number of nodes that are connected with TLS, or without it. */
     public int connections(boolean secured) {
         return (int)
                 connections.values().stream()
@@ -156,12 +173,15 @@ public final class RpcServer implements AutoCloseable {
                         .count();
     }
 
-    /** Takes the hellos of nodes that form a cluster; called by an event loop. */
+    /** Sets the receiver of bootstrap handshakes. It runs on an event loop. */
     public void onHandshake(Consumer<byte[]> receiver) {
         onHandshake = receiver;
     }
 
-    /** Answers the inquiries of starting nodes, given their names; called by an event loop. */
+    /**
+     * Sets the function that answers a start check request, given the starting node's name. It runs
+     * on an event loop.
+     */
     public void onStartCheck(Function<String, CompletableFuture<StartCheckMessage>> answerer) {
         onStartCheck = answerer;
     }
@@ -175,15 +195,15 @@ public final class RpcServer implements AutoCloseable {
     }
 
     /**
-     * Takes the messages that are meant for this node of this cluster, each with its length; called
-     * by an event loop.
+     * Sets this node's identity, and the receiver of its messages and their lengths. The receiver
+     * runs on an event loop.
      */
     public void onMessage(
             UUID cluster, NodeId self, PeerAdmission admission, ObjIntConsumer<Envelope> receiver) {
         onMessage(cluster, self, admission, receiver, new AnnouncedLevels());
     }
 
-    /** The same for a node that is told of feature levels. */
+    /** Sets the identity and the receiver, and also the feature levels that the node announces. */
     public void onMessage(
             UUID cluster,
             NodeId self,
@@ -193,7 +213,10 @@ public final class RpcServer implements AutoCloseable {
         membership = new Membership(cluster, self, admission, receiver, levels);
     }
 
-    /** How many shards this node has, where that is not one; before it takes messages. */
+    /**
+     * Sets this node's number of shards, which is one by default. Call it before messages are
+     * accepted.
+     */
     public void setShards(int count) {
         shards = count;
     }
@@ -205,15 +228,21 @@ public final class RpcServer implements AutoCloseable {
         private @Nullable RpcHandshake handshake;
         private @Nullable Membership accepted;
 
-        /** What came together with the greeting; nothing more is read until that is decided. */
+        /**
+         * The frames that arrived together with the handshake. Reading pauses until the connection
+         * is accepted.
+         */
         private final Queue<Frame> early = new ArrayDeque<>();
 
         private boolean closing;
 
-        /** Whether the sender has told its feature levels, or is known to be of the first. */
+        /**
+         * Whether the sender has announced its feature levels, or is known to run the first
+         * release.
+         */
         private boolean levelKnown;
 
-        /** Whether the sender was not known yet when it sent last. */
+        /** Whether the sender was missing from the list of nodes at its last message. */
         private boolean isUnlisted;
 
         Inbound(Channel channel) {
@@ -224,7 +253,7 @@ public final class RpcServer implements AutoCloseable {
         protected void channelRead0(ChannelHandlerContext ctx, Frame frame) {
             monitor.frameArrived();
             if (closing) {
-                return; // What was read together with the reason to close.
+                return; // This frame was read together with the one that caused the close.
             }
             RpcHandshake known = handshake;
             Membership own = accepted;
@@ -319,7 +348,10 @@ public final class RpcServer implements AutoCloseable {
                     || message instanceof MetadataMessage.ReplicasHeld;
         }
 
-        /** A node of the first release begins with a message. */
+        /**
+         * Applies the sender's feature levels. A node of the first release sends none, and begins
+         * with a message.
+         */
         private void receiveLevels(
                 ChannelHandlerContext ctx,
                 Frame frame,
@@ -359,7 +391,7 @@ public final class RpcServer implements AutoCloseable {
 
         private void receiveHandshake(ChannelHandlerContext ctx, Frame frame) {
             if (frame.kind() != RpcFrames.WHOLE) {
-                throw new BadFrameException("a connection that does not begin with a greeting");
+                throw new BadFrameException("a connection that does not begin with a handshake");
             }
             RpcHandshake received = RpcHandshake.decode(frame.content());
             handshake = received;
@@ -399,8 +431,9 @@ public final class RpcServer implements AutoCloseable {
         }
 
         /**
-         * A run that is admitted puts the earlier one out for good. So it is refused while the
-         * earlier one still sends: then it is a second process, on a copy of the directory.
+         * Admits a new incarnation, unless the earlier one is still sending. In that case the new
+         * one is a second process on a copy of the directory, and admitting it would lock the
+         * earlier one out for good.
          */
         private void admitUnlessDuplicate(
                 ChannelHandlerContext ctx, RpcHandshake.ForMessages messages, Membership own) {
@@ -427,7 +460,9 @@ public final class RpcServer implements AutoCloseable {
             var _ = present.monitor().observe().thenAcceptAsync(decide, ctx.executor());
         }
 
-        /** Not on the event loop: what is heard of a node is made durable first. */
+        /**
+         * Runs the admission off the event loop, because it syncs the sender's incarnation to disk.
+         */
         private void askAdmission(
                 ChannelHandlerContext ctx, RpcHandshake.ForMessages messages, Membership own) {
             Thread.ofVirtual()
@@ -442,7 +477,7 @@ public final class RpcServer implements AutoCloseable {
                     });
         }
 
-        /** Returns the answer, which the event loop has to give. */
+        /** Decides the admission, and returns the task with which the event loop answers. */
         private Runnable admission(
                 ChannelHandlerContext ctx, RpcHandshake.ForMessages messages, Membership own) {
             NodeId from = messages.from();
@@ -470,7 +505,8 @@ public final class RpcServer implements AutoCloseable {
                             new InboundConnection(
                                     ctx.channel(), messages.incarnations(), drainState, monitor));
             if (before != null && !before.incarnations().equals(messages.incarnations())) {
-                before.channel().close(); // An earlier run must be heard no more.
+                // No further message of an earlier incarnation may be delivered.
+                before.channel().close();
             }
             ctx.writeAndFlush(
                     RpcFrames.of(ctx.alloc(), RpcFrames.ACCEPTED, own.levels().toFrame().encode()));
@@ -513,7 +549,7 @@ public final class RpcServer implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            if (closing) { // What is left of the same bytes is no better.
+            if (closing) { // The rest of the same bytes has failed too. Log only the first error.
                 ctx.close();
                 return;
             }
@@ -535,8 +571,8 @@ public final class RpcServer implements AutoCloseable {
     }
 
     /**
-     * Has the other nodes send nothing more here, so that none waits for an answer to what this one
-     * has not read. Returns when all that they had sent is taken, or when they take too long.
+     * Asks the other nodes to stop sending, so that none waits for the answer to a request that
+     * this node never reads. Returns when all their messages are received, or after a timeout.
      */
     public void drain() {
         listener.close().syncUninterruptibly();
@@ -553,7 +589,10 @@ public final class RpcServer implements AutoCloseable {
                 .join();
     }
 
-    /** Hears nobody any more, and has them notice: they may look for the next run of this node. */
+    /**
+     * Closes the listener and all connections, so that the other nodes reconnect to this node's
+     * next incarnation.
+     */
     @Override
     public void close() {
         listener.close().syncUninterruptibly();

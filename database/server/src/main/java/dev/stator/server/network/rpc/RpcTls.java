@@ -22,18 +22,20 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Mutual TLS between nodes. Both ends show a certificate of the cluster's authority. The one that
- * connects says nothing before the certificate names the node that it looks for; the other one
- * takes nothing from a node that its certificate does not name. Who is a node is asked each time.
+ * Mutual TLS between nodes. Both ends present a certificate of the cluster's authority. The
+ * connecting end sends nothing unless the certificate names the node that it dialed. The accepting
+ * end refuses a sender whose certificate names another node. Each check uses the current list of
+ * nodes.
  *
- * <p>Strangers cost little: their handshakes have a thread of their own, so that messages between
- * nodes do not wait for them, a bound in time, and one in number. From {@link
- * FeatureLevel#NODES_ONLY_PORT} on they get no answer ({@link ServerNameGate}). Used by any thread.
+ * <p>Unauthenticated clients cost little. TLS handshakes are bounded in time and number, and run on
+ * their own thread, so messages between nodes do not wait for them. From {@link
+ * FeatureLevel#NODES_ONLY_PORT} on, clients that are not nodes get no answer ({@link
+ * ServerNameGate}). Any thread may use this class.
  */
 public final class RpcTls {
     private static final int HANDSHAKE_MILLIS_MAX = 5_000;
 
-    /** Connections that have proven nothing yet; beyond it the oldest makes room. */
+    /** The most connections that await authentication. Beyond it, the oldest is closed. */
     static final int UNAUTHENTICATED_MAX = 64;
 
     private static final long IDLE_SECONDS = 10;
@@ -46,23 +48,20 @@ public final class RpcTls {
     private volatile NodeNames names = _ -> Optional.empty();
     private volatile boolean requiresServerName;
 
-    /** Knows the nodes of the cluster as it is now. */
+    /** Looks up a name in the cluster's current list of nodes. */
     public interface NodeNames {
         Optional<String> nameOf(NodeId node);
     }
 
     /**
-     * Takes the certificate for all connections to come.
-     *
-     * @param required false to take connections without TLS, too, and to make them to nodes that do
-     *     not know it
+     * @param required false to also accept plain connections, and to open them to nodes without TLS
      */
     public RpcTls(NodeCertificate certificate, boolean required) {
         this.certificate = certificate;
         this.required = required;
     }
 
-    /** Its thread ends when nobody connects. */
+    /** Returns an executor with one thread, which ends when it is idle. */
     private static Executor oneThread() {
         ThreadPoolExecutor executor =
                 new ThreadPoolExecutor(
@@ -76,12 +75,12 @@ public final class RpcTls {
         return executor;
     }
 
-    /** From now on nodes are known; before, only hellos are exchanged. */
+    /** Sets the lookup of nodes' names. Until then, only bootstrap handshakes are exchanged. */
     public void setNames(NodeNames nodes) {
         names = nodes;
     }
 
-    /** The cluster has reached this feature level. */
+    /** Records that the cluster has reached a feature level. */
     public void levelInForce(int level) {
         if (level >= FeatureLevel.NODES_ONLY_PORT) {
             requiresServerName = true;
@@ -92,12 +91,12 @@ public final class RpcTls {
         return certificate;
     }
 
-    /** Whether a node that TLS failed with is to be tried without it. */
+    /** Returns whether a connection is retried without TLS after TLS has failed. */
     boolean mayBePlain() {
         return !required;
     }
 
-    /** A connection from here has failed. */
+    /** Logs that TLS has failed on an outgoing connection. */
     void failed(SocketAddress other, String reason) {
         if (required) {
             refused.add(other, reason);
@@ -114,7 +113,7 @@ public final class RpcTls {
         return names.nameOf(node);
     }
 
-    /** To be called before the other handlers of a connection that was taken are added. */
+    /** Adds TLS to an accepted connection. Call it before adding other handlers. */
     void accept(ChannelPipeline pipeline) {
         track(pipeline.channel());
         if (required) {
@@ -137,10 +136,10 @@ public final class RpcTls {
     }
 
     /**
-     * To be called before the other handlers of a connection that is being made are added. They
-     * hear that it is active when the other end has proven to be the node.
+     * Adds TLS to an outgoing connection. Call it before adding other handlers. These see the
+     * connection become active once the other end is authenticated.
      *
-     * @param name asked when it has shown its certificate
+     * @param name supplies the expected node's name when the certificate has arrived
      */
     void connect(ChannelPipeline pipeline, Supplier<Optional<String>> name) {
         pipeline.addLast(
@@ -151,7 +150,7 @@ public final class RpcTls {
     private SslHandler handler(SSLEngine engine) {
         SslHandler handler =
                 new SslHandler(engine, handshakes) {
-                    // Not after the connection is closed: Netty would log it, stack and all.
+                    // Ignore errors after the close. Netty would log them with a stack trace.
                     @Override
                     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause)
                             throws Exception {
@@ -177,7 +176,7 @@ public final class RpcTls {
         }
     }
 
-    /** It has shown a certificate, or is closed. */
+    /** Stops tracking a connection that is authenticated or closed. */
     void untrack(Channel channel) {
         synchronized (unauthenticated) {
             unauthenticated.remove(channel);
@@ -189,18 +188,18 @@ public final class RpcTls {
     }
 
     /**
-     * Whether the other end of a connection has a certificate of the cluster's authority, and says
-     * that it is a node which is not known here. It may have joined while this one was cut off.
+     * Returns whether the other end has a certificate of the cluster's authority, but claims to be
+     * a node that is not listed here. It may have joined while this node was cut off.
      */
     boolean isUnlisted(Channel channel, NodeId claimed) {
         return isSecured(channel) && nameOf(claimed).isEmpty();
     }
 
     /**
-     * Why the other end of a connection cannot be the node that it says it is; empty where it can.
-     * Without TLS nobody knows.
+     * Returns why the other end cannot be the node that it claims to be. The result is empty if its
+     * certificate matches, or if the connection has no TLS.
      *
-     * @param claimed the name that the node has; empty for one that is not known
+     * @param claimed supplies that node's name; empty for an unlisted node
      */
     static String identityError(Channel channel, Supplier<Optional<String>> claimed) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);

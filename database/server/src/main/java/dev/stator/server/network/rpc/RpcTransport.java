@@ -28,10 +28,12 @@ import org.jspecify.annotations.Nullable;
  * Sends messages to the nodes of other processes over TCP, and to those of this process directly.
  */
 public final class RpcTransport implements Transport, AutoCloseable {
-    /** Beyond it, whoever went first is not told any more. */
+    /**
+     * The most removed nodes that stay reachable. Beyond it, the one removed first is forgotten.
+     */
     static final int FORMER_MAX = 64;
 
-    /** For each thread that sends; a chunk of a snapshot fits. */
+    /** The largest encoding buffer that a sending thread keeps. A chunk of a snapshot fits. */
     private static final int REUSED_BYTES_MAX = 2 << 20;
 
     private final ThreadLocal<BinaryWriter> writers = ThreadLocal.withInitial(BinaryWriter::new);
@@ -44,28 +46,28 @@ public final class RpcTransport implements Transport, AutoCloseable {
     private final SendBudget budget;
     private volatile Map<NodeId, RpcPeer> peers = Map.of();
 
-    /** Those that are nodes no more, and may not know it; the last to go comes last. */
+    /** The removed nodes, which may not know of their removal yet, in the order of removal. */
     private volatile SequencedMap<NodeId, RpcPeer> former = new LinkedHashMap<>();
 
-    /** The node that sends, its cluster, and its runs. */
+    /** The node that sends, its cluster, and its incarnations. */
     public record LocalIdentity(
             UUID cluster,
             NodeId self,
             IncarnationHistory incarnations,
             AnnouncedLevels levels,
             int shards) {
-        /** Of a node that is nowhere told of feature levels. */
+        /** Creates the identity of a node with one shard and no listener for feature levels. */
         public LocalIdentity(UUID cluster, NodeId self, IncarnationHistory incarnations) {
             this(cluster, self, incarnations, new AnnouncedLevels(), 1);
         }
     }
 
     /**
-     * What connections run on, and are secured by.
+     * The threads, security and limits that all connections share.
      *
-     * @param tls empty to leave them plain
-     * @param clocks what nodes tell each other of the time
-     * @param outgoingBytes of the messages that may wait for all other nodes together
+     * @param tls empty for plain connections
+     * @param clocks compares the wall clocks of the nodes
+     * @param outgoingBytes bounds the queued messages for all other nodes together
      */
     public record Io(
             EventLoopGroup group,
@@ -80,8 +82,8 @@ public final class RpcTransport implements Transport, AutoCloseable {
     }
 
     /**
-     * What is known of messages that do not arrive. Called by any thread; none may send from
-     * within.
+     * Receives reports of lost messages and refused connections. Any thread may call it, and its
+     * methods must not send.
      */
     public interface LossListener {
         /** The message will certainly not arrive. */
@@ -92,27 +94,26 @@ public final class RpcTransport implements Transport, AutoCloseable {
             undelivered(envelope);
         }
 
-        /**
-         * What was sent to the node lately may not have arrived, and what it was asked may not be
-         * answered.
-         */
+        /** Recent messages to the node may be lost, and requests to it may stay unanswered. */
         void disconnected(NodeId node);
 
         /**
-         * Another node knows runs of this one that its directory does not: it was put back to an
-         * older copy, or there are two of it. It must not vote.
+         * Another node knows incarnations of this node that its directory lacks. The directory was
+         * restored from an older copy, or exists twice. This node must not vote.
          */
         void onStaleCopy(String reason);
 
-        /** Another node hears another process that runs as this node. This one must stop. */
+        /**
+         * Another node is connected to a second process that runs as this node. This one must stop.
+         */
         default void onDuplicateProcess(String reason) {}
     }
 
     /**
      * Sends nothing yet; connections are opened when needed.
      *
-     * @param addresses of the other nodes, each with those to be tried
-     * @param local takes what is for this node
+     * @param addresses the addresses to try for each other node
+     * @param local receives the messages for this node
      */
     public RpcTransport(
             LocalIdentity identity,
@@ -130,7 +131,7 @@ public final class RpcTransport implements Transport, AutoCloseable {
         setPeers(addresses);
     }
 
-    /** From now on these are the other nodes, and there they are reached. */
+    /** Replaces the set of other nodes and their addresses. */
     public synchronized void setPeers(Map<NodeId, List<InetSocketAddress>> addresses) {
         Map<NodeId, RpcPeer> before = peers;
         Map<NodeId, RpcPeer> present = new LinkedHashMap<>();
@@ -227,7 +228,7 @@ public final class RpcTransport implements Transport, AutoCloseable {
                 group -> isAllowed && !peer.holdsBack(group), envelope -> add(peer, envelope));
     }
 
-    /** Null where the message is for no node that is known; its loss has been told then. */
+    /** Returns the message's peer. If the node is unknown, it reports the loss and returns null. */
     private @Nullable RpcPeer peerOrReportLoss(Envelope envelope) {
         RpcPeer known = peers.get(envelope.to().node());
         RpcPeer peer = known != null ? known : former.get(envelope.to().node());
@@ -257,9 +258,9 @@ public final class RpcTransport implements Transport, AutoCloseable {
     }
 
     /**
-     * Heartbeats carry the leases of all groups, and are not to wait behind, or be dropped because
-     * of, what single groups send. Messages of one group keep their order: a follower cannot take
-     * an entry before the one below it.
+     * Returns how a message is queued. Heartbeats carry the leases of all groups, so the traffic of
+     * single groups must neither delay nor displace them. Messages of one group keep their order,
+     * because a follower cannot accept an entry before its predecessor.
      */
     private static SendOrder orderOf(Envelope envelope) {
         return switch (envelope.message()) {
@@ -271,8 +272,8 @@ public final class RpcTransport implements Transport, AutoCloseable {
     }
 
     /**
-     * Returns the same admission, which also connects at once to each node that it admits. The
-     * node's greeting shows that it runs, and that the network has healed.
+     * Wraps an admission, so that this node connects at once to each node that it admits. That
+     * node's handshake shows that it runs, and that the network has recovered.
      */
     public RpcServer.PeerAdmission redialing(RpcServer.PeerAdmission admission) {
         return (node, incarnations) -> {
@@ -285,22 +286,25 @@ public final class RpcTransport implements Transport, AutoCloseable {
         };
     }
 
-    /** The feature level that this node and all others offer, as far as they can be reached. */
+    /**
+     * Returns the highest feature level that all nodes offer. An unreachable node counts as
+     * offering the first level.
+     */
     public int offeredLevel() {
         return peers.values().stream().mapToInt(RpcPeer::level).reduce(levels.offered(), Math::min);
     }
 
-    /** Tells the other nodes that a higher feature level is in force. */
+    /** Notifies the other nodes that a higher feature level is in force. */
     public void announceLevels() {
         peers.values().forEach(RpcPeer::announceLevels);
     }
 
-    /** Messages that could not be sent, to all nodes together. */
+    /** Returns the number of messages that could not be sent, over all nodes. */
     public long dropped() {
         return peers.values().stream().mapToLong(RpcPeer::dropped).sum();
     }
 
-    /** Bytes of messages that wait to be sent, to all nodes together. */
+    /** Returns the bytes of the queued messages, over all nodes. */
     long queuedBytes() {
         return peers.values().stream().mapToLong(RpcPeer::queuedBytes).sum();
     }

@@ -3,14 +3,14 @@ package dev.stator.server.network.rpc;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The bytes of the messages that wait for all other nodes together. For any thread.
+ * Bounds the bytes of the messages that are queued for all other nodes together. Any thread may use
+ * it.
  *
- * <p>One node has half of them at most. A node for which little waits gets its message whatever
- * waits for others: nodes that take nothing must not silence the rest, and the longest message has
- * to pass.
+ * <p>One node gets at most half of the budget. A message for a node with a short queue is always
+ * accepted: stalled nodes must not block the others, and the longest message must be able to pass.
  */
 final class SendBudget {
-    /** More for one node would only make its messages late. */
+    /** A longer queue for one node would only delay its messages. */
     static final long BYTES_PER_NODE_MAX = 32 << 20;
 
     private static final long SHORT_QUEUE_BYTES = 256 << 10;
@@ -25,9 +25,9 @@ final class SendBudget {
     }
 
     /**
-     * Takes the bytes of a message if they are there.
+     * Reserves the bytes of a message, and returns false if the budget lacks them.
      *
-     * @param waitingBytes for the same node
+     * @param waitingBytes the bytes already queued for the same node
      */
     boolean tryAcquire(int bytes, long waitingBytes) {
         long used = usedBytes.addAndGet(bytes);

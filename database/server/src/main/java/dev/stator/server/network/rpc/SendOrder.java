@@ -4,12 +4,12 @@ import dev.stator.replication.GroupId;
 
 /** What a message may overtake, and be overtaken by, on its way to the socket. */
 sealed interface SendOrder {
-    /** Goes before all others, within a bound of its own. */
+    /** The message overtakes all others, and counts against a separate limit. */
     record Urgent() implements SendOrder {}
 
-    /** Stays behind what was sent of the same group before. */
+    /** The message stays behind the earlier messages of its group. */
     record InGroup(GroupId group) implements SendOrder {}
 
-    /** Short ones go before long ones. */
+    /** The message needs no order. Short messages may overtake long ones. */
     record Unordered() implements SendOrder {}
 }

@@ -11,15 +11,16 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands before TLS on a new connection until the client's hello has {@linkplain
- * NodeCertificate#isKnownServerName a server name that only nodes know}. Then it goes. Any other
- * client is disconnected without a byte: TLS would show it the certificate before it asks for one.
+ * Precedes TLS in a new connection's pipeline, and checks that the ClientHello has {@linkplain
+ * NodeCertificate#isKnownServerName a server name that only nodes know}. It then removes itself.
+ * Any other client is disconnected without a byte: TLS would show it the certificate before it asks
+ * for one.
  */
 final class ServerNameGate extends AbstractSniHandler<Boolean> {
     /** One record of TLS (RFC 8446, section 5.1). */
     private static final int HELLO_BYTES_MAX = 1 << 14;
 
-    /** TLS, behind the gate, bounds the time. */
+    /** The gate needs no timeout, because the TLS handler after it has one. */
     private static final long NO_TIMEOUT = 0;
 
     static final String REFUSAL =
@@ -50,7 +51,7 @@ final class ServerNameGate extends AbstractSniHandler<Boolean> {
         }
     }
 
-    /** Not even the alert with which TLS gives up. */
+    /** Discards all output, even the alert of a failed TLS handshake. */
     @Override
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
         ReferenceCountUtil.release(message);

@@ -8,8 +8,8 @@ import java.util.function.IntConsumer;
 
 /**
  * A queue of messages that fit one frame each, held as their frames. They usually lie in one buffer
- * that is reused, so sending allocates nothing. A message that finds no room there gets a buffer of
- * its own size. For any thread.
+ * that is reused, so sending allocates nothing. A message that does not fit there gets a buffer of
+ * its own size. Any thread may use it.
  */
 final class ShortMessages {
     static final int REUSED_BYTES = 64 << 10;
@@ -24,7 +24,7 @@ final class ShortMessages {
         return Unpooled.wrappedBuffer(new byte[bytes]).clear();
     }
 
-    /** Copies the first bytes of an array. */
+    /** Queues a copy of the first bytes of an array. */
     synchronized void add(byte[] content, int length) {
         int frameBytes = RpcFrames.HEADER_BYTES + length;
         if (reusedCount == 0 && frameBytes <= REUSED_BYTES) {
@@ -38,10 +38,10 @@ final class ShortMessages {
     }
 
     /**
-     * Moves frames into a batch until it has so many bytes.
+     * Moves frames into a batch until it has at least {@code batchBytes}.
      *
-     * @param release is told the bytes of the messages that leave
-     * @return how many have left
+     * @param release receives the size of the removed messages
+     * @return the number of messages moved
      */
     synchronized int moveTo(ByteBuf batch, int batchBytes, IntConsumer release) {
         int moved = 0;
@@ -53,7 +53,7 @@ final class ShortMessages {
         return moved;
     }
 
-    /** Forgets all messages, and returns how many there were. */
+    /** Drops all messages, and returns how many there were. */
     synchronized int clear(IntConsumer release) {
         int dropped = 0;
         while (!buffers.isEmpty()) {

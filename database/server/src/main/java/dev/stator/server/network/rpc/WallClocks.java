@@ -34,7 +34,7 @@ public final class WallClocks {
         return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
     }
 
-    /** Returns this node's reading for another. */
+    /** Returns the encoded clock reading to send to another node. */
     synchronized byte[] readingFor(NodeId to) {
         long monotonic = monotonicMillis();
         long wall = wallMillis.getAsLong();
@@ -47,7 +47,7 @@ public final class WallClocks {
     }
 
     /**
-     * Takes another node's reading; a mere sign of life has none.
+     * Handles another node's clock reading. A plain keep-alive has none.
      *
      * @return the answer, or no bytes
      */
@@ -61,7 +61,7 @@ public final class WallClocks {
         return encode(peerMillis - wallMillis.getAsLong());
     }
 
-    /** Takes what another node answers to a reading of this one. */
+    /** Handles another node's answer to this node's reading. */
     synchronized void onAnswer(NodeId node, byte[] answer) {
         if (answer.length == Long.BYTES) {
             comparison.onAnswer(node, ByteBuffer.wrap(answer).getLong(), monotonicMillis());
@@ -85,7 +85,9 @@ public final class WallClocks {
         }
     }
 
-    /** Returns this node's clock less that of most others; zero where fewer than two talk. */
+    /**
+     * Returns this node's clock minus that of most others, or zero if fewer than two send readings.
+     */
     public long offMillis() {
         return majority.offMillis();
     }

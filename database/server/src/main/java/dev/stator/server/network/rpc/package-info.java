@@ -1,6 +1,6 @@
 /**
- * Messages between the processes of a cluster: frames over TCP, checked, bounded, and meant for one
- * node only.
+ * Carries messages between the processes of a cluster, as checksummed frames of bounded size over
+ * TCP. Each connection is addressed to one node.
  */
 @NullMarked
 package dev.stator.server.network.rpc;

@@ -18,15 +18,15 @@ import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 
 /**
- * How sockets are read and written. With io_uring all reads and writes of a turn take one system
- * call; containers often forbid it, and older kernels lack it.
+ * How sockets are read and written. With io_uring all reads and writes of one iteration of an event
+ * loop take one system call; containers often forbid it, and older kernels lack it.
  */
 public enum SocketTransport {
     IO_URING,
     EPOLL,
     NIO;
 
-    /** The fastest that this system has. */
+    /** Returns the fastest transport that this system supports. */
     public static SocketTransport best() {
         if (IoUring.isAvailable()) {
             return IO_URING;
@@ -34,7 +34,7 @@ public enum SocketTransport {
         return Epoll.isAvailable() ? EPOLL : NIO;
     }
 
-    /** The one that these threads were made with. */
+    /** Returns the transport with which the group was created. */
     public static SocketTransport of(EventLoopGroup group) {
         IoEventLoopGroup threads = (IoEventLoopGroup) group;
         if (threads.isIoType(NioIoHandler.class)) {

@@ -13,10 +13,11 @@ import java.util.UUID;
  * @param location names the store for operators
  * @param isConfigured whether the setting {@code archive} names the store, so that all tables are
  *     archived. Otherwise this is the default archive of {@code stator start}.
- * @param closeLagMillis how far a leader's settled time stays behind its clock
- * @param spoolBytesMax of each node; empty to follow the free disk
- * @param sizeBytesMax beyond which the archivist shortens windows; {@link Long#MAX_VALUE} for none
- * @param oldLocations opens the archives of other clusters, and earlier places
+ * @param closeLagMillis how far a leader's closed timestamp stays behind its clock
+ * @param spoolBytesMax the limit of each node's spool; empty to follow the free disk
+ * @param sizeBytesMax the size beyond which the archiver shortens recovery windows; {@link
+ *     Long#MAX_VALUE} for none
+ * @param oldLocations opens the archives of other clusters, and earlier locations
  * @param locations see {@link dev.stator.controlplane.autoadmin.context.ArchivePort#locations}
  */
 public record ArchiveAccess(

@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the archivist on a thread of its own while this node's auto-admin has an assignment for it.
- * A bug in the archivist does not stop the node, because it would then stop each successor too. It
- * is reported, and a new archivist begins from the latest manifest.
+ * Runs the archiver on a thread of its own while this node's auto-admin has an assignment for it. A
+ * bug in the archiver does not stop the node, because it would then stop each successor too. It is
+ * reported, and a new archiver begins from the latest manifest.
  */
 public final class ArchiverRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiverRunner.class);
@@ -25,10 +25,13 @@ public final class ArchiverRunner implements AutoCloseable {
     private static final long IDLE_MILLIS = 1_000;
     private static final long RESTART_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** A hole waits for so many uploads of the other replicas. */
+    /**
+     * The number of upload periods for which the archiver waits for other replicas to fill a hole
+     * in a log.
+     */
     private static final int HOLE_UPLOADS = 4;
 
-    /** Beside busy clients the archivist has this part of a processor, unless it is behind. */
+    /** While clients are busy, the archiver gets a quarter of a processor, unless it is behind. */
     private static final int CPU_SHARE_DIVISOR = 4;
 
     private static final long HOLE_MILLIS_MIN = 15_000;
@@ -43,7 +46,7 @@ public final class ArchiverRunner implements AutoCloseable {
     /** Auto-admin's thread owns this. */
     private boolean isStarted;
 
-    // The archivist's thread owns these.
+    // The archiver's thread owns these.
     private final StoreFitness fitness;
     private @Nullable Archiver archiver;
     private long restartAtNanos = System.nanoTime();
@@ -86,7 +89,7 @@ public final class ArchiverRunner implements AutoCloseable {
         thread.wake();
     }
 
-    /** Returns the last status, if it answers the present claim. */
+    /** Returns the last status, if it belongs to the current claim of the epoch. */
     Optional<ArchiveStatus> status() {
         ArchiveAssignment present = assignment;
         return status.filter(
@@ -135,7 +138,7 @@ public final class ArchiverRunner implements AutoCloseable {
             LOG.warn("the archiver works again");
         }
         lastError = reported.lastError();
-        // The findings that an epoch opens with were logged by earlier tenures.
+        // The findings that an epoch opens with were logged in earlier terms.
         status.filter(before -> before.state() == ArchiveStatus.State.OPEN)
                 .ifPresent(before ->
                         reported.findings().stream()

@@ -13,9 +13,10 @@ import java.util.Optional;
 /**
  * Keeps the default archive from filling the disk or the heap that it shares with the data.
  *
- * <p>The archivist holds the archive's size by shortening windows, but cannot drop present items.
- * When the archive is half as large again as that size, this store refuses log objects, which are
- * its only inflow. The archivist still writes, since it needs room to make room.
+ * <p>The archiver limits the archive's size by shortening recovery windows, but cannot drop present
+ * items. When the archive is half as large again as that size, this store refuses log objects,
+ * which are its only inflow. The archiver still writes, since it needs space in order to free
+ * space.
  */
 final class BoundedObjectStore implements ObjectStore {
     private static final String LOG_OBJECT = "/logs/";

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * Lets a node create objects only once its keys have opened its cluster's manifests. With a wrong
- * key file it would otherwise upload what the archivist can never fold, and without one it would
+ * key file it would otherwise upload what the archiver can never compact, and without one it would
  * upload items in the clear. Its spool keeps the changes until it is started with the right file.
  */
 final class KeyCheckedObjectStore implements ObjectStore {
@@ -54,7 +54,7 @@ final class KeyCheckedObjectStore implements ObjectStore {
             try {
                 var _ = new Manifests(epoch).latestAbove(0, Optional.of(TableId.NONE));
             } catch (DamagedObjectException _) {
-                // The archivist reports that. It says nothing about the keys.
+                // The archiver reports the damage. It does not show that the keys are wrong.
             }
             after = epoch.prefix() + END_OF_EPOCH;
         }

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects auto-admin to the spool and the archivist of its node. */
+/** Connects auto-admin to the spool and the archiver of its node. */
 public final class NodeArchive implements ArchivePort, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeArchive.class);
 
@@ -27,7 +27,7 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
     private final ArchiverRunner archiver;
     private volatile List<ArchiveAssignment.Table> tables = List.of();
 
-    /** The epoch of the last assignment of this tenure, or zero. */
+    /** The epoch of the last assignment of this term, or zero. */
     private long epoch;
 
     /**
@@ -104,8 +104,8 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
     }
 
     /**
-     * Returns the end of the window that is furthest behind. That of a deleted table does not
-     * count, since it cannot grow.
+     * Returns the end of the recovery window that is furthest behind. That of a deleted table does
+     * not count, since it cannot grow.
      */
     public OptionalLong slowestMicros() {
         Set<TableId> live =

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * Opens the places of old archives for reading. A bucket is reached with the credentials of the
+ * Opens the locations of old archives for reading. A bucket is reached with the credentials of the
  * process's own archive, and at its endpoint unless the cluster has recorded another.
  */
 public final class OldLocations implements Location.Opener {
@@ -41,7 +41,7 @@ public final class OldLocations implements Location.Opener {
         this.seal = seal;
     }
 
-    /** Returns the name by which a later start finds a place, with whatever settings. */
+    /** Returns a name by which a later start finds the location, even with other settings. */
     String nameOf(ArchiveLocation location) {
         if (location instanceof ArchiveLocation.Directory(Path path)) {
             return path.toAbsolutePath().normalize().toString();

@@ -12,7 +12,7 @@ import java.util.function.DoubleSupplier;
  * stepping thread owns it.
  */
 public final class PacedStep implements StepThread.BlockingStep {
-    /** During a pause the load is looked at so often. */
+    /** How often the load is checked during a pause. */
     private static final long LOAD_POLL_MILLIS = 250;
 
     /** Below this load the pauses would be shorter than a tenth of the steps. */
@@ -32,7 +32,7 @@ public final class PacedStep implements StepThread.BlockingStep {
         this.clientLoad = clientLoad;
     }
 
-    /** Adds to the cost of the running step what it has other threads and nodes do. */
+    /** Charges the running step for work that it causes on other threads and nodes. */
     public void addCost(long costNanos) {
         externalCostNanos += costNanos;
     }

@@ -130,7 +130,10 @@ public final class ProcessArchive {
         return mib.stream().mapToLong(given -> (long) given << MIB_SHIFT).findAny();
     }
 
-    /** The default archive moves with its data directory, so it is always among them. */
+    /**
+     * Returns the archive's locations, the current one first. The default archive moves with its
+     * data directory, so it is always included.
+     */
     private List<String> locations(OldLocations old) {
         List<String> locations =
                 new ArrayList<>(settings.get(Setting.ARCHIVE).map(old::nameOf).stream().toList());
@@ -169,7 +172,7 @@ public final class ProcessArchive {
                 : property.number();
     }
 
-    /** Returns the requests of this process. */
+    /** Returns the store that counts this process's requests. */
     public CountingObjectStore counts() {
         return store;
     }

@@ -44,7 +44,10 @@ final class S3Connections extends Authenticator implements UrlConnectionFactory 
         }
     }
 
-    /** Java's authorities stay, so that a private store can stand beside Amazon S3. */
+    /**
+     * Trusts the bundle in addition to Java's authorities, so that a private store and Amazon S3
+     * can both be used.
+     */
     private static SSLSocketFactory trusting(Path bundle)
             throws IOException, GeneralSecurityException {
         String pem = Files.readString(bundle, StandardCharsets.ISO_8859_1);

@@ -24,7 +24,7 @@ public final class S3Failure extends IOException {
         super(shortened(describe(cause)), cause);
     }
 
-    /** Returns the HTTP status of an error, whoever has sent it; 0 for other failures. */
+    /** Returns the HTTP status of an error, from S3 or from a proxy; 0 for other failures. */
     public int status() {
         return getCause() instanceof S3Exception error ? error.statusCode() : 0;
     }
@@ -34,7 +34,10 @@ public final class S3Failure extends IOException {
         return getCause() instanceof S3Exception error ? codeOf(error) : "";
     }
 
-    /** Java drops the body of an error that comes before a large upload has begun. */
+    /**
+     * Returns S3's error code, or the HTTP status if the body is missing. Java drops the body of an
+     * error that arrives before a large upload has begun.
+     */
     private static String codeOf(AwsServiceException error) {
         var details = error.awsErrorDetails();
         if (details == null) {

@@ -23,8 +23,10 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /**
- * An object store in a bucket of S3, or of a store that speaks its API. An object is missing only
- * by NoSuchKey, and too short or too long only if a list says so too.
+ * An object store in a bucket of S3, or of a store with the same API.
+ *
+ * <p>A wrong answer from a proxy must not pass for lost data. So an object counts as missing only
+ * on NoSuchKey, and as too short or too long only if a listing confirms its size.
  */
 public final class S3ObjectStore implements ObjectStore, StoreProbe {
     private static final int RANGE_NOT_SATISFIABLE = 416;
@@ -83,7 +85,10 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
         requests.put(keyOf(name), bytes, request -> request.ifNoneMatch("*"));
     }
 
-    /** Decides a create whose name may be taken. The failure stands unless the answers agree. */
+    /**
+     * Reads an object back after a failed create, and returns whether it has the given bytes.
+     * Throws the create's failure if the object is missing or the reads disagree.
+     */
     private boolean isOwn(String name, byte[] bytes, IOException failure) throws IOException {
         try {
             byte[] before = bytes;
@@ -109,7 +114,10 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
         T run() throws IOException;
     }
 
-    /** A command ends at a failed call. Callers confirm damage themselves, and silence is slow. */
+    /**
+     * Retries a read, because a command ends at its first failed call. Damage is not retried, since
+     * callers confirm it themselves. Nor are unanswered requests, which are slow.
+     */
     private static <T> T retry(ObjectRead<T> read) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -183,7 +191,10 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
         return requests.get(keyOf(name), length, request -> request.range(range));
     }
 
-    /** A web server's page may have an ETag too, and may come in ranges. */
+    /**
+     * Returns whether the ETag and content type are typical of S3. A web server's page may also
+     * have an ETag and support ranges.
+     */
     private static boolean looksLikeS3(GetObjectResponse head) {
         return head.eTag() != null
                 && S3_TAG.matcher(head.eTag()).matches()
@@ -208,7 +219,7 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
         }
     }
 
-    /** A list has no checksum, so it is read twice. Where the two differ, a third one holds. */
+    /** A list has no checksum, so it is read twice. If the two differ, a third is returned. */
     @Override
     public List<Listed> list(String prefix, String after, int limit) throws IOException {
         ObjectRead<List<Listed>> list = () -> listOnce(prefix, after, limit);
@@ -309,8 +320,9 @@ public final class S3ObjectStore implements ObjectStore, StoreProbe {
     }
 
     /**
-     * Only a cut answer or a server error of S3 itself is a plain {@link IOException}, which the
-     * archivist holds against the object if it lasts.
+     * Converts a failure for the archiver. Only a truncated answer or a server error of S3 itself
+     * becomes a plain {@link IOException}. If that persists, the archiver attributes it to the
+     * object.
      */
     private IOException outage(S3Failure cause) {
         String message = bucket + ": " + cause.getMessage();

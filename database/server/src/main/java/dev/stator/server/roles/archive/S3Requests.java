@@ -33,17 +33,17 @@ import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * Sends the requests for one bucket, and checks that S3 has answered them. The SDK takes any status
- * 200 for a success, also a proxy's page. No page passes for a list, so a list decides about the
- * other answers where they are unusual. Any thread may call.
+ * Sends the requests for one bucket, and checks that the answers come from S3. The SDK treats any
+ * status 200 as a success, even a proxy's HTML page. Such a page is never a valid listing, so
+ * unusual answers are verified against a listing. Any thread may use this class.
  */
 public final class S3Requests {
-    /** How often a request is sent whose answer is cut short or is not S3's. */
+    /** How often a request is sent whose answer is truncated or is not S3's. */
     private static final int ATTEMPTS_MAX = 3;
 
     /**
-     * A refusal would break the connection of a larger upload, so that asks first. Java then drops
-     * the body of the refusal.
+     * Uploads of at least this size send {@code Expect: 100-continue}, because a refusal would
+     * break their connection. Java then drops the body of the refusal.
      */
     private static final int EXPECT_BYTES_MIN = 1 << 20;
 
@@ -51,10 +51,13 @@ public final class S3Requests {
     private static final int PAGES_MAX = 100_000;
     private static final int EMPTY_PAGES_MAX = 1_000;
 
-    /** A whole list of so many keys in order shows that the server sorts. */
+    /** A complete listing with this many keys in order shows that the server sorts. */
     private static final int SORTED_KEYS_MIN = 3_000;
 
-    /** So many keys in order show it before the list's end. No import has that many. */
+    /**
+     * This many keys in order show that the server sorts, even before the listing ends. No import
+     * has that many.
+     */
     private static final int SORTED_KEYS_MAX = 60_000;
 
     private static final Comparator<String> KEY_ORDER =
@@ -78,7 +81,7 @@ public final class S3Requests {
                     && (range == null ? offset == 0 : range.startsWith("bytes " + offset + "-"));
         }
 
-        /** Returns whether the answer tells of an object of this size. */
+        /** Returns whether the answer describes an object of this size. */
         public boolean isOfSize(long sizeBytes) {
             String range = head.contentRange();
             return range == null
@@ -105,7 +108,10 @@ public final class S3Requests {
                                 + " is not that of S3: check the endpoint, and any proxy before it"));
     }
 
-    /** Returns an ETag without the marks in which headers and lists may differ. */
+    /**
+     * Returns an ETag without the quotes and the weak prefix, in which headers and lists may
+     * differ.
+     */
     public static String plainTag(@Nullable String tag) {
         return tag == null ? "" : tag.replace("W/", "").replace("\"", "");
     }
@@ -141,7 +147,7 @@ public final class S3Requests {
         }
     }
 
-    /** The caller judges whether the content is that of its object. */
+    /** Reads an object. The caller must check that the answer belongs to that object. */
     public ObjectContent get(String key, int bytesMax, Consumer<GetObjectRequest.Builder> customize)
             throws S3Failure {
         GetObjectRequest request =
@@ -194,7 +200,7 @@ public final class S3Requests {
     }
 
     public Optional<S3Object> find(String key) throws S3Failure {
-        // The order of these keys says nothing about that of a wider list.
+        // Use a new instance: the order of these keys proves nothing about a wider listing.
         return new S3Requests(server, bucket)
                 .list(key, "", 1, _ -> true).stream()
                         .filter(object -> object.key().equals(key))
@@ -202,7 +208,7 @@ public final class S3Requests {
     }
 
     /**
-     * Returns the first wanted objects behind a key, in order. Until the server has shown that it
+     * Returns the first wanted objects after a key, in order. Until the server has shown that it
      * sorts, any page may have the first, so all are read. Only the result is held in memory.
      */
     public List<S3Object> list(String prefix, String after, int limit, Predicate<String> isWanted)
@@ -294,7 +300,9 @@ public final class S3Requests {
         }
     }
 
-    /** The SDK has retried errors once, and does not retry what fails in the body of an answer. */
+    /**
+     * Retries a call. The SDK retries an error only once, and never a failure in an answer's body.
+     */
     private <T> T retry(boolean alsoErrors, S3Call<T> call) throws S3Failure {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -309,7 +317,10 @@ public final class S3Requests {
         }
     }
 
-    /** The SDK has no one type for a wrong profile, a failing credential_process or bad XML. */
+    /**
+     * Runs a call and wraps all its exceptions. The SDK has no common type for a wrong profile, a
+     * failing credential_process and bad XML.
+     */
     private <T> T send(S3Call<T> call) throws S3Failure {
         try {
             S3Client client = server.client();

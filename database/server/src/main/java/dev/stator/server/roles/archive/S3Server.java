@@ -103,7 +103,10 @@ public final class S3Server {
                                                 .build()));
     }
 
-    /** The SDK's chain would take a web identity to STS without the CA and the proxy. */
+    /**
+     * Chooses the provider of credentials. A web identity is handled here, because the SDK's chain
+     * would call STS without the CA and the proxy.
+     */
     private AwsCredentialsProvider credentialsBy(SdkHttpClient http) {
         if (access.profile().isPresent()) {
             checkRoleOf(access.profile().get());

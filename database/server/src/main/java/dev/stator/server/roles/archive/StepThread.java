@@ -19,7 +19,7 @@ public final class StepThread implements AutoCloseable {
     private static final long RETRY_MILLIS_MIN = 250;
     private static final long RETRY_MILLIS_MAX = 5_000;
 
-    /** A step that waits for a silent store does not hold up the stop of its process. */
+    /** A step that waits for an unresponsive store does not hold up the stop of its process. */
     private static final Duration STOP_WAIT_MAX = Duration.ofSeconds(2);
 
     /** A bounded piece of work. */
@@ -43,7 +43,7 @@ public final class StepThread implements AutoCloseable {
     private long retryMillis;
 
     /**
-     * @param onFailure is told of anything but an {@link IOException}; the thread then ends
+     * @param onFailure receives any exception but an {@link IOException}; the thread then ends
      */
     public StepThread(String name, BlockingStep step, Consumer<Throwable> onFailure) {
         this.step = step;

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Probes the archive's store until it has passed once. An unfit store is still used, since to stop
- * would lose changes for certain. The archivist's thread owns this.
+ * would lose changes for certain. The archiver's thread owns this.
  */
 final class StoreFitness {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFitness.class);
@@ -19,7 +19,7 @@ final class StoreFitness {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-    /** So many failed probes in a row are a finding too. */
+    /** This many failed probes in a row are a finding too. */
     private static final int FAILURES_MAX = 4;
 
     private final StoreProbe probe;

@@ -123,7 +123,11 @@ public final class Buckets {
         }
     }
 
-    /** Each configured bucket may be a mount of its own. Without any, one account has them all. */
+    /**
+     * Returns a function that opens folders as buckets. Each configured bucket may be a separate
+     * mount, and so gets its own {@link DirectoryCalls}. If none is configured, one account has all
+     * buckets, and they share one.
+     */
     private static Function<String, Bucket> foldersOf(
             Path root, Map<String, List<String>> accounts) {
         Map<String, DirectoryCalls> calls = new ConcurrentHashMap<>();
@@ -160,7 +164,8 @@ public final class Buckets {
     }
 
     /**
-     * Returns a bucket that the account may use. A refusal does not tell whether the bucket exists.
+     * Returns a bucket that the account may use. A refusal does not reveal whether the bucket
+     * exists.
      */
     public Bucket open(String accountId, BucketPath path) throws BucketException {
         if (!allows(accountId, path.bucket())) {

@@ -37,16 +37,18 @@ import java.util.UUID;
 /**
  * A bucket that is a folder, with a file for each object. Each part of a key is opened relative to
  * its open parent, and no symbolic link is followed. So no key leads out of the folder, even if
- * somebody changes its contents meanwhile. Messages name keys, and no path of the server.
+ * another process changes its contents meanwhile. Messages name keys, and no path of the server.
  */
 final class FolderBucket implements Bucket {
-    /** A list holds the names of one folder on each level. */
+    /**
+     * The most entries of a folder. A listing keeps one folder's names in memory for each level.
+     */
     static final int NAMES_MAX = 200_000;
 
     private static final int KEY_LENGTH_MAX = 1_024;
     private static final int NAME_BYTES_MAX = 255;
 
-    /** Files that are being written have names that begin so. Lists leave them out. */
+    /** The name prefix of files that are being written. Listings omit them. */
     private static final String INCOMING = ".stator-incoming-";
 
     private final Path root;
@@ -88,7 +90,7 @@ final class FolderBucket implements Bucket {
      * Adds the objects below a folder, depth first.
      *
      * @param folderKey the folder's key: empty, or with a slash at its end
-     * @param namePrefix of the names that are taken
+     * @param namePrefix only names that begin with it are added
      */
     private void collect(
             SecureDirectoryStream<Path> folder,
@@ -195,7 +197,7 @@ final class FolderBucket implements Bucket {
         }
     }
 
-    /** A folder encrypts nothing. */
+    /** Ignores the requested encryption, which a folder does not support. */
     @Override
     public void write(String key, byte[] content, ImportExportSpec.Sse sse) throws IOException {
         BucketException.checkKey(key);
@@ -243,7 +245,9 @@ final class FolderBucket implements Bucket {
         }
     }
 
-    /** Works in the folder that a key lies in. Returns nothing if there is no such folder. */
+    /**
+     * Runs an action in the folder that contains a key. Returns empty if there is no such folder.
+     */
     private <T> Optional<T> inFolderOf(String key, boolean creates, FolderAction<T> action)
             throws IOException {
         BucketException.checkKey(name);
@@ -330,7 +334,7 @@ final class FolderBucket implements Bucket {
                 "No file of the server can have the name '" + DisplayText.text(last) + "'");
     }
 
-    /** Returns what a folder has under a name, and refuses anything but a file or a folder. */
+    /** Returns the attributes of a folder's entry, and refuses anything but a file or a folder. */
     private static Optional<BasicFileAttributes> attributesOf(
             SecureDirectoryStream<Path> folder, Path file, String key) throws IOException {
         BasicFileAttributes attributes;

@@ -20,19 +20,25 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 
-/** A bucket of an S3 server, for one job. Only a lasting refusal by S3 itself ends the job. */
+/** A bucket of an S3 server, for one job. Only a permanent refusal by S3 itself ends the job. */
 public final class S3Bucket implements Bucket {
-    /** The statuses below 500 that may pass. */
+    /** The statuses below 500 that may be transient. */
     private static final Set<Integer> TRANSIENT_STATUSES = Set.of(200, 302, 307, 408, 409, 429);
 
-    /** A status 400 whose body was dropped may be any of these. */
+    /**
+     * The codes of transient errors. A status 400 whose body was dropped counts too, because it may
+     * be any of them.
+     */
     private static final Pattern TRANSIENT_CODES =
             Pattern.compile(
                     ".*(Throttl|SlowDown|TooManyRequests|RequestLimitExceeded|ExpiredToken).*"
                             + "|TokenRefreshRequired|RequestTimeout|RequestTimeTooSkewed|RequestExpired"
                             + "|BadDigest|IncompleteBody|XAmzContentSHA256Mismatch|HTTP status 400");
 
-    /** A proxy may resolve such a part, and so lead into another bucket. */
+    /**
+     * Matches the path segments "." and "..". A proxy may resolve them, and so reach another
+     * bucket.
+     */
     private static final Pattern DOTS = Pattern.compile("(^|[/\\\\])\\.\\.?($|[/\\\\])");
 
     private final String name;
@@ -121,7 +127,7 @@ public final class S3Bucket implements Bucket {
         throw changedOr(S3Requests.foreignAnswer("GetObject"), object);
     }
 
-    /** An object counts as changed only if a list says so too. */
+    /** An object counts as changed only if a listing confirms it. */
     private IOException changedOr(S3Failure failure, Listed object) throws IOException {
         return find(object.key()).equals(Optional.of(object))
                 ? outage(failure)
@@ -153,8 +159,8 @@ public final class S3Bucket implements Bucket {
     }
 
     /**
-     * Clients learn of a refusal. Only operators learn of other failures, which may name the
-     * server.
+     * Converts a failure. Clients see permanent refusals. Only operators see other failures, which
+     * may name the server.
      */
     private IOException failureOf(S3Failure cause) {
         if (cause.code().equals("NoSuchBucket")) {

@@ -17,8 +17,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a load balancer whether this region has caught up with the others. Anybody may ask, so the
- * answer names no table, and all callers share one listing. Any thread may use it.
+ * Reports to a load balancer whether this region has caught up with the others. Callers are not
+ * authenticated, so the answer names no table, and all callers share one listing. Any thread may
+ * use it.
  */
 final class CaughtUpCheck {
     /** An answer is reused for this long, plus the time that its listing took. */
@@ -103,7 +104,10 @@ final class CaughtUpCheck {
             }
         }
 
-        /** What was stored before this process began may be that of a copy. */
+        /**
+         * Trusts only progress from after this process started. Earlier stored progress may belong
+         * to a copy of the cluster.
+         */
         private boolean isCaughtUp(PeerRegion remote) {
             return remote.lag().caughtUp()
                     && remote.lag().stalenessMillis().orElse(0L)

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
-/** The regions that two clusters have lately claimed to be. Any thread may use it. */
+/** The regions that two clusters have recently claimed to be. Any thread may use it. */
 final class DuplicateRegions {
-    /** A refused cluster asks again well within this time. */
+    /** How long the alarm lasts. A refused cluster retries well within this time. */
     private static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final String ownRegion;

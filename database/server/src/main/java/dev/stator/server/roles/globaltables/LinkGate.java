@@ -38,7 +38,7 @@ final class LinkGate {
         this.owner = owner;
     }
 
-    /** Fails with an ApiException if the link is paused, or if that cannot be told. */
+    /** Fails with an ApiException if the link is paused, or if the pauses cannot be read. */
     CompletableFuture<?> checkOpen(String remoteRegion) {
         return readSince(System.nanoTime() - LinkPauses.CACHE_TTL_NANOS)
                 .thenAccept(snapshot -> {

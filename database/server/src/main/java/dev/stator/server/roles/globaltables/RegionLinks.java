@@ -44,14 +44,14 @@ import org.slf4j.LoggerFactory;
  * Connects the routers of a process to the other regions, and hosts its replicator. Any thread may
  * call this class.
  *
- * <p>A process without peers hosts the replicator too, since the cluster may have had global
- * tables. These must still raise their alarms.
+ * <p>A process without remote regions hosts the replicator too, since the cluster may have had
+ * global tables. These must still raise their alarms.
  */
 public final class RegionLinks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RegionLinks.class);
     private static final long START_WITHOUT_REMOTES_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** A stop waits so long for the cursors to be saved, which takes a quorum. */
+    /** How long a stop waits for the cursors to be saved, which needs a quorum. */
     private static final long SAVING_SECONDS_MAX = 5;
 
     private final String region;
@@ -111,14 +111,17 @@ public final class RegionLinks implements AutoCloseable {
                 .map(CertificateFile::trusting);
     }
 
-    /** Lets the peers be called at the port of this process, where they all run. */
+    /**
+     * Directs the calls for all remote regions to this process's port. It is used if all regions
+     * run in this process.
+     */
     public void reachRemotesAt(URI own) {
         clients.values()
                 .forEach(client ->
                         client.add(own, ClientConnection.Route.OWN_NODE, Optional.empty()));
     }
 
-    /** Returns what the peers may ask at the clients' port. */
+    /** Returns each remote region's keys and permissions for calls at the client port. */
     public List<RemoteAccess> accesses() {
         return remotes.stream()
                 .map(remote ->
@@ -136,7 +139,7 @@ public final class RegionLinks implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the peers for one owner thread, which gets the answers. */
+    /** Returns a view of the remote regions whose callbacks run on the given owner thread. */
     public RemoteRegions remoteRegionsFor(Executor owner) {
         return remotes.isEmpty() ? RemoteRegions.NONE : new OwnedRemoteRegions(owner);
     }
@@ -267,7 +270,7 @@ public final class RegionLinks implements AutoCloseable {
         }
     }
 
-    /** Cuts the running calls off. Call it once. */
+    /** Aborts the calls in flight. Call it once. */
     @Override
     public void close() {
         loop.close(() -> {});

@@ -75,13 +75,19 @@ final class RemoteRegionClient implements AutoCloseable {
     private final Semaphore calls = new Semaphore(CALLS_MAX);
     private final Semaphore connections = new Semaphore(CONNECTIONS_MAX, true);
 
-    /** Held until a call has memory for its bytes, so only one call is encoded without. */
+    /**
+     * Held until a call has reserved memory for its body, so at most one encoded body is
+     * unaccounted for.
+     */
     private final ReentrantLock encoding = new ReentrantLock(true);
 
     private final int memoryBytesEach;
     private final Semaphore callMemory;
 
-    /** Apart from that of calls, so that no two calls wait for each other's memory. */
+    /**
+     * The memory for answers. It is separate from that for requests, so that two calls cannot
+     * deadlock.
+     */
     private final Semaphore answerMemory;
 
     private final List<RemoteEndpoint> endpoints = new ArrayList<>();
@@ -100,7 +106,10 @@ final class RemoteRegionClient implements AutoCloseable {
         final URI url;
         final Function<URI, ClientConnection> connector;
 
-        /** Its clock less the monotonic one here, which stays right if the own clock is set. */
+        /**
+         * The endpoint's wall clock minus the local monotonic clock. It stays valid if the local
+         * wall clock is set.
+         */
         volatile long offsetMillis = System.currentTimeMillis() - monotonicMillis();
 
         RemoteEndpoint(URI url, Function<URI, ClientConnection> connector) {
@@ -123,7 +132,7 @@ final class RemoteRegionClient implements AutoCloseable {
                         case 404 -> "its endpoint is no Stator with global tables";
                         default -> "it answers with the HTTP status " + status;
                     });
-            // A refused signature comes with what was signed, on further lines.
+            // After a refused signature, further lines quote the signed text. Drop them.
             details =
                     new String(body, 0, Math.min(body.length, LOGGED_LENGTH_MAX), UTF_8)
                             .replaceFirst("(?s)\\\\n.*", "");
@@ -154,7 +163,7 @@ final class RemoteRegionClient implements AutoCloseable {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
-    /** Calls one of the two exactly once, by any thread. */
+    /** Sends a call. Exactly one of the callbacks runs, once, on any thread. */
     <R extends RemoteAnswer> void call(
             RemoteCall<R> call, Consumer<R> answered, Consumer<ApiError> failed) {
         if (!calls.tryAcquire()) {
@@ -203,7 +212,8 @@ final class RemoteRegionClient implements AutoCloseable {
                     served.answer,
                     answered,
                     error -> {
-                        // Its node may be cut off from the others, or list other accounts.
+                        // The endpoint's node may be cut off from the others, or list other
+                        // accounts.
                         if (error instanceof ApiError.ServiceUnavailable
                                 || error instanceof ApiError.AccessDenied) {
                             failOverFrom(served.endpoint);
@@ -213,7 +223,10 @@ final class RemoteRegionClient implements AutoCloseable {
         }
     }
 
-    /** What one call holds. It waits for nothing beyond the call's time. */
+    /**
+     * The connection and memory permits that one call holds. Waiting for them ends at the call's
+     * deadline.
+     */
     private final class CallPermits implements AutoCloseable {
         private final long endMillis = monotonicMillis() + TIMEOUT.toMillis();
         private final List<Runnable> releases = new ArrayList<>();
@@ -233,7 +246,10 @@ final class RemoteRegionClient implements AutoCloseable {
 
     private record EndpointAnswer(RemoteEndpoint endpoint, byte[] answer) {}
 
-    /** Tries each endpoint. A stale connection or a wrong signing time does not count for one. */
+    /**
+     * Tries each endpoint. A stale connection or a wrong signing time does not count as a failure
+     * of the endpoint.
+     */
     private EndpointAnswer send(byte[] body, CallPermits held) throws InterruptedException {
         String cause = "its clock keeps changing";
         int count = endpointCount();
@@ -389,7 +405,7 @@ final class RemoteRegionClient implements AutoCloseable {
                 - answerMemory.availablePermits();
     }
 
-    /** Cuts the running calls off. */
+    /** Aborts the calls in flight. */
     @Override
     public void close() {
         threads.shutdownNow();

@@ -26,7 +26,9 @@ record ReplicationReport(
     private static final long CLOCK_OFFSET_MILLIS_MAX = 1_000;
     private static final double MILLIS_PER_SECOND = 1e3;
 
-    /** An older failure is the last word of a process that has stopped calling. */
+    /**
+     * An older failure is ignored: this process has stopped calling, so the link may work again.
+     */
     private static final long PROBLEM_AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     record LinkState(
@@ -37,7 +39,9 @@ record ReplicationReport(
             long heldBytes,
             OptionalLong clockOffsetMillis) {}
 
-    /** Of too many tables, those that are furthest behind have metrics. */
+    /**
+     * Adds the metrics. If there are too many tables, it includes those that are furthest behind.
+     */
     void addTo(Scrape all, List<LinkState> links) {
         all.add(
                 Metric.REPLICATION_MEMORY_BYTES,
@@ -81,9 +85,9 @@ record ReplicationReport(
     }
 
     /**
-     * The alarm of a link replaces those of its tables that follow from it. A pause is no fault, so
-     * its time does not count for them. A region that shares no table, such as a removed one, may
-     * be down.
+     * Returns the alarm conditions. A link's alarm covers the table alarms that follow from it. A
+     * pause is no fault, so a paused link raises no alarms for delays. A region that shares no
+     * table, such as a removed one, may be down without an alarm.
      */
     List<Condition> conditions(List<LinkState> links) {
         List<Condition> all = new ArrayList<>();

@@ -11,8 +11,11 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Tells a cluster from a copy of it, while the other region cannot call it back. A restart keeps
- * the digest. If it changes, the writes only wait until the link works both ways.
+ * A digest of where a cluster runs. A remote region that cannot call the cluster back uses it to
+ * distinguish the cluster from a copy.
+ *
+ * <p>A restart keeps the digest. If it changes, replicated writes only wait until the link works
+ * both ways.
  */
 public record SiteFingerprint(String digest) {
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
@@ -21,7 +24,10 @@ public record SiteFingerprint(String digest) {
         return of(nodes.stream().map(node -> node.rpc().toString()).sorted().toList());
     }
 
-    /** A copy of the files has another file key, and a copy of the disk another host. */
+    /**
+     * Derives the digest from a data directory. A copy of the files has another file key, and a
+     * copy of the disk another host name.
+     */
     public static SiteFingerprint ofDirectory(Path directory) {
         try {
             Object key = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();

@@ -33,7 +33,7 @@ public final class LocalTransport implements Transport {
         nodes.put(node.nodeId(), node);
     }
 
-    /** Removes a stopped node, and tells the routers that it will not answer. */
+    /** Removes a stopped node, and notifies the routers that it will not answer. */
     public void remove(NodeId node) {
         nodes.remove(node);
         routers.ifPresent(receiver -> receiver.disconnected(node));

@@ -220,7 +220,10 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
                 ShardSetup.COLLECTION_BYTES_MAX);
     }
 
-    /** Opening many replicas takes seconds, on a thread that may also be the router's. */
+    /**
+     * Returns whether all shards have opened their replicas. That can take seconds, on a thread
+     * that may also be the router's.
+     */
     public boolean hasOpenedReplicas() {
         return shards.stream().allMatch(ShardRunner::isStarted);
     }
@@ -349,7 +352,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
         control.setNodes(nodes);
     }
 
-    /** Tells auto-admin that another node of this process has stopped. */
+    /** Notifies auto-admin that another node of this process has stopped. */
     void stopped(NodeId other) {
         control.stopped(other);
     }
@@ -365,7 +368,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
                 : Math.floorMod(envelope.to().instance(), shards.size());
     }
 
-    /** Tells the callback whether this node's MemDS knows which tables exist. */
+    /** Reports to the callback whether this node's MemDS knows which tables exist. */
     public void askMemDs(Consumer<Boolean> then) {
         control.askMemDs(then);
     }
@@ -388,17 +391,18 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
         return storage.lastGroup();
     }
 
-    /** Returns the latest known run of another node. */
+    /** Returns the latest known incarnation of another node. */
     public Optional<IncarnationHistory> lastIncarnationOf(NodeId peer) {
         return files.peerIncarnations().latest(new UUID(peer.high(), peer.low()));
     }
 
     /**
-     * Records the runs of a connecting node. Returns false if that node runs on an older copy of
-     * its directory, and so may have forgotten votes. It waits for a sync, but not for room.
+     * Records the incarnations of a connecting node. Returns false if that node runs on a stale
+     * copy of its directory, and so may have forgotten votes. It waits for a sync, but not for disk
+     * space.
      *
-     * @throws IOException if the runs could not be recorded, which says nothing about the other
-     *     node
+     * @throws IOException if the incarnations could not be recorded, which implies nothing about
+     *     the other node
      */
     public boolean admit(NodeId peer, IncarnationHistory incarnations) throws IOException {
         try {
@@ -412,7 +416,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
         }
     }
 
-    /** Stops this node for good, because its directory is an older copy and may lack votes. */
+    /** Stops this node for good, because its directory is a stale copy and may lack votes. */
     public void onStaleCopy(String reason) {
         try {
             files.markStaleCopy(reason);
@@ -566,7 +570,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
     }
 
     /**
-     * Hands the leaderships over to other nodes. Call it before the close if other nodes keep
+     * Transfers all leaderships to other nodes. Call it before the close if other nodes keep
      * running.
      */
     public void transferLeaderships() {

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The state of a node at one moment, for metrics and health checks. */
+/** A snapshot of a node's state, for metrics and health checks. */
 public record NodeStatus(
         String name,
         List<ReplicaStatus> replicas,

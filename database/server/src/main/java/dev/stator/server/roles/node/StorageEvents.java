@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Passes the events of a node's WAL and store to its shards, and tells both how full the disk is.
+ * Passes the events of a node's WAL and store to its shards, and reports to both how full the disk
+ * is.
  */
 final class StorageEvents implements RecordLog.Listener, StoreLoop.Listener {
     private final List<ShardRunner> shards;

@@ -11,13 +11,15 @@ import dev.stator.server.roles.runtime.NodePlan;
 import java.util.List;
 import java.util.Optional;
 
-/** Describes the system group as it begins: on the first three founders with the role storage. */
+/**
+ * Describes the system group as it begins: on the first three initial nodes with the role storage.
+ */
 final class SystemReplica {
     private static final int MEMBERS = 3;
 
     private SystemReplica() {}
 
-    /** Returns a node's replica, or empty if the node is not among the group's first members. */
+    /** Returns a node's replica, or empty if the node is not among the group's initial members. */
     static Optional<ReplicaDescriptor> of(NodePlan plan) {
         List<Member> members =
                 NodeList.with(NodeRole.STORAGE, plan.initialNodes()).stream()

@@ -16,10 +16,13 @@ import java.util.List;
 final class WalReplay implements WalVisitor {
     private static final int HEAP_PERCENT_MAX = 70;
 
-    /** The heap is measured each time that the records have reached another such part of it. */
+    /** How often the heap is measured while records of the heap's size are replayed. */
     private static final int CHECKS_PER_HEAP = 32;
 
-    /** Fewer records than this part of the heap are not the cause if it is full. */
+    /**
+     * The first check comes after records of an eighth of the heap. Fewer cannot be the cause of a
+     * full heap.
+     */
     private static final int FIRST_CHECK_DIVISOR = 8;
 
     private final List<ShardRunner> shards;
@@ -56,7 +59,10 @@ final class WalReplay implements WalVisitor {
         }
     }
 
-    /** It measures, since the nodes of a process share the heap and may need unequal parts. */
+    /**
+     * Fails if the heap is too full. It measures the real usage, because the nodes of a process
+     * share the heap and may need unequal parts.
+     */
     private void checkHeap() {
         if (isHeapFull()) {
             System.gc();

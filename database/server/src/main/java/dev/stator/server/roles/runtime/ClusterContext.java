@@ -5,15 +5,20 @@ import dev.stator.protocol.nodes.NodeList;
 import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.function.IntConsumer;
 
-/** What a node asks its process about the cluster, and tells it. From any thread. */
+/**
+ * Gives a node its process's view of the cluster, and takes the node's updates of that view. Any
+ * thread may call it.
+ */
 public interface ClusterContext {
-    /** For one who does not mind: all nodes are of one version, and there for ever. */
+    /**
+     * A context that ignores updates. All nodes have one version, and the list of nodes is fixed.
+     */
     ClusterContext NONE = new OfOneProcess(_ -> {});
 
-    /** Whether the node may lead groups: not while its wall clock is wrong. */
+    /** Returns whether the node may lead groups. It may not while its wall clock is wrong. */
     boolean mayLead();
 
-    /** The wall clock, or the time of most nodes where those differ from it. */
+    /** Returns the wall clock's time, or the time of most nodes if they differ from it. */
     long agreedMillis();
 
     /** See {@link ShardPort#wallClockMillis}. */
@@ -28,13 +33,16 @@ public interface ClusterContext {
     /** The highest feature level that every node of the cluster offers at present. */
     int offeredLevel();
 
-    /** This feature level is in force. */
+    /** Reports that a feature level is in force. */
     void levelInForce(int level);
 
-    /** The cluster has these nodes, or had them a moment ago. */
+    /** Reports the cluster's list of nodes, which may be slightly out of date. */
     void nodesKnown(NodeList nodes);
 
-    /** All nodes have one version and one clock, and no canaries. */
+    /**
+     * The context of a cluster in one process. All nodes have one version and one clock, and no
+     * canaries.
+     */
     record OfOneProcess(IntConsumer onLevel) implements ClusterContext {
         @Override
         public boolean mayLead() {

@@ -91,7 +91,10 @@ public final class ConsumerLoop implements ConsumerPort, Executor {
         }
     }
 
-    /** The loop would keep the exception of a scheduled task to itself. */
+    /**
+     * Runs a task, and raises an alarm if it throws. The loop would swallow the exception of a
+     * scheduled task.
+     */
     private void runGuarded(Runnable task) {
         try {
             task.run();

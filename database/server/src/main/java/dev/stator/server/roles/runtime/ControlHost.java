@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the control plane of a process may ask of the process. */
+/** The services that a process provides to its auto-admin. */
 record ControlHost(
         ClusterContext clusterContext,
         KnownThrottling throttling,

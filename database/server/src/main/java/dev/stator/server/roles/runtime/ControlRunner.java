@@ -20,14 +20,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Runs what a node does besides storing: MemDS and auto-admin, on one loop. */
+/** Runs a node's MemDS and auto-admin on one event loop. */
 public final class ControlRunner implements EventLoop.LoopOwner {
     private static final long TICK_NANOS = 50_000_000L;
 
-    /** Where no table is made, changed or deleted; MemDS is told as often as that. */
+    /**
+     * The tick period while no table is being created, changed or deleted. Auto-admin pushes to
+     * MemDS that often.
+     */
     private static final long IDLE_LEADER_TICK_NANOS = 200_000_000L;
 
-    /** For one that only listens. */
+    /** The tick period while this node's auto-admin does not lead. */
     private static final long FOLLOWER_TICK_NANOS = 1_000_000_000L;
 
     private static final int PARTITIONS_MAX = 8_192;
@@ -41,7 +44,10 @@ public final class ControlRunner implements EventLoop.LoopOwner {
     private final GroupChanges changes;
     private final Optional<JobRunner> jobs;
 
-    /** Zero where auto-admin has run since it was computed. Most batches only serve MemDS. */
+    /**
+     * The cached tick period, or zero if auto-admin has run since it was computed. Most batches
+     * only serve MemDS.
+     */
     private long tickNanos;
 
     public ControlRunner(
@@ -122,7 +128,6 @@ public final class ControlRunner implements EventLoop.LoopOwner {
         return changes;
     }
 
-    /** The cluster has these nodes from now on. */
     public void setNodes(NodeList nodes) {
         changes.setNodes(nodes);
         loop.execute(() -> memDs.setNodes(nodes.nodes()));
@@ -135,7 +140,7 @@ public final class ControlRunner implements EventLoop.LoopOwner {
         return result;
     }
 
-    /** Whether MemDS knows which tables there are, told between other tasks. */
+    /** Reports, on the loop, whether MemDS knows which tables exist. */
     public void askMemDs(Consumer<Boolean> then) {
         loop.execute(() -> then.accept(memDs.isCurrent(loop.nowNanos())));
     }
@@ -153,7 +158,7 @@ public final class ControlRunner implements EventLoop.LoopOwner {
                 incomingBytesMax);
     }
 
-    /** Another node of this process does not run. */
+    /** Notifies auto-admin that another node of this process has stopped. */
     public void stopped(NodeId node) {
         loop.execute(
                 () -> runningAdmin().stopped(node, loop.nowNanos(), clusterContext.agreedMillis()));

@@ -4,13 +4,13 @@ import dev.stator.protocol.format.ReplicaRecord;
 import dev.stator.replication.GroupId;
 
 /**
- * The log of a node of which nothing outlasts the process: nobody would read it. So it keeps
- * nothing, and a write waits for no thread but those of the shards.
+ * The log of a node whose data is in memory. No restart could read the records, so it discards
+ * them, and a write waits only for the shards' threads.
  */
 public final class DiscardingLog implements RecordLog {
     private final Listener listener;
 
-    /** Each used by its shard's thread alone. */
+    /** The number of records of each shard. Only that shard's thread uses its element. */
     private final long[] records;
 
     public DiscardingLog(int shards, Listener listener) {
@@ -21,7 +21,10 @@ public final class DiscardingLog implements RecordLog {
     @Override
     public void start() {}
 
-    /** The shard hears of it after the present task, as of a log on a disk. */
+    /**
+     * Reports the record as synced. The shard sees that after its current task, as with a log on
+     * disk.
+     */
     @Override
     public void append(int shard, GroupId group, ReplicaRecord record) {
         listener.synced(shard, ++records[shard]);

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats work that finds the disk full: at once with a part of the node's {@link SpaceReserve},
- * and without one until there is room. Used by any thread.
+ * Retries operations that fail because the disk is full. It releases a part of the node's {@link
+ * SpaceReserve} and retries at once. When the reserve is used up, it retries periodically until
+ * there is space. Any thread may use it.
  */
 public final class DiskFullRetry {
     private static final long RETRY_MILLIS = 200;
@@ -22,12 +23,12 @@ public final class DiskFullRetry {
     private final AtomicInteger waitingStoreCalls = new AtomicInteger();
     private volatile boolean mayWait;
 
-    /** Work that may be repeated as a whole. */
+    /** An operation that is safe to retry as a whole. */
     public interface DiskCall<T> {
         T run() throws IOException;
     }
 
-    /** The same without a result. */
+    /** An operation without a result that is safe to retry as a whole. */
     public interface DiskAction {
         void run() throws IOException;
     }
@@ -37,29 +38,27 @@ public final class DiskFullRetry {
     }
 
     /**
-     * @param beforeWrites runs before all work, which fails or waits with it
+     * @param beforeWrites runs before each operation; if it fails or waits, so does the operation
      */
     public DiskFullRetry(Optional<SpaceReserve> reserve, DiskAction beforeWrites) {
         this.reserve = reserve;
         this.beforeWrites = beforeWrites;
     }
 
-    /** Returns one for work that takes the same reserve, and then fails. */
+    /** Returns an instance that uses the same reserve, but fails when that is used up. */
     public DiskFullRetry withoutWaiting() {
         return new DiskFullRetry(reserve, beforeWrites);
     }
 
-    /**
-     * Says whether work waits for room. That of a new node, or of one that stops, fails instead.
-     */
+    /** Sets whether operations wait for space. While a node starts or stops, they fail instead. */
     public void setWaiting(boolean waits) {
         mayWait = waits;
     }
 
     /**
-     * Runs work on files.
+     * Runs an operation on files, and returns its result.
      *
-     * @param writer names it in the log
+     * @param writer names the operation in the log
      */
     public <T> T callFiles(Object writer, DiskCall<T> work) throws IOException {
         boolean isLogged = false;
@@ -79,7 +78,7 @@ public final class DiskFullRetry {
         }
     }
 
-    /** The same without a result. */
+    /** Runs an operation on files that has no result. */
     public void runOnFiles(Object writer, DiskAction action) throws IOException {
         callFiles(
                 writer,
@@ -94,7 +93,7 @@ public final class DiskFullRetry {
         runOnFiles("the data directory", () -> {});
     }
 
-    /** Returns whether work has failed for want of room. */
+    /** Returns whether a full disk has caused the failure. */
     public boolean isDiskFull(IOException failure) {
         return failure instanceof StoreFullException
                 || DiskSpace.isExhaustedBy(failure)

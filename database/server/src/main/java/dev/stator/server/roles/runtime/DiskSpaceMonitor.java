@@ -11,22 +11,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shares out the free space of a node's disk. It tells the store what compactions may write, builds
- * the {@link SpaceReserve} and releases it for the store, and has the WAL shrink while the disk is
- * full. It has a thread of its own, since the threads of WAL and store may wait for room.
+ * Shares out the free space of a node's disk. It limits what the store's compactions may write,
+ * builds the {@link SpaceReserve} and releases it for the store, and has the WAL shrink while the
+ * disk is full. It has a thread of its own, since the threads of WAL and store may wait for space.
  */
 public final class DiskSpaceMonitor implements AutoCloseable {
     private static final long CHECK_EVERY_MILLIS = 250;
 
     /**
-     * The reserve holds the two memtables, and so much for the logs and for RocksDB's own files.
+     * The reserve covers the two memtables, and this much for the logs and for RocksDB's own files.
      */
     private static final long RESERVE_EXTRA_BYTES = 32L << 20;
 
-    /** A small store has a reserve of so many times its size. */
+    /** A small store has a reserve of this many times its size. */
     private static final int STORE_SIZE_FACTOR = 4;
 
-    /** The reserves of three nodes that share a disk stay below the fifth that is kept free. */
+    /**
+     * A reserve takes at most a sixteenth of the disk. So those of three nodes that share a disk
+     * stay below the fifth that is kept free.
+     */
     private static final int DISK_SIZE_DIVISOR = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpaceMonitor.class);
@@ -86,7 +89,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
     void check() throws IOException {
         DiskSpace disk = free.space();
         if (disk.totalBytes() == 0) {
-            store.fitInto(Long.MAX_VALUE / 2); // The system does not tell.
+            store.fitInto(Long.MAX_VALUE / 2); // The free space is unknown.
             return;
         }
         StoreSpace stored = store.fitInto(free.compactionBudgetBytes());
@@ -104,7 +107,9 @@ public final class DiskSpaceMonitor implements AutoCloseable {
         }
     }
 
-    /** Returns how much the reserve lacks. */
+    /**
+     * Grows or releases the reserve, and returns the bytes by which it is below its target size.
+     */
     private long adjustReserve(SpaceReserve reserve, StoreSpace stored, DiskSpace disk)
             throws IOException {
         long wantedFreeBytes = stored.wantedBytes();

@@ -9,46 +9,55 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One owner of state, on one thread: it runs tasks in the order in which they were given, and after
- * each batch of them lets the owner finish what the batch has begun. What other processes send is
- * {@linkplain #offer bounded} here; the rest by what feeds it (the bytes of the requests that HTTP
- * has taken, one completion for each read or write).
+ * Runs all tasks of one owner on one thread, so that the owner's state needs no locks. Tasks run in
+ * batches. After each batch the owner writes and sends what the batch has produced. Several loops
+ * may share a thread, their {@link LoopHost}.
  *
- * <p>Calls of clients {@linkplain #runLast wait apart}, behind the other tasks: replication and
- * completions finish work that is paid for, while a call begins more.
+ * <p>There are three priorities:
+ *
+ * <ol>
+ *   <li>{@linkplain #executeFirst Urgent tasks}, such as heartbeats.
+ *   <li>Ordinary tasks, in the order of submission.
+ *   <li>{@linkplain #runLast Calls of clients}. They come last because replication and completions
+ *       finish admitted work, while a call starts new work. Even a full batch runs a few calls.
+ * </ol>
+ *
+ * <p>The loop {@linkplain #offer bounds} the queued messages of other processes. Other tasks are
+ * bounded at their source: HTTP limits the bytes of requests, and each read or write has one
+ * completion. A task that throws ends the loop.
  */
 public final class EventLoop implements AutoCloseable {
-    /** Tasks that are run before what they caused is written and sent together. */
+    /** The most tasks in a batch. Their effects are written and sent together. */
     private static final int BATCH_MAX = 512;
 
     /**
-     * A batch begins no further task after so long: other loops of the thread wait, which may be
-     * nodes that want to be heard.
+     * A batch starts no further task after this time. The thread's other loops are waiting, and may
+     * have heartbeats to send.
      */
     private static final long BATCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** Calls of clients that a batch runs even where other tasks have filled it. */
+    /** The number of client calls that a batch runs even if other tasks have filled it. */
     private static final int CALLS_MIN = 16;
 
-    /** What a message takes in memory besides its bytes on the wire. */
+    /** The memory that a message takes besides its bytes on the wire. */
     private static final int MESSAGE_OVERHEAD_BYTES = 256;
 
-    /** The calls of clients. Each run takes one of them. */
+    /** The queued calls of clients. Each run handles one call. */
     interface CallSource extends Runnable {
         boolean hasWork();
     }
 
-    /** What the owner does besides single tasks. */
+    /** The callbacks of the component whose state the loop guards. */
     public interface LoopOwner {
-        /** A batch of tasks was run. */
+        /** Called after each batch of tasks, and after each tick. */
         void afterBatch(long nowNanos);
 
-        /** At least {@link #tickNanos} have passed. */
+        /** Called when at least {@link #tickNanos} have passed. */
         void onTick(long nowNanos);
 
         /**
-         * After how long the next tick is wanted. Asked after each tick and each batch: what a
-         * batch begins may bring the tick forward, and never puts it off.
+         * Returns the delay until the next tick. The loop asks after each tick and each batch. A
+         * batch may bring the tick forward, but never postpones it.
          */
         long tickNanos();
     }
@@ -65,7 +74,7 @@ public final class EventLoop implements AutoCloseable {
     private volatile boolean started;
     private volatile boolean closed;
 
-    /** The thread does not know yet when this loop ticks. */
+    /** Whether the loop has yet to run, so that its thread does not know when it ticks. */
     private volatile boolean isNew;
 
     private long nowNanos;
@@ -126,11 +135,13 @@ public final class EventLoop implements AutoCloseable {
     }
 
     /**
-     * The same for a task that takes a message, unless too many wait.
+     * Queues a task that handles a message, unless too many bytes are queued.
      *
-     * @param wireBytes of the message; zero for one of this process, which is always taken
-     * @param waitingBytesMax of the messages of other processes; the last one taken may exceed it
-     * @return false where the task is not run
+     * @param wireBytes the message's size; zero for a message of this process, which is always
+     *     accepted
+     * @param waitingBytesMax bounds the queued messages of other processes; the last accepted one
+     *     may exceed it
+     * @return false if the task is rejected
      */
     public boolean offer(Runnable task, int wireBytes, long waitingBytesMax) {
         if (wireBytes == 0) {
@@ -149,17 +160,17 @@ public final class EventLoop implements AutoCloseable {
         return true;
     }
 
-    /** Gives the loop the calls that it runs behind all other tasks; before it starts. */
+    /** Sets the source of the calls that run after all other tasks. Call it before the start. */
     void runLast(CallSource waiting) {
         calls = waiting;
     }
 
-    /** Tells the loop that its calls have work. May be called by any thread. */
+    /** Notifies the loop that its calls have work. May be called by any thread. */
     void wake() {
         thread.wake();
     }
 
-    /** Returns the bytes of the offered messages that wait. By any thread. */
+    /** Returns the bytes of the offered messages that wait. Any thread may call it. */
     long offeredBytes() {
         return offeredBytes.get();
     }
@@ -170,12 +181,12 @@ public final class EventLoop implements AutoCloseable {
         thread.wake();
     }
 
-    /** The time at which the present task began. Only for the loop's own thread. */
+    /** Returns the time at which the current task began. Only the loop's thread may call it. */
     public long nowNanos() {
         return nowNanos;
     }
 
-    /** For how long its batches of tasks have run, all together. By any thread. */
+    /** Returns the total time spent in batches of tasks. Any thread may call it. */
     long busyNanos() {
         return busyNanos.getOpaque();
     }
@@ -189,10 +200,9 @@ public final class EventLoop implements AutoCloseable {
     }
 
     /**
-     * Runs a batch of tasks, and the tick if it is due. Called by the thread.
+     * Runs a batch of tasks, and the tick if it is due. The host thread calls it.
      *
-     * @return after how many nanoseconds it wants to be called again; 0 if there was something to
-     *     do
+     * @return the nanoseconds until the next call is due; 0 if there was work
      */
     long runOnce() {
         if (closed) {
@@ -237,7 +247,10 @@ public final class EventLoop implements AutoCloseable {
         }
     }
 
-    /** Whether there is something to do before the tick that the last turn told of. */
+    /**
+     * Returns whether the loop must run before the delay that {@link #runOnce} last returned is
+     * over.
+     */
     boolean hasWork() {
         return closed || isNew || !tasks.isEmpty() || !urgentTasks.isEmpty() || hasCalls();
     }
@@ -246,7 +259,6 @@ public final class EventLoop implements AutoCloseable {
         return calls != null && calls.hasWork();
     }
 
-    /** Whether it will run nothing any more. */
     boolean hasEnded() {
         return ended.getCount() == 0;
     }
@@ -256,8 +268,9 @@ public final class EventLoop implements AutoCloseable {
         callsRun = 0;
         Runnable task = nextTask();
         while (task != null) {
-            // Later than what the task tells of: a lease that was granted or is checked at this
-            // time is never believed to be longer than it is, however long the tasks before took.
+            // Read the clock after taking the task, so the time is later than the task's event. A
+            // lease that is granted or checked at this time is then never overestimated, however
+            // long the earlier tasks took.
             nowNanos = clock.getAsLong();
             if (done == 0) {
                 batchBeganNanos = nowNanos;
@@ -283,7 +296,10 @@ public final class EventLoop implements AutoCloseable {
         return hasCalls() ? calls : null;
     }
 
-    /** A batch that is full still runs a few calls, for as long again at most. */
+    /**
+     * Returns a call that a full batch still runs, or null. Such calls at most double the batch's
+     * time limit.
+     */
     private @Nullable Runnable nextGuaranteedCall() {
         boolean isGuaranteed =
                 callsRun == 0

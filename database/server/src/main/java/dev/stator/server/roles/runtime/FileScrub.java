@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads those files of a node for their checksums that no comparison of replicas reads: the
+ * Verifies the checksums of those files of a node that no comparison of replicas reads: the
  * identity files, the change log, and the store's positions. It has a thread of its own, which
  * checks once in each period and when an operator asks.
  */
@@ -28,7 +28,7 @@ public final class FileScrub implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FileScrub.class);
     private static final long FIRST_AFTER_MILLIS_MAX = TimeUnit.HOURS.toMillis(1);
 
-    /** A check that nobody waits for takes this part of the highest rate. */
+    /** A periodic check reads at an eighth of the highest rate. */
     private static final int BACKGROUND_RATE_DIVISOR = 8;
 
     private static final long STOP_MILLIS_MAX = 2_000;
@@ -56,7 +56,7 @@ public final class FileScrub implements AutoCloseable {
     private volatile boolean isUrgent;
     private volatile boolean isClosed;
 
-    /** When the blocks that were read so far are paid for at the rate. */
+    /** The time at which the rate limit allows the next block to be read. */
     private long nextReadNanos;
 
     public FileScrub(String name, ScrubLimits limits, ScrubbedFiles files) {
@@ -70,7 +70,7 @@ public final class FileScrub implements AutoCloseable {
         thread.start();
     }
 
-    /** Has the files checked from the beginning, at the highest rate. */
+    /** Requests a new, complete check at the highest rate. */
     synchronized void request() {
         isRequested = true;
         isUrgent = true;

@@ -8,36 +8,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the disk of a data directory has room for more writes. Some room is kept, for what was
- * taken already: log and memory are still to become files, and compactions write before they
- * delete. So a disk that fills up ends writes before anything fails, and they go on when there is
- * room again. {@link DiskFullRetry} deals with a disk that another program has filled.
+ * Decides whether the disk of a data directory has space for more writes.
  *
- * <p>Used by any thread. The system is asked ten times a second at most.
+ * <p>Accepted writes need more space later: the log and the memtables have yet to become files, and
+ * compactions write before they delete. So the node keeps a margin free. Below the margin it
+ * refuses writes, before any file operation fails. Below half of the margin it also postpones
+ * flushes. Writes resume once somewhat more than the margin is free. {@link DiskFullRetry} handles
+ * a disk that another program has filled.
+ *
+ * <p>Any thread may use this class. It asks the file system at most ten times a second.
  */
 public final class FreeSpace {
-    /** What three nodes on one disk may write of what they have taken. */
+    /** The margin covers the accepted writes of three nodes that share a disk. */
     static final long MARGIN_BYTES = 256L << 20;
 
     /**
-     * Where less than this part of that is left, the store is flushed only to delete tables: one
-     * that finds no room takes no writes until it has recovered.
+     * With less than half of the margin free, the store is flushed only to delete tables. A store
+     * that runs out of space accepts no writes until it has recovered.
      */
     private static final int FLUSH_DIVISOR = 2;
 
-    /** Of a small disk a part is kept: a fifth. */
+    /** The margin is at most a fifth of the disk. */
     private static final int MARGIN_DIVISOR = 5;
 
-    /** Writes go on when this part more is free: files come and go all the time. */
+    /**
+     * Writes resume when a further sixteenth of the margin is free, because the free space
+     * fluctuates.
+     */
     private static final int HYSTERESIS_DIVISOR = 16;
 
-    /** Compactions may always take this part of what is free, so that small ones go on. */
+    /** Compactions may always use a quarter of the free space, so that small ones continue. */
     private static final int COMPACTION_DIVISOR = 4;
 
     private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Logger LOG = LoggerFactory.getLogger(FreeSpace.class);
 
-    /** Asks the system. */
+    /** Reads the free space from the file system. */
     interface SpaceGauge {
         DiskSpace measure() throws IOException;
     }
@@ -61,24 +67,26 @@ public final class FreeSpace {
         return new FreeSpace(directory.toString(), () -> DiskSpace.of(directory));
     }
 
-    /** Whether no more writes should be taken. */
+    /** Returns whether new writes should be refused. */
     public boolean isLow() {
         return spareBytes() < 0;
     }
 
-    /** What is free beyond the room that is kept; below zero where writes are refused. */
+    /**
+     * Returns the free bytes beyond the margin. The result is negative while writes are refused.
+     */
     public long spareBytes() {
         refreshIfDue();
         return spareBytes;
     }
 
-    /** Whether a store can write what it has in memory. */
+    /** Returns whether the store has space to flush its memtables. */
     public boolean hasSpaceToFlush() {
         refreshIfDue();
         return !isTooLowToFlush;
     }
 
-    /** What compactions may write without taking the room that flushes need. */
+    /** Returns the bytes that compactions may write without using the space that flushes need. */
     long compactionBudgetBytes() {
         DiskSpace space = space();
         return Math.max(
@@ -87,8 +95,8 @@ public final class FreeSpace {
     }
 
     /**
-     * Keeps room for one compaction and for what the reserve lacks. So writes do not go on because
-     * the reserve was released.
+     * Adds one compaction and the missing part of the reserve to the margin. So releasing the
+     * reserve does not let writes resume.
      */
     void setExtraMargin(long compactionBytes, long missingReserveBytes) {
         this.compactionBytes = compactionBytes;
@@ -99,7 +107,7 @@ public final class FreeSpace {
         return Math.min(MARGIN_BYTES + compactionBytes, space.totalBytes() / MARGIN_DIVISOR);
     }
 
-    /** All zero as long as the system has not told it. */
+    /** Returns the last measurement, or zeros until one has succeeded. */
     DiskSpace space() {
         refreshIfDue();
         return last;

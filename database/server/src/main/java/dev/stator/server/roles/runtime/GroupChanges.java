@@ -13,14 +13,17 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs and counts the changes of the groups that a node leads, a line for each. By any thread. */
+/**
+ * Logs and counts the changes of the groups that a node leads, a line for each. Any thread may use
+ * it.
+ */
 public final class GroupChanges {
     private static final Logger LOG = LoggerFactory.getLogger(GroupChanges.class);
 
     private final Map<ChangeKind, Long> counts = new ConcurrentHashMap<>();
     private volatile NodeList nodes;
 
-    /** What has become of a group; one change may be of several kinds. */
+    /** How a group has changed; one change may be of several kinds. */
     public enum ChangeKind {
         /** This node leads in place of another one. */
         LEADER,
@@ -73,7 +76,10 @@ public final class GroupChanges {
         counts.merge(kind, count, Long::sum);
     }
 
-    /** An absent member is a storage replica still. */
+    /**
+     * Counts the log replicas, or the storage replicas, that only the first route has. A member
+     * that is down still counts as a storage replica.
+     */
     private static long onlyIn(GroupRoute one, GroupRoute other, boolean ofLogs) {
         List<NodeId> others = replicas(other, ofLogs).toList();
         return replicas(one, ofLogs).filter(node -> !others.contains(node)).count();

@@ -16,9 +16,9 @@ final class HostedLoops {
     }
 
     /**
-     * Runs a batch of each loop, and forgets those that have ended.
+     * Runs a batch of each loop, and removes the loops that have ended.
      *
-     * @return after how many nanoseconds to do so again; 0 if there was something to do
+     * @return the nanoseconds until the next call is due; 0 if there was work
      */
     long runOnce() {
         long idleNanos = Long.MAX_VALUE;

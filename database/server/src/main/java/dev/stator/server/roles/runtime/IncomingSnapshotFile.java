@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A file of a snapshot, which the node's threads for copies write for a shard. */
+/** A file of an incoming snapshot, which the node's copier threads write for a shard. */
 final class IncomingSnapshotFile implements IncomingFile {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingSnapshotFile.class);
 

@@ -12,29 +12,35 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Which global secondary indexes lack something that was written to their tables, for all nodes of
- * one process. Indexes follow their tables within a millisecond or so; a read of one waits for
- * that, so that a client finds what it has just written.
+ * Tracks which global secondary indexes lag behind their tables, for all nodes of one process. An
+ * index follows its table within about a millisecond. A read of the index waits for that, so that a
+ * client finds what it has just written.
  *
- * <p>The leaders of a table's partitions tell it how far each index has got, before they answer
- * their writers. An index that lacks nothing takes no memory, and its readers one look into a map.
- * Used by any thread.
+ * <p>The leaders of a table's partitions report each index's progress before they answer a write.
+ * An index that has caught up takes no memory here, and costs its readers one map lookup. Any
+ * thread may use this class.
  */
 public final class IndexProgress {
-    /** A read waits this long at most, and then returns what there is, as eventually consistent. */
+    /** The longest wait of a read. It then returns an eventually consistent result. */
     static final long WAIT_MILLIS_MAX = 20;
 
     private final Map<TableId, LaggingIndex> indexes = new ConcurrentHashMap<>();
 
-    /** An index that lacks something. Guarded by the map's lock of its key. */
+    /** An index with unapplied changes. The map's lock for its key guards it. */
     private static final class LaggingIndex {
-        /** Up to where change records go, by the partition of the table that has them. */
+        /**
+         * The end position of the change records, for each partition of the table that has
+         * unapplied ones.
+         */
         private final Map<GroupId, Long> recorded = new HashMap<>();
 
-        /** In the order in which they began; no more than there are requests in flight. */
+        /** The waiting reads, oldest first. The requests in flight bound their number. */
         private final Deque<WaitingRead> waits = new ArrayDeque<>();
 
-        /** All wait equally long, so those that have waited in vain stand in front. */
+        /**
+         * Adds a read, and drops those that have timed out. All have the same timeout, so these are
+         * at the front.
+         */
         void add(WaitingRead wait) {
             while (!waits.isEmpty() && waits.getFirst().done().isDone()) {
                 waits.removeFirst();
@@ -59,7 +65,10 @@ public final class IndexProgress {
         }
     }
 
-    /** A read that waits until the index has taken so much of each partition of its table. */
+    /**
+     * A read that waits until the index has applied each partition's change records up to a
+     * position.
+     */
     private record WaitingRead(Map<GroupId, Long> awaited, CompletableFuture<Void> done) {
         boolean completeIfCaughtUp(GroupId source, long appliedBytes) {
             Long wanted = awaited.get(source);
@@ -74,8 +83,8 @@ public final class IndexProgress {
     }
 
     /**
-     * An index has taken so much of the change records of one partition of its table; all of zero
-     * where that partition is led elsewhere, or has nothing to do with the index any more.
+     * Records how far an index has applied the change records of one partition. Both positions are
+     * zero if the partition is led elsewhere, or no longer feeds the index.
      */
     void progressed(TableId index, GroupId source, long recordedBytes, long appliedBytes) {
         if (appliedBytes >= recordedBytes && !indexes.containsKey(index)) {
@@ -99,7 +108,8 @@ public final class IndexProgress {
      * Calls back, from any thread, when the index has all that was written before this call, or
      * after {@link #WAIT_MILLIS_MAX}.
      *
-     * @return false, and {@code then} is never called, where it has all already, or is no index
+     * @return false, and {@code then} is never called, if the index has caught up, or the id is not
+     *     that of an index
      */
     public boolean await(TableId index, Runnable then) {
         if (!indexes.containsKey(index)) {

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param buckets empty in a process without the setting
  */
 public record JobPorts(LoadPort loads, Optional<Buckets> buckets) {
-    /** Of a node that runs no jobs. */
+    /** The ports of a node that runs no jobs. */
     public static final JobPorts NONE =
             new JobPorts(
                     (_, _, then) ->

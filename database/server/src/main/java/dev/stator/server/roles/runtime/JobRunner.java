@@ -31,10 +31,10 @@ import java.util.function.DoubleSupplier;
  * worker has jobs only while the node's auto-admin leads.
  */
 final class JobRunner implements AutoCloseable {
-    /** Beside busy clients the jobs have this part of a processor, their writes included. */
+    /** While clients are busy, the jobs get a twentieth of a processor, their writes included. */
     private static final int CPU_SHARE_DIVISOR = 20;
 
-    /** A step that waits for a silent store does not hold up the stop of its process. */
+    /** A step that waits for an unresponsive store does not hold up the stop of its process. */
     private static final int STOP_WAIT_SECONDS = 2;
 
     private final ArchiveWorker worker;
@@ -47,7 +47,7 @@ final class JobRunner implements AutoCloseable {
      */
     private final ExecutorService pool;
 
-    /** What steps have cost since the worker's thread last paid for them. */
+    /** The cost of steps that has not been charged to the pacer yet. */
     private final AtomicLong costNanos = new AtomicLong();
 
     private volatile boolean isClosed;
@@ -101,7 +101,7 @@ final class JobRunner implements AutoCloseable {
         });
     }
 
-    /** What a step loads is part of its cost. */
+    /** Wraps the port, so that the rows that a step writes add to its cost. */
     private LoadPort counted(LoadPort port) {
         return (table, rows, then) -> {
             rows.forEach(row -> costNanos.addAndGet(CallCost.ofWrite(ItemSize.of(row.item()))));

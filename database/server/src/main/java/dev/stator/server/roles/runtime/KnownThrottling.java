@@ -23,7 +23,10 @@ public final class KnownThrottling implements Supplier<Throttling> {
         this.current = Throttling.of(configured, ThrottlingSetting.DEFAULT);
     }
 
-    /** For a process that has all nodes of its cluster, and so no older ones. */
+    /**
+     * Creates the throttling of a process that runs all nodes of its cluster, so that none has an
+     * older version.
+     */
     public KnownThrottling(ThrottlingMode configured) {
         this(configured, () -> FeatureLevel.HIGHEST);
     }
@@ -33,12 +36,15 @@ public final class KnownThrottling implements Supplier<Throttling> {
         return current.atLevel(levelInForce.getAsInt());
     }
 
-    /** Returns the mode of the flag or the key, which applies unless the setting has one. */
+    /**
+     * Returns the mode from the flag or configuration file. It applies unless the cluster's setting
+     * has a mode.
+     */
     ThrottlingMode configured() {
         return configured;
     }
 
-    /** Takes the cluster's setting, unless a newer one is known. */
+    /** Applies the cluster's setting, unless a newer one is known. */
     synchronized void update(ThrottlingSetting setting) {
         if (setting.version() > current.setting().version()) {
             Throttling before = current;

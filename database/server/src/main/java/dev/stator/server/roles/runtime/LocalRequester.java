@@ -9,7 +9,10 @@ import dev.stator.router.routing.Router;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for a request of this process itself, which has no client and takes no share of memory. */
+/**
+ * Receives the outcome of a request that this process issues itself. Such a request has no client,
+ * and reserves no memory.
+ */
 public record LocalRequester(Consumer<ApiResponse> answered, Consumer<ApiError> failed)
         implements Router.Requester {
     @Override

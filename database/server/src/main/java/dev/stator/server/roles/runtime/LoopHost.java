@@ -8,18 +8,18 @@ public interface LoopHost {
     /** Runs the loop from now on, until it has ended. */
     void add(EventLoop loop);
 
-    /** One of the loops has something to do. From any thread. */
+    /** Signals that one of the loops has work. Any thread may call it. */
     void wake();
 
     /** Whether the caller is on this thread. */
     boolean isCurrent();
 
-    /** A clock for one loop of this thread. */
+    /** Creates a clock for one loop of this thread. */
     default LongSupplier newClock() {
         return new MonotonicClock()::nanos;
     }
 
-    /** The same thread, where loops go by another clock. */
+    /** Returns a view of this thread whose loops use another clock. */
     default LoopHost withClock(Supplier<LongSupplier> clocks) {
         LoopHost thread = this;
         return new LoopHost() {

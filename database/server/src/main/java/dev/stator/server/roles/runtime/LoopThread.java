@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread that runs event loops in turn: a batch of each, again and again, until none has anything
- * to do. Loops of one thread hand tasks to each other without waking anybody, and one that fails
- * leaves the others.
+ * A thread that runs event loops in turn: a batch of each, repeatedly, until none has work. Loops
+ * of one thread hand tasks to each other without waking a thread, and one that fails does not stop
+ * the others.
  *
  * <p>On a machine with few processors the loops of several nodes share a thread: to wake a thread
  * costs several microseconds on both sides, more than most tasks, and threads beyond the number of
@@ -26,8 +26,8 @@ public final class LoopThread implements LoopHost {
     }
 
     /**
-     * The threads for the nodes of one process: half of the processors are left to HTTP, the logs,
-     * and the stores.
+     * Creates the threads for the nodes of one process: half of the processors are left to HTTP,
+     * the logs, and the stores.
      */
     public static List<LoopThread> forNodesOfOneProcess(int shardsOfEach) {
         int half = Runtime.getRuntime().availableProcessors() / 2;
@@ -71,7 +71,10 @@ public final class LoopThread implements LoopHost {
         }
     }
 
-    /** Whoever adds a loop after the last one has gone starts a new thread. */
+    /**
+     * Returns whether the thread must keep running. After it has ended, the next {@link #add}
+     * starts a new one.
+     */
     private synchronized boolean hasLoops() {
         if (loops.isEmpty()) {
             thread = null;

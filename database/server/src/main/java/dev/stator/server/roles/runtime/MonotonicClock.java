@@ -11,10 +11,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock that leases run on: nanoseconds since some moment, never going back, and going on while
- * the machine is suspended. {@code System.nanoTime} stands still then on Linux, and a leader that
- * slept through its lease would believe in it; so the boot-time clock of the kernel is read instead
- * (clock_gettime(2), CLOCK_BOOTTIME). An instance is used by one thread.
+ * The clock for leases, in nanoseconds since an arbitrary origin. It never goes back, and it keeps
+ * running while the machine is suspended.
+ *
+ * <p>On Linux, {@code System.nanoTime} stops during a suspend, so a leader could wake up and trust
+ * an expired lease. This class reads the kernel's boot-time clock instead (clock_gettime(2),
+ * CLOCK_BOOTTIME). An instance belongs to one thread.
  */
 public final class MonotonicClock {
     private static final int CLOCK_BOOTTIME = 7;
@@ -22,7 +24,7 @@ public final class MonotonicClock {
     private static final MemoryLayout TIMESPEC =
             MemoryLayout.structLayout(ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG);
 
-    /** Constant, so that a call of it is compiled into the caller. */
+    /** The handle is a constant, so that the JIT compiler inlines its calls. */
     private static final @Nullable MethodHandle CLOCK_GETTIME =
             isLinux() ? linkClockGettime() : null;
 
@@ -51,8 +53,8 @@ public final class MonotonicClock {
     }
 
     /**
-     * Now. On systems other than Linux the clock may stand still while the machine is suspended; a
-     * cluster of several machines must not be run there.
+     * Returns the current time. On systems other than Linux the clock may stand still while the
+     * machine is suspended; a cluster of several machines must not be run there.
      */
     public long nanos() {
         MethodHandle clockGettime = CLOCK_GETTIME;

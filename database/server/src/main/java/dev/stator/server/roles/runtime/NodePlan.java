@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * What a node is started with.
  *
- * @param name for people
+ * @param name the display name
  * @param initialNodes the nodes that the cluster began with, in an order that all nodes share
  * @param shards the same number on all nodes
  * @param indexes shared by all nodes of a cluster that is in one process
@@ -47,7 +47,9 @@ public record NodePlan(
         initialNodes = List.copyOf(initialNodes);
     }
 
-    /** For a node on its own: it has the default settings, and no archive or jobs. */
+    /**
+     * Creates the plan of a standalone node: it has the default settings, and no archive or jobs.
+     */
     public NodePlan(
             String name,
             NodeId self,
@@ -89,8 +91,8 @@ public record NodePlan(
     }
 
     /**
-     * In one process a table begins the same on every machine: the tests of its users see its
-     * partitions as the shards of its stream.
+     * Returns the number of shards over which a new table is spread. In the embedded cluster it is
+     * one on every machine, because users' tests see a table's partitions as its stream shards.
      */
     int shardsOfEachTable() {
         return indexes.isPresent() ? 1 : shards;

@@ -46,7 +46,10 @@ import org.slf4j.LoggerFactory;
 final class NodeShardPort implements ShardPort {
     private static final Logger LOG = LoggerFactory.getLogger(NodeShardPort.class);
 
-    /** Its lane and account in the {@link ScanScheduler}; no key of the store begins like it. */
+    /**
+     * The queue id and account of change log reads in the {@link ScanScheduler}. No store key
+     * begins with this value.
+     */
     private static final long CHANGE_LOG_QUEUE = Long.MAX_VALUE;
 
     private final ShardNode node;
@@ -62,7 +65,7 @@ final class NodeShardPort implements ShardPort {
     private final ShardCalls clientCalls;
     private final SplitLimits splitLimits = NodePlan.splitLimits();
 
-    /** Of the present batch of tasks. Owned by the loop. */
+    /** The messages of the current batch of tasks. The loop owns them. */
     private final List<Envelope> unsent = new ArrayList<>();
 
     NodeShardPort(
@@ -82,8 +85,8 @@ final class NodeShardPort implements ShardPort {
     }
 
     /**
-     * Records and messages of a batch leave together. A thread that is woken for the first one
-     * would take that alone, and each group would have a sync and a packet of its own.
+     * Releases a batch's gets, WAL records and messages together. A thread that was woken for the
+     * first would handle it alone, and each group would need its own sync and packet.
      */
     void release() {
         gets.send();

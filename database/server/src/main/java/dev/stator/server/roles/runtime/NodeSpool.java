@@ -25,14 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The spool of a node with its threads. One writes the files, and one uploads them, so that a
- * silent object store delays no flush. A third watches the clock. No failure of these stops the
- * node.
+ * The spool of a node with its threads. One writes the files, and one uploads them, so that an
+ * unresponsive object store delays no flush. No failure of these stops the node.
  */
 public final class NodeSpool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSpool.class);
 
-    /** The smallest spool has room for this many files. */
+    /** The smallest spool holds this many files. */
     private static final int FILES_MIN = 8;
 
     private final String name;
@@ -46,12 +45,13 @@ public final class NodeSpool implements AutoCloseable {
     private final ClusterContext clusterContext;
 
     /**
-     * Holds one write at most, and one flush for each replica. Its thread starts with the first.
+     * Queues at most one write, and one flush for each replica. Its thread starts with the first
+     * task.
      */
     private final ExecutorService writer;
 
     /**
-     * @param incarnationName the random name of the node's present run
+     * @param incarnationName the random name of the node's current incarnation
      * @param shards a live list, which has all shards by the {@link #start}
      */
     public NodeSpool(
@@ -126,7 +126,7 @@ public final class NodeSpool implements AutoCloseable {
         }
     }
 
-    /** Takes the orders of auto-admin. It does not wait. */
+    /** Applies the orders of auto-admin. It does not wait. */
     public void apply(ArchiveOrders orders) {
         uploader.apply(orders);
         if (locationCheck.apply(orders)) {
@@ -152,7 +152,7 @@ public final class NodeSpool implements AutoCloseable {
         runOrLog(spool::flush);
     }
 
-    /** The same on the spool's thread, which then runs the completion. */
+    /** Flushes on the spool's thread, which then runs the completion. */
     void flush(Runnable then) {
         writer.execute(() -> {
             flush();
@@ -171,7 +171,7 @@ public final class NodeSpool implements AutoCloseable {
         }
     }
 
-    /** Stops the threads, and flushes the spool. The next run uploads what is left. */
+    /** Stops the threads, and flushes the spool. The next incarnation uploads what is left. */
     @Override
     public void close() {
         uploads.close();

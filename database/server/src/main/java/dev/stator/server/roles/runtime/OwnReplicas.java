@@ -57,7 +57,7 @@ public record OwnReplicas(
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // A reply that fails is one that does not come.
+    @SuppressWarnings("FutureReturnValueIgnored") // A failed reply is treated like a lost one.
     private <T> void gather(
             Function<ShardRunner, CompletableFuture<List<T>>> ask, Consumer<List<T>> then) {
         List<CompletableFuture<List<T>>> results = shards.stream().map(ask).toList();

@@ -6,12 +6,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a thread sleeps while it has nothing to do, such that it sleeps through nothing, and that
- * whoever has something for it wakes it only if it sleeps: to wake a thread costs microseconds on
- * both sides.
+ * Parks an idle thread without losing a wake-up. Producers unpark the thread only if it is parked,
+ * because waking a thread costs microseconds on both sides.
  *
- * <p>Whoever has something puts it where the thread looks, and then calls {@link #wake}; the thread
- * says that it sleeps, and then looks once more. So one of the two sees the other.
+ * <p>A producer first publishes its work, and then calls {@link #wake}. The thread first sets its
+ * flag, and then checks for work once more. So at least one of the two sees the other.
  */
 final class Parking {
     private final AtomicBoolean parked = new AtomicBoolean();
@@ -20,10 +19,10 @@ final class Parking {
     private @Nullable Thread sleeper;
 
     /**
-     * Sleeps until woken, or for so long at most; not at all where there is something to do. May
-     * return early. For one thread at a time.
+     * Parks until a wake-up or the timeout, unless there is work. It may return early. Only one
+     * thread at a time may call it.
      *
-     * @param nothingToDo looks for everything that {@link #wake} is called for
+     * @param nothingToDo must check every condition for which {@link #wake} is called
      */
     void park(BooleanSupplier nothingToDo, long nanosMax) {
         sleeper = Thread.currentThread();
@@ -34,7 +33,7 @@ final class Parking {
         parked.set(false);
     }
 
-    /** There is something to do. From any thread. */
+    /** Signals that there is work. Any thread may call it. */
     void wake() {
         if (parked.get() && parked.compareAndSet(true, false)) {
             LockSupport.unpark(sleeper);

@@ -17,15 +17,18 @@ import java.util.function.Consumer;
 
 /**
  * Holds what the routers and the shards of a process have counted for tables. Any thread may use
- * it. A router hands its readings over once a second, and when they are asked for, so no request
- * takes the lock.
+ * it. A router publishes its readings once a second, and on demand, so no request takes the lock.
  */
 public final class ProcessMeter {
-    /** A router that takes longer is left out with what it has counted in the last second. */
+    /**
+     * How long a query waits for the routers. A slower router's counts of the last second are
+     * omitted.
+     */
     private static final long TIMEOUT_MILLIS = 500;
 
     /**
-     * Beyond this, the table whose items have not expired for the longest time starts from zero.
+     * The most tables with a count of expired items. Beyond it, the least recently updated count is
+     * dropped.
      */
     private static final int EXPIRING_TABLES_MAX = 10_000;
 
@@ -35,7 +38,7 @@ public final class ProcessMeter {
     private final SequencedMap<TableId, Long> expired = new LinkedHashMap<>();
 
     /**
-     * @param routers a view of those that there are
+     * @param routers a live view of the process's routers
      * @param historyBytes bounds the histories of all tables
      */
     public ProcessMeter(Collection<RouterRunner> routers, long historyBytes) {
@@ -60,12 +63,12 @@ public final class ProcessMeter {
     }
 
     /** Answers a router on another thread, since the sums of many tables take some time. */
-    @SuppressWarnings("FutureReturnValueIgnored") // A reply that fails is one that does not come.
+    @SuppressWarnings("FutureReturnValueIgnored") // A failed reply is treated like a lost one.
     void describe(AdminRequest.DescribeConsumption request, Consumer<AdminResponse> reply) {
         collectReadings().thenRunAsync(() -> reply.accept(recent(request)));
     }
 
-    /** Returns the counts of the last seconds, as far as the routers have handed them over. */
+    /** Returns the counts of the last seconds, as far as the routers have published them. */
     public AdminResponse.Consumed recent(AdminRequest.DescribeConsumption request) {
         synchronized (registry) {
             return registry.recent(request, process, System.currentTimeMillis());
@@ -76,7 +79,7 @@ public final class ProcessMeter {
      * Answers with the history of a table on another thread, since others may hold the lock for
      * long.
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // A reply that fails is one that does not come.
+    @SuppressWarnings("FutureReturnValueIgnored") // A failed reply is treated like a lost one.
     public void describe(
             MonitorCall.DescribeTableMetrics request,
             long uptimeSeconds,
@@ -112,7 +115,7 @@ public final class ProcessMeter {
         }
     }
 
-    /** Returns the items of a table that leaders in this process have deleted for their time. */
+    /** Returns how many expired items of a table the leaders in this process have deleted. */
     public long expiredItems(TableId table) {
         synchronized (expired) {
             return expired.getOrDefault(table, 0L);

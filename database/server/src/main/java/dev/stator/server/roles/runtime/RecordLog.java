@@ -4,17 +4,20 @@ import dev.stator.protocol.format.ReplicaRecord;
 import dev.stator.replication.GroupId;
 import java.io.Closeable;
 
-/** Where the shards of a node put what must outlast a crash, as far as anything does. */
+/**
+ * The log to which a node's shards append the records that must survive a crash. A node in memory
+ * discards them.
+ */
 public interface RecordLog extends Closeable {
-    /** What the log tells the shards. */
+    /** The log's callbacks to the shards. */
     interface Listener {
-        /** So many records of the shard are durable. */
+        /** Reports the total number of the shard's records that are durable. */
         void synced(int shard, long records);
 
-        /** The group is to write a reset record, so that the oldest segment can go. */
+        /** Asks the group to write a reset record, so that the oldest segment can be deleted. */
         void wantsCheckpoint(GroupId group);
 
-        /** What the logs of all groups hold. */
+        /** Returns the total size of all groups' logs. */
         default long logBytes() {
             return 0;
         }
@@ -25,13 +28,16 @@ public interface RecordLog extends Closeable {
     /** May be called by any shard's thread; the records of one shard stay in order. */
     void append(int shard, GroupId group, ReplicaRecord record);
 
-    /** What was appended is to become durable; until this call it may wait for more. */
+    /**
+     * Starts to write and sync the appended records. Until this call, the log may wait for more.
+     */
     void write();
 
     /**
-     * Has the log give back what space it can, since the disk is full. By any thread.
+     * Asks the log to free as much space as it can, because the disk is full. Any thread may call
+     * it.
      *
-     * @param freeBytes of the disk
+     * @param freeBytes the disk's free space
      */
     default void shrink(long freeBytes) {}
 

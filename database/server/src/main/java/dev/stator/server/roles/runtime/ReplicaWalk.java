@@ -12,8 +12,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Reads something of all replicas of a shard, one slice per task of its loop. One task for 100,000
- * replicas could outlast the shard's leases. So the result is not of one moment.
+ * Reads a value from each replica of a shard, one slice per task of its loop. One task for 100,000
+ * replicas could outlast the shard's leases. So the result is not a consistent snapshot.
  */
 public final class ReplicaWalk<T> {
     static final int SLICE_GROUPS = 512;

@@ -3,10 +3,10 @@ package dev.stator.server.roles.runtime;
 import dev.stator.protocol.tables.TableCaching;
 
 /**
- * What routers remember of tables.
+ * How a change of a table reaches the routers' caches.
  *
- * @param tablesChanged tells the routers of this process; from any thread
- * @param routerCacheNanos for how long other routers may go by what they were told before
+ * @param tablesChanged notifies the routers of this process; any thread may run it
+ * @param routerCacheNanos how long other routers may use their cached metadata
  */
 public record RouterCaches(Runnable tablesChanged, long routerCacheNanos) {
     /** There are no routers in this process. */

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * @param wallMillis the time since 1970, as most nodes of the cluster have it
  */
 public record RouterClocks(LongSupplier nanos, LongSupplier wallMillis) {
-    /** Returns those of a router that has no other wall clock to compare with. */
+    /** Returns the clocks of a router that has no other wall clock to compare with. */
     public static RouterClocks of(LongSupplier nanos) {
         return new RouterClocks(nanos, System::currentTimeMillis);
     }

@@ -47,7 +47,7 @@ public final class RouterRunner {
     private static final Logger LOG = LoggerFactory.getLogger(RouterRunner.class);
     private static final long TICK_NANOS = MILLISECONDS.toNanos(10);
 
-    /** At least as often as that: some work behind the scenes begins by itself. */
+    /** The longest time between ticks. Even an idle router starts background work. */
     private static final long IDLE_TICK_NANOS = MILLISECONDS.toNanos(1_000);
 
     private static final long LATE_FLUSH_NANOS = MILLISECONDS.toNanos(2_000);
@@ -60,7 +60,7 @@ public final class RouterRunner {
     private final Consumer<List<MeterReading>> meter;
     private long publishedAtNanos;
 
-    /** Messages for the router; from any thread. */
+    /** The messages for the router. Any thread may add one. */
     private final Queue<Envelope> received = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean receiveScheduled = new AtomicBoolean();
@@ -70,19 +70,22 @@ public final class RouterRunner {
     private boolean flushScheduled;
     private long flushWantedAtNanos;
 
-    /** The thread was paused, so the unsent calls have less time left than they say. */
+    /**
+     * Whether the thread was paused before the flush. The unsent calls then have less time left
+     * than they state.
+     */
     private boolean isFlushLate;
 
     private @Nullable ScheduledFuture<?> tick;
     private long tickAtNanos;
 
-    /** The next tick is later than one that comes while something is under way. */
+    /** Whether the next tick is further away than it would be with requests in flight. */
     private boolean idle;
 
     /**
-     * To be made on the event loop or before it runs.
+     * Call it on the event loop, or before the loop runs.
      *
-     * @param meter takes what the router has counted, about once a second
+     * @param meter receives the router's counts, about once a second
      */
     public RouterRunner(
             RouterEnvironment place,
@@ -119,7 +122,9 @@ public final class RouterRunner {
         scheduleTick();
     }
 
-    /** To be called before the first request. */
+    /**
+     * Sets the rules for triggers and the link to remote regions. Call it before the first request.
+     */
     public RouterRunner using(TriggerRules rules, Function<Executor, RemoteRegions> link) {
         router.use(rules);
         router.use(link.apply(answer -> execute(() -> runGuarded(answer))));
@@ -138,7 +143,7 @@ public final class RouterRunner {
         return Math.clamp(router.idleNanos(now), TICK_NANOS, IDLE_TICK_NANOS);
     }
 
-    /** Something has happened that wants time to pass earlier. */
+    /** Returns whether the router now needs a tick before the scheduled one. */
     private boolean ticksTooLate() {
         long now = clock.getAsLong();
         return tickAtNanos - now > tickNanos(now);
@@ -161,7 +166,7 @@ public final class RouterRunner {
         }
     }
 
-    /** Has the router hand its readings over now; from any thread. */
+    /** Asks the router to publish its readings now. Any thread may call it. */
     CompletableFuture<Boolean> requestReadings() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         execute(() -> {
@@ -172,9 +177,9 @@ public final class RouterRunner {
     }
 
     /**
-     * Lets no mistake end the clock of the router, or the thread's work for other connections. What
-     * the router sends leaves at the end of this turn of the event loop, with all else that the
-     * turn sends.
+     * Runs an event of the router and logs its exception, so that a bug stops neither the ticks nor
+     * the thread's other connections. The router's messages are sent together, at the end of this
+     * iteration of the event loop.
      */
     private void runGuarded(Runnable event) {
         try {
@@ -203,11 +208,14 @@ public final class RouterRunner {
         try {
             loop.execute(event);
         } catch (RejectedExecutionException ended) {
-            LOG.debug("a request router has ended with its event loop"); // Nobody waits any more.
+            LOG.debug("a request router has ended with its event loop"); // No client is waiting.
         }
     }
 
-    /** A message for this router; from any thread. All that come meanwhile are taken together. */
+    /**
+     * Queues a message for this router. One task handles all queued messages. Any thread may call
+     * it.
+     */
     public void deliver(Envelope envelope) {
         received.add(envelope);
         if (!receiveScheduled.get() && receiveScheduled.compareAndSet(false, true)) {
@@ -224,27 +232,27 @@ public final class RouterRunner {
         }
     }
 
-    /** A message of this router will certainly not arrive; from any thread. */
+    /** Reports that a message of this router will certainly not arrive. Any thread may call it. */
     public void undelivered(Envelope envelope) {
         execute(() -> runGuarded(() -> router.undelivered(envelope, clock.getAsLong())));
     }
 
-    /** The connection to a node was lost; from any thread. */
+    /** Reports that the connection to a node was lost. Any thread may call it. */
     public void disconnected(NodeId node) {
         execute(() -> runGuarded(() -> router.disconnected(node, clock.getAsLong())));
     }
 
-    /** See {@link Router#giveUp}; from any thread. */
+    /** See {@link Router#giveUp}. Any thread may call it. */
     public void giveUp(NodeId node, long ageNanos) {
         execute(() -> runGuarded(() -> router.giveUp(node, ageNanos, clock.getAsLong())));
     }
 
-    /** The cluster has these nodes from now on; from any thread. */
+    /** Passes a new list of nodes to the router. Any thread may call it. */
     public void setNodes(List<ClusterNode> nodes) {
         execute(() -> runGuarded(() -> router.onNodes(nodes)));
     }
 
-    /** Asks the control plane; from any thread. */
+    /** Sends a request to the control plane. Any thread may call it. */
     public void administer(AdminRequest request, Consumer<AdminResponse> then) {
         execute(() ->
                 runGuarded(() ->
@@ -252,19 +260,19 @@ public final class RouterRunner {
                                 request, then, clock.getAsLong(), wallMillis.getAsLong())));
     }
 
-    /** Writes a batch of a loader; from any thread. */
+    /** Writes a batch of a loader. Any thread may call it. */
     public void load(TableId table, List<LoadPort.Row> rows, Consumer<LoadPort.Outcome> then) {
         execute(() ->
                 runGuarded(() ->
                         router.load(table, rows, then, clock.getAsLong(), wallMillis.getAsLong())));
     }
 
-    /** Tells whether a MemDS node answers; from any thread. */
+    /** Reports whether a MemDS node answers. Any thread may call it. */
     public void askMemDs(Consumer<Boolean> then) {
         execute(() -> runGuarded(() -> router.probeMemDs(then, clock.getAsLong())));
     }
 
-    /** Runs a request; to be called on the event loop. */
+    /** Runs a request. Call it on the event loop. */
     public void run(ApiRequest request, Caller caller, Router.Requester requester) {
         runGuarded(() ->
                 router.start(

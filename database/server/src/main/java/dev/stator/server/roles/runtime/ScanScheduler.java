@@ -11,28 +11,35 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the scans of one table or account from holding up those of others. Each table has a lane,
- * in which its scans wait in their order. A lane has only some of the threads at a time, and fewer
- * while its scans take long. The partitions bound how many scans wait.
+ * Shares the scan threads, so that the scans of one table or account do not hold up those of
+ * others. A scan passes two stages:
  *
- * <p>The scans that their lanes let pass get the threads through a {@link FairQueue}, by account
- * and by the time that they take. No account gets the last thread. Within an account, the slow
- * lanes together keep one thread, or every other turn; beyond that the quick lanes go first.
+ * <ol>
+ *   <li>It waits in its table's FIFO queue, which admits only a few scans at a time. A table whose
+ *       last scan took long counts as slow, and admits fewer. The partitions bound how many scans
+ *       wait.
+ *   <li>Once admitted, it gets a thread through a {@link FairQueue}, which charges each account for
+ *       the time of its scans. Within an account, the slow tables together keep one thread, or
+ *       every other turn. Beyond that, the quick tables go first.
+ * </ol>
  *
- * <p>For any thread.
+ * <p>No account ever holds all threads. Any thread may use this class.
  */
 final class ScanScheduler {
-    /** A full page takes less, unless many deleted items lie between its items. */
+    /**
+     * A scan that takes this long is slow. A full page takes less, unless many deleted items lie
+     * between its items.
+     */
     static final long LONG_SCAN_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** How many threads there are, and how many of them a lane gets. */
+    /** How many threads there are, and how many of them one table gets. */
     record ThreadLimits(int all, int perTable, int perSlowTable) {}
 
     private final Executor executor;
     private final ThreadLimits threads;
     private final LongSupplier clock;
 
-    /** Those that have let a scan pass which has not ended. */
+    /** The queues that have an admitted scan which has not ended. */
     private final Map<Long, TableQueue> queues = new HashMap<>();
 
     private final FairQueue<AccountScans> fairQueue = new FairQueue<>();
@@ -55,7 +62,7 @@ final class ScanScheduler {
     private final class AccountScans {
         private final FairQueue<AccountScans>.SubQueue subQueue = fairQueue.newSubQueue(this, 1);
 
-        // The scans that their lanes have let pass, and that wait for a thread.
+        // The admitted scans that wait for a thread.
         private final Queue<QueuedScan> quick = new ArrayDeque<>();
         private final Queue<QueuedScan> slow = new ArrayDeque<>();
 
@@ -70,7 +77,8 @@ final class ScanScheduler {
         private long prepaidNanos;
 
         /**
-         * A scan is expected to take as long as the last one, or an account would begin several.
+         * Takes the next scan, and charges the last scan's duration in advance. Otherwise an
+         * account could start several scans before it is charged.
          */
         QueuedScan begin() {
             lastWasSlow =

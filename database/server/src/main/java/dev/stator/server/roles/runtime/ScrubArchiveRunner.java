@@ -21,12 +21,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the archive for the scrubs of a node's shards. It has a thread of its own while there is
- * work, so that a silent object store holds up no snapshot. No failure of it stops the node.
+ * work, so that an unresponsive object store holds up no snapshot. No failure of it stops the node.
  */
 public final class ScrubArchiveRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubArchiveRunner.class);
 
-    /** A read beyond this many is told that the archive is behind, and is repeated. */
+    /**
+     * The most queued reads. A further read gets the outcome that the archive is behind, and is
+     * retried.
+     */
     private static final int WAITING_MAX = 1_024;
 
     private static final long IDLE_SECONDS = 60;

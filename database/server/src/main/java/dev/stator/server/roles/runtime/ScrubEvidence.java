@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The rows that a node's replicas had before the scrub healed them, one file for each healing. A
+ * The rows that a node's replicas had before the scrub repaired them, one file for each repair. A
  * file may hold the only right copy of a row, so only an operator deletes it. Any thread may use
  * this class.
  */

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * Brings the calls of clients from any thread to a shard's {@link ClientCalls}, and runs them from
- * there. But for {@link #offer} and the counters, the shard's loop owns it.
+ * there. Except for {@link #offer} and the counters, the shard's loop owns it.
  */
 final class ShardCalls implements EventLoop.CallSource {
     private final Queue<Arrival> inbox = new ConcurrentLinkedQueue<>();
@@ -24,8 +24,8 @@ final class ShardCalls implements EventLoop.CallSource {
     private volatile long refused;
 
     /**
-     * @param bytesMax of all waiting calls. The queue refuses earlier, and by account, so that the
-     *     inbox has room for everybody while the loop runs
+     * @param bytesMax bounds all waiting calls. The queue refuses earlier, and by account, so that
+     *     the inbox has capacity for all accounts while the loop runs
      */
     ShardCalls(long bytesMax, Consumer<Envelope> shard, Consumer<Envelope> sender) {
         this.bytesMax = bytesMax;
@@ -33,7 +33,10 @@ final class ShardCalls implements EventLoop.CallSource {
         this.shard = shard;
     }
 
-    /** Returns false if the call is not taken; the last one taken may exceed the bound. */
+    /**
+     * Queues a call, or returns false if the bound is reached. The last accepted call may exceed
+     * the bound.
+     */
     boolean offer(Arrival arrival) {
         if (arrival.memoryBytes() > 0) {
             if (bytes.get() >= bytesMax) {

@@ -12,32 +12,33 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard's reads of single keys from the store.
+ * Runs a shard's reads of single keys from the store.
  *
- * <p>The shard reads by itself what memtables and block cache have, since a hand-over to another
- * thread costs more than such a read. A look that finds nothing there costs as much again, so the
- * shard looks only now and then while most looks fail.
+ * <p>The shard first probes the memtables and the block cache on its own thread, since passing a
+ * get to another thread costs more than such a read. A miss costs as much again, so the shard
+ * probes only occasionally while most probes miss.
  *
- * <p>The other gets of a batch of tasks go to the {@link StoreReaders} together. While the system's
- * page cache answers them, one reader takes many in a row and is woken once. The longer they wait
- * for the disk, the fewer go to each reader, down to one, so that the disk works on several at a
- * time.
+ * <p>The remaining gets of a batch of tasks go to the {@link StoreReaders} together. While the page
+ * cache answers them, one reader takes many in a row and is woken once. The longer gets wait for
+ * the disk, the fewer go to each reader, down to one, so that the disk works on several at a time.
  *
- * <p>Owned by the shard's loop.
+ * <p>The shard's loop owns this object.
  */
 final class ShardGets {
     static final int GETS_PER_READER_MAX = 32;
 
-    /** For how long a reader is to be busy with its gets, of which the last one waits so long. */
+    /**
+     * The target duration of one reader's share of gets. The last get of a share waits that long.
+     */
     private static final long READER_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
-    /** While most looks into memory fail, one get in so many looks. */
+    /** While most probes miss, only one get in this many probes the memory. */
     static final int PROBE_EVERY = 32;
 
-    /** The weight of the latest look or get in the averages of the recent ones. */
+    /** The weight of the latest probe or get in the moving averages. */
     private static final double LATEST_WEIGHT = 1.0 / 32;
 
-    /** A reader delivers what it has read once that is so much. */
+    /** A reader delivers its results early once they reach this size. */
     private static final long DELIVERED_BYTES = 256 << 10;
 
     private final Supplier<PartitionStore> store;
@@ -49,7 +50,7 @@ final class ShardGets {
     private double getNanos;
     private int skippedProbes;
 
-    /** Handed to a reader, which fills it in, and back. */
+    /** One get. The loop passes it to a reader, which fills in the result and passes it back. */
     private static final class PendingGet {
         private final byte[] key;
         private final Consumer<byte @Nullable []> then;
@@ -73,7 +74,9 @@ final class ShardGets {
         }
     }
 
-    /** The store and the readers are opened after the shards are made. */
+    /**
+     * Takes suppliers, because the store and the readers are opened after the shards are created.
+     */
     ShardGets(
             Supplier<PartitionStore> store,
             Supplier<StoreReaders> readers,
@@ -85,7 +88,7 @@ final class ShardGets {
         this.onFailure = onFailure;
     }
 
-    /** One of the two is called by the loop, never from within this call. */
+    /** Reads a key. The loop runs one of the callbacks later, never within this call. */
     void get(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged) {
         PendingGet get = new PendingGet(key, then, damaged);
         try {
@@ -132,7 +135,7 @@ final class ShardGets {
         unsent.clear();
     }
 
-    // ---- By a reader
+    // ---- On a reader's thread
 
     private void readOrReport(List<PendingGet> gets) {
         try {
@@ -176,11 +179,11 @@ final class ShardGets {
         readers.get().deliver(loop, bytes, () -> complete(done));
     }
 
-    // ---- By the loop again
+    // ---- Back on the loop
 
     private void complete(List<PendingGet> done) {
         for (PendingGet get : done) {
-            // A reader that has once lost its processor for long says little of the disk.
+            // Cap the sample: a reader that was descheduled does not show a slow disk.
             getNanos += ((double) Math.min(get.tookNanos, READER_NANOS) - getNanos) * LATEST_WEIGHT;
             get.complete();
             get.value = null; // The reader still holds the get while it reads further ones.

@@ -22,12 +22,15 @@ public interface ShardNode extends Transport {
 
     Backlog backlog();
 
-    /** Where reads of the store are made. */
+    /** Returns the threads that read the store. */
     StoreReaders readers();
 
     VectorCache vectors();
 
-    /** Where snapshots are read and written, so that no read of a client waits for them. */
+    /**
+     * Returns the threads that read and write snapshots. They are separate, so that no client's
+     * read waits for a snapshot.
+     */
     Executor copiers();
 
     int featureLevel();
@@ -37,7 +40,7 @@ public interface ShardNode extends Transport {
 
     void systemLeadership(boolean leads, long ballotRound);
 
-    /** Of all indexes, where all nodes are in this process. */
+    /** Returns the progress of all indexes, or empty unless all nodes are in this process. */
     Optional<IndexProgress> indexes();
 
     /** Returns empty if the node has no scrub. */

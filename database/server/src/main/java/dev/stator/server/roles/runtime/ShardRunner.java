@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Runs one shard of a storage node on its event loop.
  *
  * <p>A {@link StorageShard} has no locks, but its events come from many threads. The runner turns
- * each into a task of the loop, and publishes the few figures that other threads read. While the
+ * each into a task of the loop, and publishes the few statistics that other threads read. While the
  * loop runs, no other thread touches the shard. The shard's effects leave through {@link
  * NodeShardPort}, which the runner releases after each batch of tasks.
  */
@@ -50,14 +50,16 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
     private final NodeShardPort port;
     private final ShardCalls clientCalls;
 
-    /** Waits for others to lead; null where this shard is to stay. Owned by the loop. */
+    /**
+     * Runs once all leaderships are transferred; null unless a transfer is requested. The loop owns
+     * it.
+     */
     private @Nullable Runnable onTransferred;
 
     public ShardRunner(ShardNode node, ShardSetup setup, EventLoop loop) {
         this.node = node;
         this.loop = loop;
-        // Calls take half of the bytes at most, so they never have a message of replication
-        // dropped.
+        // Calls get at most half of the bytes, so they never crowd out replication messages.
         this.clientCalls =
                 new ShardCalls(
                         node.incomingBytesMax() / 2,
@@ -72,9 +74,9 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
         return port;
     }
 
-    // ---- Figures, for any thread
+    // ---- Statistics, for any thread
 
-    /** What the logs of its replicas hold, as it was not long ago. By any thread. */
+    /** Returns the size of the replicas' logs at the last tick. */
     public long logBytes() {
         return logBytes;
     }
@@ -83,17 +85,17 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
         return isStarted;
     }
 
-    /** See {@link StorageShard#snapshotBytes}; by any thread. */
+    /** See {@link StorageShard#snapshotBytes}. */
     public long snapshotBytes() {
         return snapshotBytes;
     }
 
-    /** Returns the highest {@link StorageShard#clientLoad} at the last ticks; by any thread. */
+    /** Returns the highest {@link StorageShard#clientLoad} at the last ticks. */
     public static double clientLoad(List<ShardRunner> shards) {
         return shards.stream().mapToDouble(each -> each.clientLoad).max().orElse(0);
     }
 
-    /** Returns how many calls of clients were refused for their waiting time; by any thread. */
+    /** Returns how many calls of clients were refused because they had waited too long. */
     public long refusedCalls() {
         return clientCalls.refused();
     }
@@ -117,15 +119,18 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
     // ---- Events, from any thread
 
     /**
-     * Heartbeats do not wait: all groups between two nodes would lose their leases. Where too much
-     * waits, a call is refused and another message is lost.
+     * Queues a message for the shard. Heartbeats go first, because a delay would cost all groups
+     * between two nodes their leases. If the queue is full, a call is refused, and any other
+     * message is dropped.
      *
      * @param wireBytes see {@link EventLoop#offer}
      */
     public void deliver(Envelope envelope, int wireBytes) {
         if (envelope.message() instanceof MetadataMessage.GroupsEnded
                 && node.featureLevel() < FeatureLevel.GROUPS_END) {
-            return; // It comes again; the directory is to have the level before the WAL has this.
+            // It is resent. The directory must record the feature level before the WAL holds this
+            // record.
+            return;
         }
         if (envelope.message() instanceof Message.BetweenNodes) {
             loop.executeFirst(() -> dispatch(envelope));
@@ -180,7 +185,8 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
     }
 
     /**
-     * Queues all slices at once: heartbeats pass between them, and no later news of the store does.
+     * Reports a flush to the shard in slices. All slices are queued at once, so heartbeats can run
+     * between them, but later events of the store cannot.
      */
     public void onFlushed(Map<Long, Long> lsns) {
         var each = lsns.entrySet().iterator();
@@ -190,7 +196,8 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
                 var next = each.next();
                 slice.put(next.getKey(), next.getValue());
             }
-            // Asked here, since the shard may have given the change log old entries meanwhile.
+            // Query the change log on the loop, since the shard may have added old entries
+            // meanwhile.
             loop.execute(() -> shard.onPartFlushed(node.changes().covered(slice), loop.nowNanos()));
         }
         loop.execute(() -> shard.onStoreFlushed(Map.of(), loop.nowNanos()));
@@ -201,8 +208,8 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
     }
 
     /**
-     * Gives up all leaderships, so that others need not wait for leases to end; returns when that
-     * is said.
+     * Steps down in all groups, so that other nodes need not wait for leases to expire. The
+     * callback runs once the messages are sent.
      */
     public void resignAll(Runnable then) {
         loop.execute(() -> {
@@ -212,17 +219,20 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
         });
     }
 
-    /** Lets others lead all its groups, and then runs this; whoever asks here is sent to them. */
+    /**
+     * Transfers all leaderships, and then runs the callback. Later requests are redirected to the
+     * new leaders.
+     */
     public void transferLeaderships(Runnable then) {
         loop.execute(() -> onTransferred = then);
     }
 
-    /** What it hosts, told between other tasks. */
+    /** Reads the status of all replicas, between the loop's other tasks. */
     public ReplicaWalk<ReplicaStatus> status() {
         return new ReplicaWalk<>(loop::execute, shard, this::statusNow);
     }
 
-    /** The same of those of these groups that the shard has. */
+    /** Reads the status of the shard's replicas of the given groups. */
     CompletableFuture<List<ReplicaStatus>> status(List<GroupId> groups) {
         CompletableFuture<List<ReplicaStatus>> result = new CompletableFuture<>();
         loop.execute(() -> result.complete(statusNow(groups)));
@@ -235,7 +245,7 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
         return found;
     }
 
-    /** Tells of each replica whether it lacks a leader. */
+    /** Reports for each replica whether it lacks a leader. */
     public ReplicaWalk<Boolean> leaderless(
             Predicate<NodeId> isUnresponsive, Predicate<NodeId> isRelayed) {
         Function<GroupId, Boolean> lacks =
@@ -249,7 +259,7 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
                 loop::execute, shard, ids -> shard.scrubs(ids, ScrubOrder.NONE, loop.nowNanos()));
     }
 
-    /** Passes an order on, and returns the scrubs of those of these groups that the shard has. */
+    /** Passes an order to the shard's replicas of the given groups, and returns their scrubs. */
     CompletableFuture<List<ScrubReport>> scrubs(List<GroupId> groups, ScrubOrder order) {
         CompletableFuture<List<ScrubReport>> result = new CompletableFuture<>();
         loop.execute(() -> result.complete(shard.scrubs(groups, order, loop.nowNanos())));
@@ -278,7 +288,7 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
         loop.close();
     }
 
-    /** Closes what the loop, which has ended, held open in the store; nothing reads it any more. */
+    /** Closes the shard's open views of the store. The loop and all reads must have ended. */
     public void closeViews() {
         shard.close();
         port.closeViews();

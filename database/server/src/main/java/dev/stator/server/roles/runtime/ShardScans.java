@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Runs a shard's scans of the store on the readers' threads, and brings their ends to its loop. */
+/** Runs a shard's scans of the store on the readers' threads, and their completions on its loop. */
 final class ShardScans {
-    /** Decoded items of short attributes take about so many times their stored size. */
+    /** Decoded items of short attributes take about this many times their stored size. */
     private static final int DECODED_SIZE_FACTOR = 4;
 
     private final Supplier<? extends StoreReader> store;
@@ -57,7 +57,10 @@ final class ShardScans {
         return ByteBuffer.wrap(Arrays.copyOf(range.from(), Long.BYTES)).getLong();
     }
 
-    /** Returns what the collector may hold now, in bytes of heap. */
+    /**
+     * Scans on the calling thread, and returns an estimate of the heap that the collector now
+     * holds.
+     */
     static long scanNow(StoreReader reader, StoreScan scan) throws IOException {
         long[] bytes = {0};
         ItemVisitor visitor =

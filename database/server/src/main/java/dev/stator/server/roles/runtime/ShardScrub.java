@@ -80,7 +80,7 @@ final class ShardScrub implements ScrubPort {
         view.close();
     }
 
-    /** Closes all views, and those that open later. No read may be under way. */
+    /** Closes all views, and those that open later. No read may be in flight. */
     synchronized void close() {
         isClosed = true;
         views.forEach(StoreView::close);

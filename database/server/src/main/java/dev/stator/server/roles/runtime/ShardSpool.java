@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /**
  * Connects one shard to the node's spool.
  *
- * @param views a base uses the scrub's views, which check the files of the rows that they read
+ * @param views a full copy uses the scrub's views, which check the files of the rows that they read
  * @param shard runs a completion as an event of the shard
  */
 record ShardSpool(NodeSpool spool, ScrubPort views, Executor shard) implements SpoolPort {

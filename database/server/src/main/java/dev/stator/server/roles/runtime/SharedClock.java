@@ -5,51 +5,51 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The clock of all nodes and routers of one process: it stands still while the process does.
+ * The clock of all nodes and routers of one process. It stands still while the process is paused.
  *
- * <p>Nodes of one process are starved together: of the processor by other programs, by the garbage
- * collector, by a machine that is suspended. By a real clock all leases would have ended after such
- * a pause, and every group would elect a leader, on a machine that is too busy already. But nobody
- * has been silent while nobody could speak. So time in which no thread has looked at the clock
- * counts up to {@link #PAUSE_NANOS_MAX} and no more; an idle process looks more often than that,
- * since it sends heartbeats.
+ * <p>The nodes of one process pause together: when other programs take the processor, during
+ * garbage collection, or while the machine is suspended. By a real clock all leases would expire in
+ * such a pause, although no node has failed. Every group would then hold an election, on a machine
+ * that is already overloaded. So an interval in which no thread reads this clock counts as at most
+ * {@link #PAUSE_NANOS_MAX}. An idle process reads it more often than that, since it sends
+ * heartbeats.
  *
- * <p>Leases stay safe: who grants one and who relies on it read the same clock, which never goes
- * back. Between processes that does not hold, and they use {@link MonotonicClock}.
+ * <p>Leases stay safe, because grantor and holder read the same clock, which never goes back. That
+ * does not hold between processes, which use {@link MonotonicClock}.
  */
 public final class SharedClock implements Supplier<LongSupplier> {
-    /** Somewhat more than a heartbeat. */
+    /** Somewhat more than the time between heartbeats. */
     static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** A look at the clock is noted at most this often, so that threads seldom meet here. */
+    /** A reading is recorded at most this often, so that threads seldom contend for the lock. */
     private static final long SAMPLE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Supplier<LongSupplier> realClocks;
     private volatile ClockSample last;
 
     /**
-     * @param realNanos of the last look that was noted
+     * @param realNanos the real time of the last recorded reading
      * @param skippedNanos by how much this clock is behind the real one
      */
     private record ClockSample(long realNanos, long skippedNanos) {}
 
     /**
-     * Goes by a clock that stands still while the machine is suspended, unlike {@link
-     * MonotonicClock}: such a pause would not be counted anyway.
+     * Uses a clock that stands still while the machine is suspended, unlike {@link MonotonicClock}:
+     * such a pause would not be counted anyway.
      */
     public SharedClock() {
         this(() -> System::nanoTime);
     }
 
     /**
-     * @param realClocks gives each thread one of its own, all of one time
+     * @param realClocks supplies a clock for each thread; all show the same time
      */
     public SharedClock(Supplier<LongSupplier> realClocks) {
         this.realClocks = realClocks;
         this.last = new ClockSample(realClocks.get().getAsLong(), 0);
     }
 
-    /** A view of this clock for one thread. */
+    /** Returns a view of this clock for one thread. */
     @Override
     public LongSupplier get() {
         LongSupplier real = realClocks.get();
@@ -57,8 +57,8 @@ public final class SharedClock implements Supplier<LongSupplier> {
     }
 
     private long nanos(LongSupplier real) {
-        // Before the real clock: whoever is held up in between returns a time that has passed, and
-        // never one that has not come.
+        // Read the sample before the real clock. A thread that is delayed in between then returns a
+        // past time, never a future one.
         ClockSample known = last;
         long now = real.getAsLong();
         return now - known.realNanos() <= SAMPLE_EVERY_NANOS

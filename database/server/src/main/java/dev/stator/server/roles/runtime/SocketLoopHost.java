@@ -10,12 +10,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs event loops on a thread that serves sockets, between its own work: a request that is routed,
- * evaluated and answered on one thread wakes nobody.
+ * evaluated and answered on one thread wakes no other thread.
  */
 public final class SocketLoopHost implements LoopHost {
     private static final Logger LOG = LoggerFactory.getLogger(SocketLoopHost.class);
 
-    /** A question, its answer, what comes of that, and that there is nothing more. */
+    /**
+     * One turn each for a request, its answer and the answer's effects, and one to find no more
+     * work.
+     */
     private static final int TURNS_PER_TICK = 4;
 
     /** How long busy loops keep the sockets waiting. Netty's own bound is as long as a lease. */
@@ -26,7 +29,7 @@ public final class SocketLoopHost implements LoopHost {
     private final Runnable turn = this::turn;
     private final AtomicBoolean turnScheduled = new AtomicBoolean();
 
-    /** The thread will look at the loops by itself when the next tick is due. */
+    /** The timer that runs the loops when their next tick is due. */
     private @Nullable ScheduledFuture<?> tick;
 
     private long tickAtNanos;
@@ -70,7 +73,8 @@ public final class SocketLoopHost implements LoopHost {
         } else if (System.nanoTime() - busySinceNanos >= BUSY_NANOS_MAX
                 && !sockets.isShuttingDown()) {
             isBusy = false;
-            sockets.schedule(turn, 0, TimeUnit.NANOSECONDS); // Unlike a task, it follows a poll.
+            // Unlike a plain task, it runs after the sockets are polled.
+            sockets.schedule(turn, 0, TimeUnit.NANOSECONDS);
             return;
         }
         turnScheduled.set(false);
@@ -91,7 +95,7 @@ public final class SocketLoopHost implements LoopHost {
         long atNanos = System.nanoTime() + idleNanos;
         if (tick != null) {
             if (atNanos - tickAtNanos >= 0) {
-                return; // It will look again then.
+                return; // The earlier timer runs the loops in time.
             }
             tick.cancel(false);
         }
@@ -99,7 +103,10 @@ public final class SocketLoopHost implements LoopHost {
         tick = sockets.schedule(this::tick, idleNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** What a tick begins is mostly messages between the loops: sockets wait a few turns. */
+    /**
+     * Runs the loops for a few turns before the sockets are served, because a tick mostly causes
+     * messages between the loops.
+     */
     private void tick() {
         tick = null;
         long idleNanos = loops.runOnce();
@@ -109,7 +116,7 @@ public final class SocketLoopHost implements LoopHost {
         scheduleNext(idleNanos);
     }
 
-    /** The new one may tick before all others. */
+    /** Runs the loops and resets the timer, because a new loop may need the earliest tick. */
     private void turnWithNewLoop() {
         if (tick != null) {
             tick.cancel(false);

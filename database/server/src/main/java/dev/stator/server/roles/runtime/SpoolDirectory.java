@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The place of a node's spool.
+ * The directory of a node's spool.
  *
  * @param dataDirectory its writes fail on a full disk, and take nothing of the reserve
  * @param freeSpace empty if the files are in memory

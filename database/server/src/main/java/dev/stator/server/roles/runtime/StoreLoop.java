@@ -35,61 +35,67 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * The two threads of a node's store. One writes what all shards have to apply; the other flushes,
- * meanwhile: a flush takes as long as the disk wants. Reads do not pass through here.
+ * Applies the batches of all shards to a node's store, and flushes the store. One thread writes. A
+ * second one flushes meanwhile, because a flush may take long. Reads do not pass through here.
  *
- * <p>Nothing is lost by writing late, since the log has it, and single items are in memory until
- * the store has them. So what comes is {@linkplain PendingBatches kept together} for a while, and
- * an item that is written often meanwhile is written once. Ranges of keys are read from the store
- * alone, and {@linkplain #expedite hasten} it; where they are read now and then, what they wait for
- * is kept short.
+ * <p>A batch is first pending, then written, and then flushed. Writing late loses nothing: the log
+ * has the entries, and items stay in memory until the store has them. So batches are {@linkplain
+ * PendingBatches merged} for a while, and an item that changes often is written once. Range reads
+ * use only the store, so they {@linkplain #expedite expedite} the write, and the delay stays short
+ * for some time after them.
  *
- * <p>A flush covers what was written before it began, and its positions are told by the writing
- * thread like everything else: no shard hears that something is on disk before it hears that it is
- * applied. One flush is under way at a time; what is asked for meanwhile is done by the next one,
- * together. A disk that cannot keep up is felt by the writes: the store waits once its memory is
- * full, and then {@link #keepsUp} tells that no more should come.
+ * <p>The shards rely on these invariants:
  *
- * <p>The node's change log is given its entries as they come. It is flushed after the store, before
- * any shard hears of the flush; so what is told to be on disk is in both. The same holds for the
- * spool.
+ * <ul>
+ *   <li>The batches of one shard are applied in order.
+ *   <li>A flush covers all that was written before it began.
+ *   <li>A position is reported as applied before it is reported as flushed, since the writing
+ *       thread reports both.
+ *   <li>The change log, which gets its entries at once, and the spool are flushed after the store
+ *       and before the flush is reported. So a flushed position is durable in all three.
+ * </ul>
  *
- * <p>Damage that no shard has a replica for is forgotten. The files of a damaged store can go once
- * every shard has started, and a flush has no void position and no damage.
+ * <p>One flush runs at a time, and the next one serves all requests that arrive meanwhile. A slow
+ * disk causes back pressure: the store blocks once its memory is full, and {@link #keepsUp} then
+ * returns false.
+ *
+ * <p>Damage that belongs to no shard's replica is forgotten. The files of a damaged store can be
+ * deleted once every shard has started, and a flush has neither a no-store position nor damage.
  */
 public final class StoreLoop implements AutoCloseable {
     /** The time after which a store that is written to seldom is flushed. */
     private static final long FLUSH_AFTER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** How often a flush that waits for room looks for it. */
+    /** How often a postponed flush checks for disk space. */
     private static final long SPACE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How long what was given waits for more. */
+    /** How long pending batches wait for more batches. */
     static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** The same where work behind the scenes waits for it, or clients did lately. */
+    /** The shorter delay if background work waits for the write, or a client did recently. */
     private static final long GATHER_NANOS_SOON = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** From the last write on, where a client waits: many small writes cost more than a few. */
+    /**
+     * The least time between writes while a client waits. Many small writes cost more than a few
+     * large ones.
+     */
     private static final long GATHER_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final long RECENT_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** How long writes go on when it is closed; the log has the rest. */
+    /** How long a close keeps writing. The log has the rest. */
     private static final long CLOSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-    /** What is written together at most, and the last batch. */
+    /** The size limit of one write. Its last batch may exceed it. */
     private static final long WRITE_BYTES_MAX = 16L << 20;
 
-    /**
-     * What a write takes in memory besides its key and value, with the batch and task of its own.
-     */
+    /** The heap that a write takes besides its key and value, if it has its own batch and task. */
     private static final long OVERHEAD_BYTES = 300;
 
-    /** The longest time between two looks at the age of the change log's files. */
+    /** The longest time between two checks of the age of the change log's files. */
     private static final long CLEANUP_AFTER_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** What the node writes to; closed with the loop. */
+    /** The stores that the loop writes to. They are closed with the loop. */
     public record Stores(
             PartitionStore items,
             ChangeLog changes,
@@ -99,13 +105,13 @@ public final class StoreLoop implements AutoCloseable {
     /**
      * When the store is written and flushed, and how far it may be behind.
      *
-     * @param gatherNanos how long what was given waits for more
-     * @param unwrittenBytes of heap that may be given and not written. A leader takes no more
-     *     writes then. A follower takes what it is sent all the same, however slow its own store is
-     * @param unflushedBytes of log entries that are applied before the store is flushed, so that
-     *     logs can be cut: shards keep in memory what lies between two flushes
-     * @param groupUnflushedBytes the same for one group
-     * @param memtableBytes the store is flushed before it has been written so much
+     * @param gatherNanos how long pending batches wait for more
+     * @param unwrittenBytes the heap that unwritten batches may take. Beyond it a leader accepts no
+     *     more writes. A follower still accepts entries, however slow its store is
+     * @param unflushedBytes the bytes of applied log entries that trigger a flush, so that logs can
+     *     be truncated. Shards keep the entries between two flushes in memory
+     * @param groupUnflushedBytes the same limit for one group
+     * @param memtableBytes the store is flushed before this much is written to it
      */
     public record StoreBounds(
             long gatherNanos,
@@ -132,14 +138,16 @@ public final class StoreLoop implements AutoCloseable {
         }
     }
 
-    /** What the loop tells the shards. */
+    /** The loop's callbacks to the shards and the node. */
     public interface Listener {
-        /** Of one write, all that concerns a shard: up to where groups are applied now. */
+        /** Reports the LSNs up to which one write has applied a shard's groups. */
         void applied(int shard, Map<GroupId, Long> lsns);
 
         void flushed(Map<Long, Long> lsns);
 
-        /** Whether the disk has room for what is in memory; else a flush waits. */
+        /**
+         * Returns whether the disk has space for the memtables. Otherwise the flush is postponed.
+         */
         default boolean hasSpaceToFlush() {
             return true;
         }
@@ -187,14 +195,17 @@ public final class StoreLoop implements AutoCloseable {
     private volatile boolean wantedNow;
     private volatile boolean wantedSoon;
 
-    /** When something was last written while it kept up, or given to it while it had nothing. */
+    /**
+     * The time of the last write after which the store kept up, or at which an idle store got a
+     * batch.
+     */
     private volatile long keptUpAtNanos;
 
-    // ---- Of the writing thread
+    // ---- Owned by the writing thread
 
     private final PendingBatches pending = new PendingBatches();
 
-    /** Of what is pending, by shard. */
+    /** The last LSN of each group in the pending batches, by shard. */
     private SequencedMap<Integer, Map<GroupId, Long>> pendingLsns = new TreeMap<>();
 
     /** When the present pending batches are to be written at the latest. */
@@ -203,19 +214,22 @@ public final class StoreLoop implements AutoCloseable {
     private long lastWriteNanos = System.nanoTime();
     private long wantedNowNanos = lastWriteNanos - RECENT_WAIT_NANOS;
 
-    /** Of what is pending, as it was given. */
+    /** The heap size of the pending batches before they were merged. */
     private long pendingBytes;
 
-    /** Something was written, perhaps positions alone. */
+    /** Whether anything was written since the last flush began, even if only positions. */
     private boolean unflushed;
 
     private boolean flushing;
     private final List<Runnable> flushCallbacks = new ArrayList<>();
 
-    /** What was given since the last flush began; see {@link #unflushedBytes}. */
+    /** The bytes submitted since the last flush began; see {@link #unflushedBytes}. */
     private long submittedSinceFlush;
 
-    /** The sizes of the entries among that, by group, and the largest such sum. */
+    /**
+     * The bytes of each group's entries since the last flush began. The next field is their
+     * maximum.
+     */
     private final Map<Long, Long> entryBytesSinceFlush = new HashMap<>();
 
     private long longestLogBytes;
@@ -223,7 +237,10 @@ public final class StoreLoop implements AutoCloseable {
     private long lastFlushNanos = lastWriteNanos;
     private long lastCleanupNanos = lastWriteNanos;
 
-    /** What each shard has disowned last; one that has not started has no entry. */
+    /**
+     * The damage that each shard last reported as outside its replicas. A shard that has not
+     * started has no entry.
+     */
     private final Map<Integer, StoreRanges> disowned = new TreeMap<>();
 
     public StoreLoop(
@@ -255,7 +272,7 @@ public final class StoreLoop implements AutoCloseable {
         batch.logged().ifPresent(entry -> log(new GroupId(batch.groupId()), entry));
         long bytes = heapBytes(batch);
         if (unwrittenBytes.get() == 0) {
-            keptUpAtNanos = System.nanoTime(); // First, or it seems to have been behind for long.
+            keptUpAtNanos = System.nanoTime(); // Set it first, or the store would seem far behind.
         }
         unwrittenBytes.addAndGet(bytes);
         submit(new Apply(shard, batch, bytes));
@@ -275,12 +292,14 @@ public final class StoreLoop implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    /** Gives the change log an entry at once, so that it can be read. By the group's thread. */
+    /**
+     * Adds an entry to the change log at once, so that it can be read. The group's thread calls it.
+     */
     public void log(GroupId group, LogEntry entry) {
         changes.add(group, entry, System.currentTimeMillis());
     }
 
-    /** Of a value it is the whole array that stays. */
+    /** Returns the heap that a batch retains. A value counts with its whole backing array. */
     private static long heapBytes(StoreBatch batch) {
         long bytes = batch.logged().map(LogEntry::sizeBytes).orElse(0);
         List<StoreWrite> writes = batch.writes();
@@ -291,10 +310,10 @@ public final class StoreLoop implements AutoCloseable {
                 bytes += put.value().array().length;
             }
         }
-        return Math.max(bytes, OVERHEAD_BYTES); // A position alone is something to write, too.
+        return Math.max(bytes, OVERHEAD_BYTES); // A batch without rows still writes a position.
     }
 
-    /** Whether the store takes what it is given. */
+    /** Returns whether the unwritten batches are within their bound. */
     boolean keepsUp() {
         return unwrittenBytes.get() < bounds.unwrittenBytes();
     }
@@ -303,20 +322,23 @@ public final class StoreLoop implements AutoCloseable {
         return bounds.unwrittenBytes();
     }
 
-    /** For how long on end it has not kept up, or has written nothing of what it was given. */
+    /**
+     * Returns how long the store has continuously been over its bound, or has written none of its
+     * pending batches.
+     */
     long behindNanos() {
         return unwrittenBytes.get() == 0 ? 0 : System.nanoTime() - keptUpAtNanos;
     }
 
-    /** Makes what was given so far durable; {@code then} is called by the writing thread. */
+    /** Makes the batches submitted so far durable; {@code then} is called by the writing thread. */
     public void flush(Runnable then) {
         submit(new Flush(then));
         LockSupport.unpark(thread);
     }
 
     /**
-     * Makes durable what the change log was given so far, which takes little room: it does not wait
-     * for more. {@code then} is called by the flushing thread.
+     * Flushes the change log and the backlog. That needs little disk space, so it is not postponed
+     * on a full disk. The flushing thread calls {@code then}.
      */
     void flushChanges(Runnable then) {
         flusher.execute(() ->
@@ -332,7 +354,7 @@ public final class StoreLoop implements AutoCloseable {
         submit(new Disown(shard, damage));
     }
 
-    /** Somebody waits for what was given so far. */
+    /** Brings the next write forward, because a caller waits for the batches submitted so far. */
     void expedite(Urgency urgency) {
         switch (urgency) {
             case NOW -> {
@@ -354,7 +376,7 @@ public final class StoreLoop implements AutoCloseable {
                     changes;
                     backlog;
                     flusher) {
-                runOrReport(this::work); // Before the store is closed, which others would notice.
+                runOrReport(this::work); // Report before the close makes other threads fail.
             }
         });
     }
@@ -382,7 +404,8 @@ public final class StoreLoop implements AutoCloseable {
 
     private void runOnce() throws IOException {
         long now = System.nanoTime();
-        // Looked at before the tasks are taken: whoever waits has given them before it said so.
+        // Read the flags before taking the tasks: a caller submits its batches before it sets a
+        // flag.
         boolean isWantedNow = wantedNow;
         boolean isWantedSoon = wantedSoon;
         if (isWantedNow) {
@@ -398,7 +421,7 @@ public final class StoreLoop implements AutoCloseable {
         } else if (isWantedSoon) {
             writeBy(lastWriteNanos + GATHER_NANOS_SOON);
         }
-        if (full) { // What is wanted may be among the rest.
+        if (full) { // The awaited batch may still be queued.
             if (isWantedNow) {
                 wantedNow = true;
             }
@@ -443,7 +466,9 @@ public final class StoreLoop implements AutoCloseable {
         }
     }
 
-    /** Returns whether there may be more of them than are written together. */
+    /**
+     * Handles queued tasks. Returns true if it stopped because the pending batches fill one write.
+     */
     private boolean takeTasks(long now) throws IOException {
         for (StoreTask task = tasks.poll(); task != null; task = tasks.poll()) {
             switch (task) {
@@ -478,7 +503,7 @@ public final class StoreLoop implements AutoCloseable {
     }
 
     private void handle(Disown disown) throws IOException {
-        write(); // The position that voids a replica, or the removal of one, comes first.
+        write(); // A replica's no-store position, or its removal, must be written first.
         StoreRanges damage = disown.damage();
         disowned.put(disown.shard(), damage);
         if (!damage.isEmpty()
@@ -577,7 +602,7 @@ public final class StoreLoop implements AutoCloseable {
         flusher.execute(() -> flush(callbacks, mayBeIntact));
     }
 
-    /** By the flushing thread. */
+    /** Runs on the flushing thread. */
     private void flush(List<Runnable> callbacks, boolean mayBeIntact) {
         runOrReport(() -> {
             Map<Long, Long> lsns = new TreeMap<>();
@@ -593,11 +618,15 @@ public final class StoreLoop implements AutoCloseable {
         });
     }
 
-    /** A file is sealed by writing it again; where there is no room for that, old ones still go. */
+    /**
+     * Cleans up the backlog and the change log. Sealing a file rewrites it, so on a full disk old
+     * files are only deleted.
+     */
     private void cleanUp() throws IOException {
         Set<Long> hosted = store.appliedPositions().keySet();
         long now = System.currentTimeMillis();
-        backlog.cleanUp(now, listener.spareBytes()); // First: the others may wait for its room.
+        // First, since the others may need the space that it frees.
+        backlog.cleanUp(now, listener.spareBytes());
         if (listener.hasSpaceToFlush()) {
             changes.cleanUp(now, hosted::contains);
         } else {
@@ -616,7 +645,7 @@ public final class StoreLoop implements AutoCloseable {
         store.stopSalvage();
         LockSupport.unpark(thread);
         if (neverRan) {
-            run(); // Writes what it was given, and closes the files.
+            run(); // Writes the submitted batches, and closes the files.
         }
         if (!Thread.currentThread().equals(thread) && thread.isAlive()) {
             try {

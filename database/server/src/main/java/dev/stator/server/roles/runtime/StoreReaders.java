@@ -10,8 +10,7 @@ import java.util.concurrent.TimeUnit;
  * of their own, so that no get waits behind a long scan. A thread waits for the disk most of the
  * time, so there are more of them than processors; each is started when it is first needed.
  *
- * <p>What was read and is not taken by its shard yet is bounded in bytes. At the bound the readers
- * wait.
+ * <p>The results that wait for their shards are bounded in bytes. At the bound the readers wait.
  */
 public final class StoreReaders {
     private static final int GET_THREADS_PER_PROCESSOR = 4;
@@ -28,8 +27,8 @@ public final class StoreReaders {
     private final Semaphore resultKib;
 
     /**
-     * @param name of the node
-     * @param resultBytes that may wait for the shards
+     * @param name the node's name
+     * @param resultBytes bounds the results that wait for the shards
      */
     public StoreReaders(String name, int processors, long resultBytes) {
         int scanners =
@@ -66,7 +65,7 @@ public final class StoreReaders {
         scans.execute(queueId, account, scan);
     }
 
-    /** By a reader: has a loop take what was read, and waits while too much does. */
+    /** Passes a reader's result to a loop. It blocks while too many bytes of results are queued. */
     void deliver(EventLoop loop, long bytes, Runnable result) {
         int kib = (int) Math.min(bytes >> KIB_SHIFT, resultKibMax);
         if (kib == 0) {
@@ -81,9 +80,9 @@ public final class StoreReaders {
     }
 
     /**
-     * Drops the reads that have not begun, and waits for the others. The shards have ended before.
+     * Drops the reads that have not begun, and waits for the others. The shards must have ended.
      *
-     * @return false where some still run after so long
+     * @return false if reads still run after the timeout
      */
     public boolean stop(long millisMax) {
         // An interrupt would close the files of the change log that a reader has open.

@@ -7,9 +7,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Measures how full and how busy a node is. By any thread. */
+/** Measures how full and how busy a node is. Any thread may use it. */
 public final class UsageGauge {
-    /** What was so long ago weighs a third of the present, so that a burst makes no node busy. */
+    /**
+     * The time constant of the load's moving average. It keeps a short burst from making a node
+     * seem busy.
+     */
     static final long DECAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Optional<FreeSpace> disk;
@@ -20,8 +23,8 @@ public final class UsageGauge {
     private double load;
 
     /**
-     * @param disk empty where the node keeps all in memory
-     * @param busyNanos for how long a thread of the shards has worked since the start, on average
+     * @param disk empty if the node's data is in memory
+     * @param busyNanos the average time that a shard thread has worked since the start
      */
     UsageGauge(Optional<FreeSpace> disk, LongSupplier busyNanos, LongSupplier clock) {
         this.disk = disk;

@@ -15,33 +15,37 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The thread of a node's WAL. It takes whatever all shards have appended meanwhile, writes it,
- * syncs once, and tells each shard how far its records are durable: while one sync is under way the
- * next batch gathers, so that the rate of writes does not depend on the rate of syncs.
+ * The thread that writes a node's WAL, with group commit. It writes all records that the shards
+ * have appended, syncs once, and only then reports to each shard how many of its records are
+ * durable. The next batch gathers during the sync, so the rate of writes does not depend on the
+ * rate of syncs.
  *
- * <p>Records are encoded here rather than by the shards: they are immutable, and there is one such
- * thread for each node where shards of several nodes may share one.
+ * <p>This thread also encodes the records, which are immutable. Each node has its own WAL thread,
+ * while the shards of several nodes may share one thread.
  */
 public final class WalLoop implements RecordLog {
     /**
-     * Segments that are kept before groups are asked to write what they still need anew, besides
-     * twice as many as that takes: else they would write it again and again.
+     * Groups are asked for checkpoints once the WAL has this many segments beyond twice the size of
+     * their logs. With less slack they would rewrite the same entries again and again.
      */
     private static final int SEGMENTS_BEFORE_CHECKPOINTS = 4;
 
-    /** How often the log is looked at for what can go, in syncs; and at each new segment. */
+    /**
+     * The number of syncs between checks for segments to delete. Each new segment also triggers a
+     * check.
+     */
     private static final int SYNCS_BETWEEN_RECLAIMS = 256;
 
     /**
-     * Of the memory in which records are encoded: a larger one, for a long checkpoint, is let go.
-     * Most checkpoints fit, since touching new memory takes 10 ms and more for each of them.
+     * The largest encoding buffer that is reused. Most checkpoints fit, which matters because
+     * touching new memory costs each of them 10 ms or more.
      */
     private static final int ENCODING_BYTES_KEPT = 4 << 20;
 
     /**
-     * How long the log waits for a batch to take its last sync point along. Under load the next one
-     * comes within a fraction of a millisecond, and a write of its own costs as much as a small
-     * one.
+     * How long the log waits for a next batch to carry the last sync point. Under load that batch
+     * comes within a fraction of a millisecond, and a separate write costs as much as a small
+     * batch.
      */
     private static final long SYNC_POINT_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -61,7 +65,7 @@ public final class WalLoop implements RecordLog {
     private int syncsSinceReclaim;
     private int segmentsAtReclaim;
 
-    /** What the disk had free when the log was asked to shrink. */
+    /** The disk's free bytes at the pending request to shrink. */
     private final AtomicLong shrinkWithinBytes = new AtomicLong(NOT_REQUESTED);
 
     public WalLoop(
@@ -131,7 +135,7 @@ public final class WalLoop implements RecordLog {
         }
     }
 
-    /** Sleeps until there is more; where that is not soon, settles the log first. */
+    /** Parks until there is work. If none comes soon, it first writes the sync point. */
     private void idle() throws IOException {
         parking.park(this::hasNothingToDo, SYNC_POINT_AFTER_NANOS);
         if (hasNothingToDo()) {
@@ -174,8 +178,8 @@ public final class WalLoop implements RecordLog {
     }
 
     /**
-     * Deletes what no group needs; where the log has grown long, asks those that still need its
-     * oldest part. When they answer is for them to say.
+     * Deletes the segments that no group needs. If the WAL is still long, it requests checkpoints
+     * from the groups that pin the oldest segment. They decide when to write them.
      */
     private void reclaim() throws IOException {
         boolean hasGrown = wal.segmentCount() > segmentsAtReclaim;
@@ -196,7 +200,10 @@ public final class WalLoop implements RecordLog {
         }
     }
 
-    /** Checkpoints are asked for only where they fit on the disk and free more than they take. */
+    /**
+     * Frees disk space. It requests checkpoints only if they fit on the disk and free more than
+     * they take.
+     */
     private void shrinkWithin(long freeBytes) throws IOException {
         wal.deleteReleasedSegments();
         wal.deleteSpareFiles();

@@ -16,7 +16,7 @@ import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 /**
  * Signs the calls of a target by Signature Version 4, if it has a key.
  *
- * @param defaultRegion counts unless the target names one
+ * @param defaultRegion applies unless the target names one
  */
 record CallSignature(CallTarget target, String service, String defaultRegion) {
     /**

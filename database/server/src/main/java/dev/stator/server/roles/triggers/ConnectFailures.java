@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.security.cert.CertificateException;
 import javax.net.ssl.SSLException;
 
-/** Words why a call has not reached its server. Clients see the words, so they name no address. */
+/**
+ * Describes why a call has not reached its server. Clients see the text, so it names no address.
+ */
 final class ConnectFailures {
     private ConnectFailures() {}
 

@@ -27,10 +27,10 @@ public final class EventFilter {
     private final int chars;
     private int steps;
 
-    /** The work that nobody has accounted for yet, parsing included. */
+    /** The steps that {@link #takeSteps} has not returned yet, parsing included. */
     private int unreportedSteps;
 
-    /** Takes patterns without a {@linkplain #problemOf problem}. */
+    /** The patterns must have no {@linkplain #problemOf problem}. */
     EventFilter(List<String> patterns) {
         this.patterns = patterns.stream().map(PatternReader::read).toList();
         chars = patterns.stream().mapToInt(String::length).sum();
@@ -48,7 +48,9 @@ public final class EventFilter {
         return taken;
     }
 
-    /** Returns why a text is no pattern, in words for the client. Any thread may call it. */
+    /**
+     * Returns why a text is not a valid pattern, in words for the client. Any thread may call it.
+     */
     public static Optional<String> problemOf(String pattern) {
         try {
             PatternReader.check(pattern);

@@ -19,7 +19,8 @@ sealed interface EventPattern {
     record MemberPattern(String name, EventPattern value) implements EventPattern {}
 
     /**
-     * Any test accepts any leaf. A test gets a string, a boolean or a double.
+     * Matches if one of the tests accepts one of the value's leaves. A test gets a string, a
+     * boolean or a double.
      *
      * @param length of the pattern's text, as a measure of the tests' work
      */

@@ -47,7 +47,10 @@ record FailureRecord(Mapping mapping, FailedBatch batch, Instant time, UUID id) 
         return size;
     }
 
-    /** The payload is the event as a string. It is written in place, since it may have 6 MB. */
+    /**
+     * Returns the object for a bucket. Its payload is the event as a string. It is written in
+     * place, since it may have 6 MB.
+     */
     byte[] content() {
         byte[] frame = describe(true);
         int end = frame.length - "\"}".length();
@@ -69,7 +72,10 @@ record FailureRecord(Mapping mapping, FailedBatch batch, Instant time, UUID id) 
         return next == '"' || next == '\\';
     }
 
-    /** A queue is told where the records are in the stream, and does not get them. */
+    /**
+     * Returns the message for a queue. It has the records' position in the stream, but not the
+     * records.
+     */
     String message() {
         return new String(describe(false), StandardCharsets.UTF_8);
     }

@@ -32,7 +32,7 @@ import tools.jackson.core.util.JsonRecyclerPools;
  * failed records. Clients see the causes, so none quotes the answer.
  */
 final class FunctionAnswer implements ClientConnection.AnswerReader<Invocation> {
-    /** As in Lambda. */
+    /** The size limit of an answer, as in Lambda. */
     static final int BYTES_MAX = 6 << 20;
 
     private static final int IDENTIFIER_LENGTH_MAX = 64;
@@ -42,7 +42,7 @@ final class FunctionAnswer implements ClientConnection.AnswerReader<Invocation> 
 
     private static final String ERROR_HEADER = "X-Amz-Function-Error";
 
-    /** A runtime that streams its answer reports a late error so. */
+    /** A runtime that streams its answer reports a late error in this trailer. */
     private static final String ERROR_TRAILER = "Lambda-Runtime-Function-Error-Type";
 
     private static final String ERROR_TYPE = "\"errorType";
@@ -139,7 +139,7 @@ final class FunctionAnswer implements ClientConnection.AnswerReader<Invocation> 
         };
     }
 
-    /** Returns the outcome if the status said that the function has not started. */
+    /** Returns the outcome if the status shows that the function has not started. */
     Optional<Invocation> refusal() {
         return Optional.ofNullable(refusal);
     }
@@ -169,7 +169,7 @@ final class FunctionAnswer implements ClientConnection.AnswerReader<Invocation> 
     }
 
     private void scan(InputStream body) throws IOException {
-        // All that counts is ASCII. In this charset, no other byte hides it by being malformed.
+        // Only ASCII text matters. In this charset no byte is malformed, so decoding cannot fail.
         try (JsonParser in =
                 JSON.createParser(
                         ObjectReadContext.empty(), new InputStreamReader(body, ISO_8859_1))) {
@@ -206,7 +206,7 @@ final class FunctionAnswer implements ClientConnection.AnswerReader<Invocation> 
         }
     }
 
-    /** Returns whether each element names a record, as far as that can be told here. */
+    /** Returns whether each element names a record, as far as that can be checked here. */
     private boolean scanFailures(JsonParser in) {
         if (!in.isExpectedStartArrayToken()) {
             return false;

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One invocation of a function. It blocks, and so runs on a virtual thread. It lets go of each
- * record that it has sent.
+ * One invocation of a function. It blocks, and so runs on a virtual thread. It releases each record
+ * that it has sent.
  */
 final class FunctionCall implements ClientConnection.Upload {
     private static final int SEND_BUFFER_BYTES = 128 << 10;
@@ -38,7 +38,10 @@ final class FunctionCall implements ClientConnection.Upload {
     private final int records;
     private final int length;
 
-    /** What is left of the event. This and the other mutable fields are guarded by the call. */
+    /**
+     * The unsent parts of the event. This and the other mutable fields are guarded by this object's
+     * lock.
+     */
     private final Deque<byte[]> parts;
 
     private @Nullable Thread thread;
@@ -47,7 +50,7 @@ final class FunctionCall implements ClientConnection.Upload {
     /**
      * @param sent is run by the call's thread
      */
-    @SuppressWarnings("JdkObsolete") // An array would stay as long as the call.
+    @SuppressWarnings("JdkObsolete") // An ArrayDeque would keep its array for the whole call.
     FunctionCall(FunctionEntry function, Mapping mapping, List<Bytes> records, Runnable sent) {
         this.function = function;
         this.mapping = mapping;
@@ -57,7 +60,7 @@ final class FunctionCall implements ClientConnection.Upload {
         length = parts.stream().mapToInt(part -> part.length).sum();
     }
 
-    /** Ends the call, unless the function may get the complete event. Any thread may call it. */
+    /** Aborts the call, unless the function may get the complete event. Any thread may call it. */
     synchronized void abort() {
         if (!parts.isEmpty()) {
             isAborted = true;

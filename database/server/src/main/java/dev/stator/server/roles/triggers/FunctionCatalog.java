@@ -28,7 +28,7 @@ import javax.net.ssl.SSLSocketFactory;
  * entry with which it has started. Any thread may call this class.
  */
 public final class FunctionCatalog {
-    /** An entry with the way to its server. After a reload, it equals none of before. */
+    /** An entry with the dialer for its server. After a reload, it equals no earlier instance. */
     record Dialable<T>(T entry, Dialer dialer) {}
 
     /**
@@ -44,7 +44,7 @@ public final class FunctionCatalog {
     private final Settings settings;
     private volatile LoadedFunctions inForce;
 
-    /** The files of the last reading, up to the one at which it has failed. */
+    /** The files that the last load has read, up to the one at which it failed, if any. */
     private volatile List<Path> files = List.of();
 
     private volatile List<Condition> conditions = List.of();
@@ -57,7 +57,7 @@ public final class FunctionCatalog {
         inForce = load();
     }
 
-    /** Returns a watch that is not started yet; empty if no file can change. */
+    /** Returns a file monitor that is not started yet; empty if no file can change. */
     Optional<FileMonitor> newMonitor() {
         return files.isEmpty()
                 ? Optional.empty()
@@ -70,7 +70,7 @@ public final class FunctionCatalog {
             inForce = load();
             conditions = List.of();
         } catch (ConfigException refused) {
-            // Only the place leaves the node: the rest may quote a part of a secret.
+            // The alarm has only the error's position, because the rest may quote part of a secret.
             String position = refused.line().split(": ", 2)[0];
             conditions =
                     List.of(
@@ -126,7 +126,9 @@ public final class FunctionCatalog {
         return Functions.arePossible(settings);
     }
 
-    /** Returns how many calls a function takes at once; empty if the account has no such one. */
+    /**
+     * Returns how many calls a function takes at once; empty if the account has no such function.
+     */
     public OptionalInt concurrency(String accountId, String name) {
         return inForce.functions.find(accountId, name).stream()
                 .mapToInt(FunctionEntry::concurrency)
@@ -152,7 +154,7 @@ public final class FunctionCatalog {
                 .map(entry -> new Dialable<>(entry, now.dialerOf(entry.target())));
     }
 
-    /** Returns a condition while the files are not in force as they are now. */
+    /** Returns an alarm condition while the files' current content is rejected. */
     List<Condition> conditions() {
         return conditions;
     }

@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 final class Invoker implements FunctionPort, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Invoker.class);
 
-    /** What TLS adds to a call. */
+    /** The memory that TLS adds to a call. */
     private static final int TLS_BYTES = 48 << 10;
 
     /** Less than servers commonly keep an idle connection, so that few are found closed. */
@@ -55,7 +55,10 @@ final class Invoker implements FunctionPort, AutoCloseable {
 
     private static final Duration BUCKET_CALL_MAX = Duration.ofSeconds(60);
 
-    /** A router whose packets are dropped finds out soon, and lets another one try. */
+    /**
+     * The connect timeout is short, so that a router whose packets are dropped soon lets another
+     * one try.
+     */
     static final Duration CONNECT_MAX = Duration.ofSeconds(5);
 
     private static final int IDLE_CONNECTIONS_MAX = 16;
@@ -72,7 +75,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
     private final IdleConnections<Dialable<FunctionEntry>> idle;
     private final ParsedFilters filters = new ParsedFilters();
 
-    /** The functions, buckets and queues of which a failure was logged lately. */
+    /** The functions, buckets and queues of which a failure was logged recently. */
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     Invoker(FunctionCatalog functions, Optional<Buckets> buckets, ScheduledExecutorService loop) {
@@ -198,7 +201,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
         }
     }
 
-    /** Even after a bug the consumer gets an outcome. */
+    /** Runs a call on a virtual thread. The consumer gets an outcome even if the call throws. */
     private <T> void start(Supplier<T> call, T afterBug, Consumer<T> then) {
         running.incrementAndGet();
         threads.execute(() -> {
@@ -214,7 +217,10 @@ final class Invoker implements FunctionPort, AutoCloseable {
         });
     }
 
-    /** The outcome of a call that a stop has ended must not count. */
+    /**
+     * Runs a task on the loop, unless the invoker is closed. The outcome of a call that a stop has
+     * aborted must not count.
+     */
     private void inLoop(Runnable task) {
         try {
             loop.execute(() -> {
@@ -227,7 +233,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
         }
     }
 
-    /** Logs one failure a minute of each subject. Any thread may call it. */
+    /** Logs at most one failure a minute for each subject. Any thread may call it. */
     private void log(String subject, String details) {
         if (!threads.isShutdown() && logged.add(subject)) {
             LOG.warn(
@@ -244,7 +250,7 @@ final class Invoker implements FunctionPort, AutoCloseable {
         return running.get() > 0;
     }
 
-    /** Cuts the running calls off. They get no outcome. */
+    /** Aborts the calls in flight. They get no outcome. */
     @Override
     public void close() {
         threads.shutdownNow();

@@ -16,7 +16,10 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads patterns. It refuses by an {@link IllegalArgumentException} that a client may see. */
+/**
+ * Parses filter patterns. An invalid one causes an {@link IllegalArgumentException}, whose message
+ * a client may see.
+ */
 final class PatternReader {
     private static final int LENGTH_MAX = 4_096;
 
@@ -36,7 +39,7 @@ final class PatternReader {
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .build();
 
-    /** Whether it refuses what only a stored mapping may have. */
+    /** Whether to reject the patterns that are tolerated only in stored mappings. */
     private final boolean isStrict;
 
     private PatternReader(boolean isStrict) {

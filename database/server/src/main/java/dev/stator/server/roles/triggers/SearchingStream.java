@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A body in which ASCII texts are looked for while it is read. Zero bytes are passed over, so the
- * texts are also found in UTF-16.
+ * Searches a body for ASCII strings while it is read. It skips zero bytes, so it also finds the
+ * strings in UTF-16.
  */
 final class SearchingStream extends InputStream {
     private static final int PAUSE_EVERY_BYTES = 32 << 10;

@@ -19,7 +19,9 @@ record TriggerReport(List<MappingStatus> mappings, long heldBytes) {
     private static final long BEHIND_SECONDS = 300;
     private static final double MILLIS_PER_SECOND = 1e3;
 
-    /** Of too many mappings, those that are furthest behind have metrics. */
+    /**
+     * Adds the metrics. If there are too many mappings, it includes those that are furthest behind.
+     */
     void addTo(Scrape all) {
         all.add(Metric.TRIGGER_MEMORY_BYTES, heldBytes);
         mappings.stream()

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hosts the consumer of a process with routers. It has a thread and a router of its own, so it
- * holds up no client. Any thread may call this class.
+ * Hosts the consumer of triggers in a process with routers. It has a thread and a router of its
+ * own, so it holds up no client. Any thread may call this class.
  *
  * <p>A process without functions starts the consumer only once it finds that the cluster has had
  * mappings. These must still be deleted, and raise their alarms.
@@ -38,10 +38,13 @@ public final class Triggers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Triggers.class);
     private static final long POLL_EVERY_SECONDS = 10;
 
-    /** A stop waits so long for running calls. The service and the pod get 60 s for all of it. */
+    /**
+     * How long a stop waits for calls in flight. The service and the pod allow 60 s for the whole
+     * stop.
+     */
     private static final long CALLS_NANOS_MAX = SECONDS.toNanos(20);
 
-    /** It then waits so long for the cursors to be saved, which takes a quorum. */
+    /** How long a stop then waits for the cursors to be saved, which needs a quorum. */
     private static final long SAVING_NANOS_MAX = SECONDS.toNanos(5);
 
     private static final long STOP_POLL_MILLIS = 100;
@@ -121,7 +124,7 @@ public final class Triggers implements AutoCloseable {
         }
     }
 
-    /** Follows a changed mapping now, rather than within a second. */
+    /** Picks up a changed mapping now, rather than within a second. */
     public void refreshMappings() {
         if (isStarted) {
             loop.execute(() -> {
@@ -159,7 +162,7 @@ public final class Triggers implements AutoCloseable {
 
     /**
      * Lets the running calls end, saves the cursors and gives up the leases. Another process then
-     * continues at once, and repeats nothing. Call it once, while the routers still work.
+     * continues at once, and delivers nothing twice. Call it once, while the routers still work.
      */
     public void releaseLeases() {
         RunningConsumer parts = running;
@@ -186,7 +189,7 @@ public final class Triggers implements AutoCloseable {
         }
     }
 
-    /** Cuts the running calls off. Call it once. */
+    /** Aborts the calls in flight. Call it once. */
     @Override
     public void close() {
         fileMonitor.ifPresent(FileMonitor::close);

@@ -32,7 +32,7 @@ final class AuditFields {
                                 : text));
     }
 
-    /** Replaces each half of a surrogate pair that stands alone, which many JSON parsers refuse. */
+    /** Replaces each unpaired surrogate, which many JSON parsers refuse. */
     static String wellFormed(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }

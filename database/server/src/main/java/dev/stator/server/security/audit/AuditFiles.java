@@ -35,16 +35,22 @@ import java.util.stream.Stream;
  * follow, move or delete them at any time. One thread writes them.
  *
  * <p>A name has the series, the time of creation, the node and a random part, and is never used
- * again. Names sort by age: the time is later than that of any file at hand, even if the clock is
+ * again. Names sort by age: the time is later than that of any existing file, even if the clock is
  * not, and the numbered files of earlier releases sort before all times.
  */
 final class AuditFiles {
     private static final int FILES = 8;
 
-    /** More than a node keeps free for what it has accepted: the log gives way first. */
+    /**
+     * The disk space that the audit log leaves free. It exceeds a node's reserve for accepted
+     * writes, so the audit log stops first.
+     */
     private static final long KEPT_FREE_BYTES = 512L << 20;
 
-    /** Of a small disk a part is kept. Changes may use all but that part of what is kept. */
+    /**
+     * On a small disk, its size divided by this is left free. For the series of changes, the space
+     * to leave free is divided by this once more.
+     */
     private static final int KEPT_DIVISOR = 4;
 
     private static final DateTimeFormatter TIME =
@@ -107,7 +113,10 @@ final class AuditFiles {
         return count;
     }
 
-    /** Returns nothing for a numbered file, which is not continued. */
+    /**
+     * Returns the creation time in a file's name. It is empty for a numbered file, to which nothing
+     * is appended.
+     */
     private Optional<Instant> timeOf(String name) {
         Matcher parts = names.matcher(name);
         try {
@@ -171,7 +180,7 @@ final class AuditFiles {
         try (Stream<Path> all = Files.list(directory)) {
             all.forEach(path -> {
                 String name = path.getFileName().toString();
-                // A link to nowhere would be listed, and missed, for ever.
+                // A dangling link would be listed but never opened, and append would retry forever.
                 if (names.matcher(name).matches() && Files.isRegularFile(path)) {
                     sizes.put(name, path.toFile().length());
                 }

@@ -62,12 +62,12 @@ public final class AuditLog implements AutoCloseable {
 
     private final Set<String> accountsOfAllTables;
 
-    /** The changes that routers are running. */
+    /** The calls in flight that may change the control plane. */
     private final Set<AuditedCall> running = ConcurrentHashMap.newKeySet();
 
     private final Optional<RightsFile> rightsFile;
 
-    /** The rights that the last records lead to; null before the first comparison. */
+    /** The rights as of the last queued record; null before the first comparison. */
     private @Nullable Rights rights;
 
     /** Rights whose records are queued or written, and that are not yet in their file. */
@@ -77,13 +77,13 @@ public final class AuditLog implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread writer = Thread.ofPlatform().daemon().name("audit").unstarted(this::run);
 
-    /** The log of a process that is the whole cluster. */
+    /** Creates the log of a process that is the whole cluster. */
     public AuditLog(Optional<Path> directory, Settings settings, ClientAccess access) {
         this(directory, "", settings, access);
     }
 
     /**
-     * Touches no file.
+     * Creates the log without touching a file.
      *
      * @param directory empty to record nothing
      * @param node is part of the files' names
@@ -141,7 +141,7 @@ public final class AuditLog implements AutoCloseable {
         running.add(change);
     }
 
-    /** Makes the line only if there is room for it. */
+    /** Queues a call's record. The line is built only if the queue has space. */
     void add(AuditedCall call, AuditSeries series, Supplier<byte[]> line) {
         SeriesQueue queue = queues.get(series);
         if (queue != null && queue.admits()) {
@@ -149,7 +149,7 @@ public final class AuditLog implements AutoCloseable {
                 queue.add(line.get());
                 work.release();
             } catch (RuntimeException bug) {
-                LOG.error("a record of the audit log was not made", bug);
+                LOG.error("a record of the audit log could not be built", bug);
                 queue.drop();
             }
         }
@@ -158,7 +158,7 @@ public final class AuditLog implements AutoCloseable {
 
     /**
      * Records how these rights differ from the last ones. The first call compares them with those
-     * of the previous run, and reads a file for that.
+     * of the previous incarnation, and reads a file for that.
      */
     public synchronized void recordRights(Rights next) {
         SeriesQueue queue = queues.get(AuditSeries.CHANGES);
@@ -192,7 +192,10 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** Returns false after a failure, and then wakes the writer for another attempt. */
+    /**
+     * Writes all queues. Returns false after a failure, and then wakes the writer for another
+     * attempt.
+     */
     private boolean writeAll() {
         Rights recorded = unsavedRights.get();
         boolean isWritten = true;
@@ -209,7 +212,10 @@ public final class AuditLog implements AutoCloseable {
         return isWritten;
     }
 
-    /** It follows the records, so that a crash between the two repeats them and loses none. */
+    /**
+     * Saves the rights after their records are written, so that a crash between the two duplicates
+     * records and loses none.
+     */
     private boolean save(Rights recorded, SeriesQueue changes) {
         try {
             rightsFile.orElseThrow().write(recorded);
@@ -273,7 +279,7 @@ public final class AuditLog implements AutoCloseable {
             this.bytesMax = bytesMax;
         }
 
-        /** Counts the record as dropped if it returns false. */
+        /** Returns whether the queue has space. If not, it counts the record as dropped. */
         synchronized boolean admits() {
             if (bytes >= bytesMax) {
                 drop();

@@ -17,7 +17,7 @@ enum AuditSeries {
     MONITORING(1),
     /** What policies deny or would deny, and what fails before they are evaluated. */
     DENIALS(1),
-    /** The refusals that anybody can cause. */
+    /** The refusals of callers without valid credentials. */
     UNAUTHENTICATED(1),
     DATA(3);
 

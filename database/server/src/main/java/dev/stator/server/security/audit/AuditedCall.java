@@ -36,8 +36,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers the record of one call, and adds it to the log when the work on the call ends, even if
- * its client has gone. The first end counts, and any thread may bring it.
+ * Builds the audit record of one call. Any thread may call it.
+ *
+ * <p>The HTTP server and the router add what they learn: the operation, the signer, the parameters,
+ * the tables and the policies' decisions. The first answer or error ends the call, even if the
+ * client has disconnected. The record is then added to the log once, in the {@link AuditSeries}
+ * that its outcome selects. Calls of canaries are not recorded.
+ *
+ * <p>A record must hold no secret, and no value of an item except its key.
  */
 public final class AuditedCall {
     private static final Set<String> TABLE_NAME_MEMBERS =
@@ -50,7 +56,7 @@ public final class AuditedCall {
     private static final String MESSAGE_LEFT_OUT = "(may quote a value of the filter, left out)";
 
     /**
-     * What the connection and the headers tell.
+     * The fields that come from the connection and the headers.
      *
      * @param claimedKey null unless the server knows the key: an unknown one may be a misplaced
      *     secret
@@ -72,10 +78,10 @@ public final class AuditedCall {
     private @Nullable CallerIdentity caller;
     private @Nullable String remoteRegion;
 
-    /** Only of a data call that is about a recorded table. */
+    /** The request, if it is a data call on a recorded table; otherwise null. */
     private @Nullable ApiRequest dataRequest;
 
-    /** Only of a change. */
+    /** The response, if the call has changed the control plane; otherwise null. */
     private @Nullable ApiResponse answer;
 
     /** Whether a request to the control plane has values of items. */
@@ -85,10 +91,16 @@ public final class AuditedCall {
     private boolean mayChange;
     private boolean isEnded;
 
-    /** A call that fails before its caller's policies are evaluated counts as a refusal. */
+    /**
+     * Whether the caller's policies have yet to be evaluated. A failure until then counts as a
+     * refusal.
+     */
     private boolean awaitsDecision;
 
-    /** A batch or a transaction reports a denial in its answer, and not as its error. */
+    /**
+     * Whether a part of the request was denied. A batch or a transaction reports that in its
+     * answer, and not as its error.
+     */
     private boolean isPartlyDenied;
 
     private @Nullable String errorCode;
@@ -104,7 +116,7 @@ public final class AuditedCall {
         return operation.metering() != Metering.NONE || operation.has(Trait.READS_STREAM_SHARD);
     }
 
-    /** Returns whether the error says that the caller is not known, or not allowed. */
+    /** Returns whether the error means that the caller is not known, or not allowed. */
     public static boolean isRefusal(ApiError error) {
         return error instanceof ApiError.AccessDenied
                 || error instanceof ApiError.MissingAuthenticationToken
@@ -125,14 +137,14 @@ public final class AuditedCall {
         awaitsDecision = declared != null && declared.policies() != null;
     }
 
-    /** Takes the JSON of a request to the control plane, and the members of its route. */
+    /** Records the parameters of a request to the control plane, from its JSON body and its URL. */
     public synchronized void recordBody(
             byte[] body, int offset, int length, List<Json.Member> routeMembers) {
         hasValues = ControlMembers.copy(body, offset, length, parameters);
         routeMembers.forEach(member -> ControlMembers.copy(member, parameters));
     }
 
-    /** Takes the request to assume a role. */
+    /** Records the request to assume a role. */
     public synchronized void recordRoleRequest(StsForm.RoleRequest request) {
         parameters
                 .put("roleArn", request.roleArn())
@@ -153,7 +165,7 @@ public final class AuditedCall {
                 .ifPresent(it -> parameters.put("durationSeconds", new Json.Raw(it.toString())));
     }
 
-    /** Takes the facts of an answer of STS. They must hold no secret. */
+    /** Records the fields of an answer of STS. They must hold no secret. */
     public synchronized void recordResults(Map<String, String> fields) {
         fields.forEach(results::put);
         results.put(
@@ -260,7 +272,10 @@ public final class AuditedCall {
                         || error instanceof ApiError.ServiceUnavailable);
     }
 
-    /** Leaves out what may quote a token, a signature or a value of an item. */
+    /**
+     * Returns the error's message, without any text that may quote a token, a signature or a value
+     * of an item.
+     */
     private @Nullable String messageOf(ApiError error) {
         return switch (error) {
             case ApiError.IncompleteSignature _ -> null;
@@ -273,7 +288,9 @@ public final class AuditedCall {
         };
     }
 
-    /** Ends a call with an error that is none of DynamoDB's. The message must hold no secret. */
+    /**
+     * Ends a call with an error that DynamoDB's API does not have. The message must hold no secret.
+     */
     public void fail(String code, @Nullable String message) {
         fail(code, message, false);
     }
@@ -295,7 +312,8 @@ public final class AuditedCall {
 
     public synchronized void end() {
         if (!isEnded && !isCanary()) {
-            // What has run of the request stays among the data.
+            // Chosen before the error code changes, so that a partly served request stays in the
+            // data series.
             AuditSeries series = series();
             if (isPartlyDenied && isDataEvent() && !DENIED.equals(errorCode)) {
                 series = errorCode == null ? series : AuditSeries.DENIALS;
@@ -395,7 +413,10 @@ public final class AuditedCall {
                 .put("eventCategory", isDataEvent() ? "Data" : "Management");
     }
 
-    /** CloudTrail appends Lambda's version to the name of the event. */
+    /**
+     * Returns the version of the call's API. For Lambda, it is the one that CloudTrail appends to
+     * the event's name.
+     */
     private @Nullable String apiVersion() {
         return switch (operation == null ? "" : service()) {
             case "dynamodb" -> "2012-08-10";

@@ -19,7 +19,10 @@ import tools.jackson.core.exc.StreamConstraintsException;
  * of the control plane and of operators. A name begins in lower case, as in CloudTrail.
  */
 final class ControlMembers {
-    /** Tokens are not listed, nor are filters, which hold values of items. */
+    /**
+     * The members that are copied. Tokens are not listed, nor are filters, which hold values of
+     * items.
+     */
     private static final Set<String> ALLOWED =
             Set.of(
                     """
@@ -46,11 +49,11 @@ final class ControlMembers {
                     """
                             .split("\\s+"));
 
-    /** The members that hold values of items. They are copied from no depth. */
+    /** The members that hold values of items. They are not copied at any depth. */
     private static final Set<String> VALUE_MEMBERS =
             Set.of("FilterSpecification", "FilterCriteria", "ExpressionAttributeValues");
 
-    /** What names the resource that a change has created. */
+    /** The members of a response that identify a created resource. */
     private static final Set<String> CREATED =
             Set.of(
                     "TableArn",
@@ -62,7 +65,7 @@ final class ControlMembers {
                     "UUID",
                     "RevisionId");
 
-    /** Of a longer body only the short members are copied, so that a record has a bound. */
+    /** From a longer body only the short members are copied, which bounds a record's size. */
     private static final int BODY_BYTES_MAX = 64 << 10;
 
     private static final int SHORT_BYTES_MAX = 2_048;
@@ -74,7 +77,8 @@ final class ControlMembers {
     private ControlMembers() {}
 
     /**
-     * Builds no value that is not copied, so a huge body takes no memory here.
+     * Copies the allowed members of a body. It builds no other value, so a huge body takes no
+     * memory here.
      *
      * @return whether the request has values of items, which an error may quote
      */

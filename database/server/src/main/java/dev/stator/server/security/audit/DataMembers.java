@@ -60,14 +60,17 @@ public final class DataMembers {
     private int length;
 
     /**
-     * @param tables those that were found. An item of another table shows no key
+     * @param tables the tables that the router has found. Items of other tables are recorded
+     *     without a key
      */
     DataMembers(Predicate<String> isRecorded, Map<String, TableDescriptor> tables) {
         this.isRecorded = isRecorded;
         this.tables = tables;
     }
 
-    /** Returns the table of a name, or of the ARN of a table or of a part of it. */
+    /**
+     * Returns the table name in a plain name, or in the ARN of a table or of a resource below it.
+     */
     public static String tableIn(String nameOrArn) {
         return nameOrArn.startsWith("arn:") && nameOrArn.contains("/")
                 ? nameOrArn.split("/", 3)[1]

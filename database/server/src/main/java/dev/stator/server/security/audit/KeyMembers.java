@@ -38,8 +38,9 @@ final class KeyMembers {
     private boolean isNegated;
 
     /**
-     * @param table null if it was not found. Only its schema tells keys from other attributes
-     * @param index whose key attributes count too
+     * @param table null if it was not found. Only its schema distinguishes keys from other
+     *     attributes
+     * @param index an index whose key attributes count too
      */
     KeyMembers(@Nullable TableDescriptor table, Optional<String> index) {
         names =

@@ -3,7 +3,7 @@ package dev.stator.server.security.audit;
 import dev.stator.interchange.json.Json;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the elements of a record's {@code resources}. */
+/** Builds the elements of a record's {@code resources}. */
 final class ResourceMembers {
     private static final int PARTS = 6;
 

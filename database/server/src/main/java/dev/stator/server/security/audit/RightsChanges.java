@@ -11,9 +11,9 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The differences between two readings of the credentials. Of a secret they have only the name. */
+/** The differences between two versions of the credentials. A secret appears only by its name. */
 final class RightsChanges {
-    /** More changes make several records, with one request ID. */
+    /** Further changes go into further records with the same request ID. */
     private static final int PER_RECORD_MAX = 100;
 
     private final List<Json> changes = new ArrayList<>();

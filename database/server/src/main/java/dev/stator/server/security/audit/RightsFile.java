@@ -68,7 +68,10 @@ final class RightsFile {
         return new Rights(entries);
     }
 
-    /** It is not synced: after a power failure, the next start records some changes again. */
+    /**
+     * Replaces the file atomically, without a sync: after a power failure, the next start records
+     * some changes again.
+     */
     void write(Rights rights) throws IOException {
         List<Json> fields = new ArrayList<>();
         rights.entries()

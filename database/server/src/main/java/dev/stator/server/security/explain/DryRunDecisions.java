@@ -18,12 +18,15 @@ import java.util.Set;
 
 /** Collects what a router decides in a dry run. */
 public final class DryRunDecisions {
-    /** Of the keys' values and the lines on statements. Later actions are told without them. */
+    /**
+     * Bounds the text of condition keys and unmatched statements. Beyond it, actions are reported
+     * without these details.
+     */
     private static final int DETAIL_CHARS_MAX = 1 << 20;
 
     private final Principal principal;
 
-    /** A request that starts again is decided again. */
+    /** This is a set, because a request that restarts is authorized again. */
     private final Set<ExplainedAction> actions = new LinkedHashSet<>();
 
     private long detailChars;
@@ -52,7 +55,7 @@ public final class DryRunDecisions {
                         unmatched));
     }
 
-    /** Returns the explanation, unless the run has ended for a reason that is not the request's. */
+    /** Returns the explanation, or empty if the dry run failed for a reason outside the request. */
     public Optional<AccessExplanation> explanationAfter(ApiError end) {
         boolean hasPassed = end.equals(Router.DRY_RUN_ENDED);
         return !hasPassed && RequestOutcome.of(end) != RequestOutcome.REFUSED

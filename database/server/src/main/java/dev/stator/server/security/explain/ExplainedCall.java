@@ -22,8 +22,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads who sends which request, from what an operator has asked. A method throws an {@code
- * ApiException} for a wrong one.
+ * Extracts the principal, the request and the connection from an operator's ExplainAccess call. Its
+ * methods throw an {@code ApiException} for invalid input.
  */
 public record ExplainedCall(ExplainAccess query) {
     private static final int REQUEST_BYTES_MAX = 1 << 20;
@@ -37,7 +37,7 @@ public record ExplainedCall(ExplainAccess query) {
     }
 
     /**
-     * @param memory gives what the parsing of so many bytes may take
+     * @param memory returns the memory budget for parsing a body of the given length
      */
     public ApiRequest request(ApiJson json, IntFunction<ParseMemory> memory) {
         Operation operation =
@@ -67,7 +67,7 @@ public record ExplainedCall(ExplainAccess query) {
     }
 
     /**
-     * @param users returns those that an access key ID or an ARN stands for
+     * @param users returns the principals that an access key ID or an ARN stands for
      */
     public Principal principal(Sessions sessions, Function<String, List<Principal>> users) {
         Matcher session = SESSION.matcher(query.principal());

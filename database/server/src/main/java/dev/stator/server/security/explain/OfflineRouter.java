@@ -149,7 +149,7 @@ public final class OfflineRouter {
         };
     }
 
-    /** Runs one request until it waits for more than a table. */
+    /** Runs one request until it ends, or needs more from a cluster than a table's metadata. */
     private final class OfflineRequest implements Router.Requester {
         private final List<ApiError> errors = new ArrayList<>();
         private final @Nullable DryRunDecisions decisions;

@@ -1,4 +1,4 @@
-/** Says why policies allow or deny a request, in a running router or without a server. */
+/** Explains why policies allow or deny a request, in a running router or without a server. */
 @NullMarked
 package dev.stator.server.security.explain;
 

@@ -4,8 +4,8 @@ import dev.stator.model.error.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Authorization header taken apart: the algorithm, then pairs of key and value, separated by
- * commas or blanks or both. Parts that are absent or empty are null.
+ * A parsed Authorization header: the algorithm, then pairs of key and value, separated by commas or
+ * spaces or both. Parts that are absent or empty are null.
  */
 record AuthorizationHeader(
         String algorithm,
@@ -41,7 +41,7 @@ record AuthorizationHeader(
                     signedHeaders = header.substring(at + SIGNED_HEADERS.length(), end);
                 } else if (header.startsWith(SIGNATURE, at)) {
                     signature = header.substring(at + SIGNATURE.length(), end);
-                } // Others are ignored.
+                } // Other pairs are ignored.
             }
             at = end + 1;
         }

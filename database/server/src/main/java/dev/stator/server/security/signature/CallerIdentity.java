@@ -4,7 +4,7 @@ import dev.stator.model.policy.Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who sent a request.
+ * The authenticated sender of a request.
  *
  * @param accountId twelve digits
  * @param region the one that the request was signed for
@@ -17,7 +17,7 @@ public record CallerIdentity(
         String region,
         boolean isOperator,
         @Nullable Principal declared) {
-    /** The account that access keys share where any is accepted. */
+    /** The account that access keys share on a server that accepts every key. */
     public static final String ANY_ACCOUNT_ID = "123456789012";
 
     private static final int ACCOUNT_DIGITS = 12;
@@ -32,8 +32,8 @@ public record CallerIdentity(
     }
 
     /**
-     * Where any access key is accepted. One that is an account number is that account, so that test
-     * suites can run side by side.
+     * Returns the caller on a server that accepts every key. A key that is an account number
+     * selects that account, so that test suites can run side by side.
      */
     static CallerIdentity ofAnyKey(String accessKeyId, String region) {
         boolean account =

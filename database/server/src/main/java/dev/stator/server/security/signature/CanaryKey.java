@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The only key of the canaries' account at one node. The process draws the secret, tells it to the
- * canaries through the rpc port, and never stores it.
+ * The only key of the canaries' account at one node. The process generates the secret, sends it to
+ * the canaries through the rpc port, and never stores it.
  */
 public final class CanaryKey {
     static final String ID = "STATOR.CANARY";

@@ -10,9 +10,10 @@ final class CanonicalRequest {
     private CanonicalRequest() {}
 
     /**
-     * Makes the canonical form. Its characters are bytes (ISO 8859-1), as those of the request are.
+     * Builds the canonical form. Its characters are bytes (ISO 8859-1), as those of the request
+     * are.
      *
-     * @param signedHeaders in order and in lower case, see {@link #signedHeaders}
+     * @param signedHeaders sorted and in lower case, see {@link #signedHeaders}
      * @param bodyHash SHA-256 of the body in hexadecimal
      */
     static String of(
@@ -37,7 +38,7 @@ final class CanonicalRequest {
         return text.append('\n').append(bodyHash).toString();
     }
 
-    /** The names of signed headers, taken apart, in order. */
+    /** Splits the list of signed headers, and returns the names sorted and in lower case. */
     static List<String> signedHeaders(String names) {
         List<String> sorted = new ArrayList<>();
         int at = 0;
@@ -93,7 +94,9 @@ final class CanonicalRequest {
         }
     }
 
-    /** Appends a value without the blanks at its ends, runs of blanks inside being one. */
+    /**
+     * Appends a value, trimmed and with each sequence of spaces and tabs collapsed into one space.
+     */
     private static void appendCollapsed(String value, StringBuilder target) {
         boolean blankBefore = false;
         int start = target.length();

@@ -2,7 +2,7 @@ package dev.stator.server.security.signature;
 
 import dev.stator.model.error.ApiException;
 
-/** A credential taken apart: keyid/date/region/service/terminator. */
+/** A parsed credential: keyid/date/region/service/terminator. */
 record CredentialScope(
         String accessKeyId, String date, String region, String service, String terminator) {
     private static final int SLASHES = 4;

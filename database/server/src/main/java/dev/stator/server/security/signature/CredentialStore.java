@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The access keys that are accepted. Asked by many threads, for every request. */
+/** The access keys that are accepted. Many threads query it, for every request. */
 @FunctionalInterface
 public interface CredentialStore {
-    /** The key of that id; empty if there is none. */
+    /** Returns the key with this ID, if any. */
     Optional<AccessKey> find(String accessKeyId);
 
     /** Returns the key of temporary credentials that STS has issued. */
@@ -28,7 +28,7 @@ public interface CredentialStore {
         return List.of();
     }
 
-    /** The given keys, by id. */
+    /** Returns a store of the given keys, by ID. */
     static CredentialStore of(Map<String, AccessKey> keys) {
         Map<String, AccessKey> known = Map.copyOf(keys);
         return accessKeyId -> Optional.ofNullable(known.get(accessKeyId));
@@ -37,7 +37,7 @@ public interface CredentialStore {
     /**
      * The secret of an access key, and the account that it belongs to.
      *
-     * @param session of temporary credentials; empty for a key that lasts
+     * @param session present for temporary credentials, and empty for a long-term key
      * @param declared null for a key of the server's own
      */
     record AccessKey(
@@ -45,17 +45,17 @@ public interface CredentialStore {
             String accountId,
             Optional<Session> session,
             @Nullable Principal declared) {
-        /** A key of a user that lasts. */
+        /** Creates a long-term key without a declared principal. */
         public AccessKey(String secret, String accountId) {
             this(secret, accountId, Optional.empty());
         }
 
-        /** A key of a user. */
+        /** Creates a key without a declared principal. */
         public AccessKey(String secret, String accountId, Optional<Session> session) {
             this(secret, accountId, session, null);
         }
 
-        /** Without the secret. */
+        /** Omits the secret. */
         @Override
         public String toString() {
             return "AccessKey[accountId=" + accountId + "]";
@@ -63,13 +63,13 @@ public interface CredentialStore {
     }
 
     /**
-     * What makes credentials temporary.
+     * The session of temporary credentials.
      *
-     * @param token that comes along with every request
-     * @param expires from when on it is good no more; empty for never
+     * @param token must accompany every request
+     * @param expires when the credentials become invalid; empty for never
      */
     record Session(String token, Optional<Instant> expires) {
-        /** Without the token. */
+        /** Omits the token. */
         @Override
         public String toString() {
             return "Session[expires=" + expires + "]";

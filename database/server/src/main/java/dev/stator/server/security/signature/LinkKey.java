@@ -16,9 +16,9 @@ import java.util.UUID;
  * Signs the calls of one region to another, and their answers. Any thread may use it.
  *
  * <p>A call has a Signature Version 4 for a service of its own, which covers a random nonce. Its
- * answer has an HMAC of the call's signature, the receiver's clock and the body, so it answers no
- * other call. The caller signs by that clock from then on. The regions' clocks may thus differ by
- * any time, and a recorded call is still refused after {@link #VALIDITY}.
+ * answer has an HMAC of the call's signature, the receiver's clock and the body, so it cannot be
+ * replayed for another call. The caller signs with that clock's time from then on. The regions'
+ * clocks may thus differ by any time, and a recorded call is still refused after {@link #VALIDITY}.
  */
 public final class LinkKey {
     public static final String PATH = "/link";
@@ -52,7 +52,7 @@ public final class LinkKey {
                                 InstantSource.system()));
     }
 
-    /** Returns the access key ID that a request names, without any proof. */
+    /** Returns the access key ID that a request names. No signature is verified. */
     public static String idIn(SignedMessage message) {
         return CredentialScope.parse(signatureOf(message).credential()).accessKeyId();
     }
@@ -84,7 +84,7 @@ public final class LinkKey {
     }
 
     /**
-     * Verifies all of a call but its age, and returns when it was signed.
+     * Verifies a call, except for its age, and returns when it was signed.
      *
      * @throws dev.stator.model.error.ApiException if the signature is wrong
      */
@@ -95,7 +95,9 @@ public final class LinkKey {
     }
 
     /**
-     * @param authorization that header of the call
+     * Returns the signature of an answer.
+     *
+     * @param authorization the call's Authorization header
      * @param time the value of {@link #TIME_HEADER}: milliseconds since 1970
      */
     public String signAnswer(String authorization, String time, byte[] body) {

@@ -9,7 +9,7 @@ final class PercentEncoding {
 
     private PercentEncoding() {}
 
-    /** Appends the encoded text; a slash stays itself if it separates the parts of a path. */
+    /** Appends the encoded text. In a path, slashes are not encoded. */
     static void append(String text, boolean path, StringBuilder target) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

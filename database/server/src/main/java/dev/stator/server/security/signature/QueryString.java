@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The query of a request line. The characters are the bytes that were sent, one each, as HTTP has
- * it; percent signs are resolved to bytes as well.
+ * The query of a request line. Each character stands for one byte that was sent, as in HTTP.
+ * Percent escapes are decoded to bytes too.
  */
 final class QueryString {
     static final String SIGNATURE = "X-Amz-Signature";
@@ -73,7 +73,8 @@ final class QueryString {
             if (!parameter.name().equals(SIGNATURE)) {
                 StringBuilder pair = new StringBuilder();
                 PercentEncoding.append(parameter.name(), false, pair);
-                // Sorts before everything that can follow in a name, as the end of the name must.
+                // NUL stands for '=' while sorting, so that a name sorts before the longer names
+                // that it is a prefix of.
                 pair.append('\0');
                 PercentEncoding.append(parameter.value(), false, pair);
                 pairs.add(pair.toString());

@@ -23,7 +23,7 @@ final class SessionToken {
                         "The security token included in the request is invalid."));
     }
 
-    /** Refuses a token that is not the one of the key, in time; a lasting key has none. */
+    /** Refuses a token that is missing, wrong or expired. A long-term key must come without one. */
     static void check(
             SignedMessage message,
             QueryString query,
@@ -59,7 +59,6 @@ final class SessionToken {
         return inHeader == null || inHeader.isEmpty() ? query.get(NAME) : inHeader;
     }
 
-    /** Takes the same time wherever the two differ. */
     private static boolean constantTimeEquals(String given, String expected) {
         return MessageDigest.isEqual(
                 given.getBytes(StandardCharsets.ISO_8859_1),

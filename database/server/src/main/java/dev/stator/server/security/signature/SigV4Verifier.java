@@ -13,12 +13,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies who sent a request, with the errors of the service in the order of the service. Safe for
- * use by any thread; every thread keeps its own hashes and up to 512 signing keys.
+ * Authenticates a request by Signature Version 4, with DynamoDB's errors in DynamoDB's order. Any
+ * thread may call it. Each thread keeps its own digests and up to 512 signing keys.
  *
- * <p>A permissive verifier accepts any access key and any signature, and all keys but account
- * numbers share one account; what is missing or malformed is refused all the same, for a client
- * would have to be mended to work elsewhere.
+ * <p>A strict verifier checks the time, the scope, the key, the signature and the session token. A
+ * permissive verifier accepts any access key and any signature, and all keys except account numbers
+ * share one account. It still refuses a missing or malformed signature, since such a client would
+ * fail on other servers.
  */
 public final class SigV4Verifier {
     static final String TERMINATOR = "aws4_request";
@@ -37,8 +38,8 @@ public final class SigV4Verifier {
      * What a strict verifier checks against.
      *
      * @param service the name that scopes must have, dynamodb
-     * @param region the one that scopes must have; empty if any will do
-     * @param clock tells the wall-clock time
+     * @param region the one that scopes must have; empty if any is accepted
+     * @param clock supplies the wall-clock time
      */
     public record StrictConfig(
             CredentialStore store, String service, Optional<String> region, InstantSource clock) {}
@@ -68,25 +69,25 @@ public final class SigV4Verifier {
     }
 
     /**
-     * Tells who sent the request.
+     * Returns the sender of the request.
      *
-     * @throws ApiException if that cannot be told
+     * @throws ApiException if authentication fails
      */
     public CallerIdentity verify(SignedMessage message) {
         return verify(message, null);
     }
 
     /**
-     * Tells the same for a request of another service.
+     * Returns the sender of a request that is signed for the given service.
      *
-     * @param service null for that of the keys
+     * @param service null for the configured one
      */
     public CallerIdentity verify(SignedMessage message, @Nullable String service) {
         return verify(message, service, null);
     }
 
     /**
-     * @param at stands for the present; null for the clock of the keys
+     * @param at the time to verify against; null for the configured clock's
      */
     CallerIdentity verify(SignedMessage message, @Nullable String service, @Nullable Instant at) {
         QueryString query = QueryString.of(message.uri());
@@ -132,7 +133,7 @@ public final class SigV4Verifier {
         return config == null;
     }
 
-    /** Returns the account of an access key, without proof that a request is of it. */
+    /** Returns the account of an access key. No signature is verified. */
     public Optional<String> accountOf(String accessKeyId) {
         if (canaryVerifier != null && accessKeyId.equals(CanaryKey.ID)) {
             return canaryVerifier.accountOf(accessKeyId);
@@ -186,7 +187,7 @@ public final class SigV4Verifier {
         }
     }
 
-    /** What a request claims, and the secret that proves it. */
+    /** A request's signature and scope, with the secret to verify them. */
     private record ClaimedSignature(Signature signature, CredentialScope scope, String secret) {}
 
     private void checkSignature(
@@ -227,7 +228,6 @@ public final class SigV4Verifier {
         }
     }
 
-    /** Takes the same time wherever the two differ. */
     private static boolean constantTimeEquals(String expected, String given) {
         return MessageDigest.isEqual(
                 expected.getBytes(StandardCharsets.ISO_8859_1),

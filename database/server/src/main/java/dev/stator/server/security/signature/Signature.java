@@ -8,12 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request says of its signature.
+ * The signature parameters of a request.
  *
- * @param credential access key id and scope, not taken apart yet
+ * @param credential access key id and scope, not yet parsed
  * @param signedHeaders names separated by semicolons
  * @param date as sent
- * @param expiresSeconds of a presigned request; null where the usual time applies
+ * @param expiresSeconds the validity of a presigned request; null for the default
  */
 record Signature(
         String algorithm,
@@ -26,7 +26,7 @@ record Signature(
     private static final String AMZ_DATE = "X-Amz-Date";
     private static final AsciiString AMZ_DATE_HEADER = AsciiString.cached(AMZ_DATE);
 
-    /** The signature of a request, which is there but need not be right. */
+    /** Extracts the signature from the header or the query, without verifying it. */
     static Signature of(SignedMessage message, QueryString query) {
         String header = message.headers().get(HttpHeaderNames.AUTHORIZATION);
         boolean inQuery = query.contains(ALGORITHM);

@@ -9,7 +9,7 @@ import java.util.Map;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Hashes and signing keys. Owned by one thread. */
+/** Computes hashes and signatures, and caches signing keys. Owned by one thread. */
 final class SigningCrypto {
     private static final String HMAC = "HmacSHA256";
     private static final int CACHED_KEYS_MAX = 512;
@@ -17,7 +17,7 @@ final class SigningCrypto {
     private final MessageDigest sha256;
     private final Mac hmac;
 
-    /** The least recently used key makes room for a new one. */
+    /** The cache of signing keys, which evicts the least recently used. */
     private final Map<Scope, DerivedKey> keys =
             new LinkedHashMap<>(16, 0.75f, true) {
                 private static final long serialVersionUID = 1L;
@@ -44,7 +44,10 @@ final class SigningCrypto {
      */
     record Scope(String accessKeyId, String date, String region, String service) {}
 
-    /** A key, and the secret that it was derived from, which may be replaced some day. */
+    /**
+     * A signing key with the secret that it was derived from, so that a replaced secret is
+     * detected.
+     */
     private record DerivedKey(String secret, byte[] key) {}
 
     String hexSha256(byte[] data, int offset, int length) {

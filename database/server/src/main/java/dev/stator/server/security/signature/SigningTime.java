@@ -10,7 +10,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** When a request was signed, and whether that is now. */
+/** Parses a request's signing time, and checks it against the clock. */
 final class SigningTime {
     private static final int SKEW_MINUTES = 15;
     private static final long SKEW_SECONDS = SKEW_MINUTES * 60L;

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * disk, so event loops may call the others.
  */
 public final class IssuerKeys implements AutoCloseable {
-    /** Within a data directory. */
+    /** The directory of the saved keys, within a data directory. */
     public static final String DIRECTORY = "issuer-keys";
 
     private final KeyFetcher.FetchIntervals intervals;
     private volatile Map<String, KeyFetcher> byId = Map.of();
 
-    /** Null unless it is started. */
+    /** The files of the keys; null before the start and after closing. */
     private @Nullable SavedKeys saved;
 
     public IssuerKeys() {
@@ -62,8 +62,8 @@ public final class IssuerKeys implements AutoCloseable {
     }
 
     /**
-     * Takes the issuers of a reading of the credentials. The saved keys of others stay until the
-     * next start, in case the change is undone.
+     * Applies the issuers of newly loaded credentials. The saved keys of removed issuers stay until
+     * the next start, in case the change is undone.
      */
     public synchronized void setIssuers(Collection<Issuer> issuers) {
         Map<String, KeyFetcher> former = new HashMap<>(byId);
@@ -86,7 +86,7 @@ public final class IssuerKeys implements AutoCloseable {
         former.values().forEach(KeyFetcher::close);
     }
 
-    /** Also names the file of the keys. */
+    /** Returns the ID of an issuer and its URL, which is also the name of its key file. */
     private static String idOf(Issuer issuer, Issuer.AtUrl source) {
         return UUID.nameUUIDFromBytes((issuer.name() + " " + source.url()).getBytes(UTF_8))
                 .toString();
@@ -104,7 +104,10 @@ public final class IssuerKeys implements AutoCloseable {
                 : fetcherOf(issuer).map(KeyFetcher::keys).orElseGet(JWKSet::new);
     }
 
-    /** Completes when the issuer's keys are as new as they get for now. */
+    /**
+     * Requests a fetch of the issuer's keys. The result completes when there is nothing more to
+     * wait for.
+     */
     CompletableFuture<?> refresh(Issuer issuer) {
         return fetcherOf(issuer)
                 .map(KeyFetcher::refresh)

@@ -21,11 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys of one issuer, which a thread of their own fetches from one URL. Any thread may call it,
- * and no call waits for the network.
+ * Fetches the public keys of one issuer of web tokens from one URL, on its own thread. Any thread
+ * may call it, and no call waits for the network.
  *
- * <p>The thread fetches on a schedule, and when a token matches none of the keys. Anybody can send
- * such a token, so those fetches are spaced. A failure leaves the last keys in force.
+ * <p>The thread fetches on a schedule, and when a token matches none of the keys. Sending such a
+ * token needs no credentials, so those fetches have a minimum interval. Within that interval, a
+ * token waits only for a fetch that is already in flight. A failure leaves the last keys in force.
  */
 final class KeyFetcher {
     private static final Logger LOG = LoggerFactory.getLogger(KeyFetcher.class);
@@ -35,7 +36,9 @@ final class KeyFetcher {
     private static final int KEYS_MAX = 100;
     private static final int CAUSE_LENGTH_MAX = 300;
 
-    /** Further tokens are refused without waiting for the fetch. SDKs retry them. */
+    /**
+     * The most tokens that wait for a fetch. Further ones are refused at once, and SDKs retry them.
+     */
     private static final int WAITERS_MAX = 100;
 
     private final String issuer;
@@ -60,7 +63,7 @@ final class KeyFetcher {
     /**
      * The time between two fetches.
      *
-     * @param onRequest between those that tokens cause
+     * @param onRequest the minimum between fetches that tokens cause
      */
     record FetchIntervals(Duration periodic, Duration afterFailure, Duration onRequest) {
         static final FetchIntervals DEFAULT =
@@ -75,7 +78,7 @@ final class KeyFetcher {
     }
 
     /**
-     * @param saved are in force until the first fetch succeeds
+     * @param saved the keys to use until the first fetch succeeds
      * @param saver gets the keys of each fetch
      */
     void start(JWKSet saved, Consumer<JWKSet> saver) {
@@ -84,7 +87,10 @@ final class KeyFetcher {
         thread.start();
     }
 
-    /** Takes other authorities or another proxy for the same URL, and tries them at once. */
+    /**
+     * Applies a change of the trusted authorities or the proxy for the same URL, and fetches at
+     * once.
+     */
     synchronized void updateSource(Issuer.AtUrl changed) {
         if (!changed.equals(source)) {
             source = changed;
@@ -101,7 +107,10 @@ final class KeyFetcher {
         return !failure.isEmpty() || keys.isEmpty();
     }
 
-    /** Asks for a fetch. The result completes when one has ended, or is not worth waiting for. */
+    /**
+     * Requests a fetch. The result completes with true when one has ended, and with false after a
+     * timeout or if there is none to wait for.
+     */
     synchronized CompletableFuture<Boolean> refresh() {
         isRequested = true;
         notifyAll();
@@ -131,7 +140,7 @@ final class KeyFetcher {
                 : "the keys that were fetched last stay in force";
     }
 
-    /** A fetch that is under way ends by its timeout. */
+    /** Stops the thread. A fetch in flight is not interrupted, and ends within its timeout. */
     synchronized void close() {
         isClosed = true;
         notifyAll();
@@ -149,7 +158,7 @@ final class KeyFetcher {
         }
     }
 
-    /** Returns false once it is closed. */
+    /** Waits until a fetch is due. Returns false once the fetcher is closed. */
     private synchronized boolean awaitNextFetch() throws InterruptedException {
         while (!isClosed) {
             long now = System.nanoTime();
@@ -172,7 +181,7 @@ final class KeyFetcher {
         return false;
     }
 
-    /** Plans the next fetch, and returns what the waiters of this one wait for. */
+    /** Schedules the next fetch, and returns the future of the one that has just ended. */
     private synchronized CompletableFuture<Boolean> finish(Issuer.AtUrl used) {
         if (used.equals(source)) {
             dueNanos =

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files in which fetched keys outlast a restart. A failure is logged, and costs only that. One
- * thread at a time may call it.
+ * Keeps fetched keys in files, so that they survive a restart. A failure is only logged. One thread
+ * at a time may call it.
  */
 final class SavedKeys {
     private static final Logger LOG = LoggerFactory.getLogger(SavedKeys.class);

@@ -14,12 +14,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What a session's token holds.
+ * The contents of a session token.
  *
- * <p>Form 1 has the role, the session's name, issuer and subject, the times, the policy, and then
- * the tags up to the end. The key of a transitive tag stands twice, first without its value. Form 2
- * puts a mark, the audience, the calling session and padding before that. It is written only where
- * one of these is needed, since nodes of feature level 10 read form 1 alone.
+ * <p>Format 1 has the role, the session's name, issuer and subject, the times, the policy, and then
+ * the tags up to the end. The key of a transitive tag appears twice, first without its value.
+ * Format 2 puts a marker, the audience, the calling session and padding before that. It is written
+ * only if one of these is needed, since nodes of feature level 10 read only format 1.
  *
  * @param policy empty if there is none
  */
@@ -31,20 +31,25 @@ record SessionGrant(
         Instant expires,
         String policy,
         SessionTags tags) {
-    /** Form 1 begins with the high byte of an ARN's length, which is lower. */
+    /**
+     * The first byte of format 2. Format 1 begins with the high byte of an ARN's length, which is
+     * always lower.
+     */
     private static final int FORMAT_2_MARKER = 0x64;
 
     private static final String MARKER_IN_BASE64 = "Z";
     private static final Base64.Encoder BASE64 = Base64.getEncoder().withoutPadding();
 
-    /** Who has assumed the role. */
+    /** The identity that has assumed the role. */
     sealed interface Assumer {}
 
     /** A user of the role's account. */
     record User(String name) implements Assumer {}
 
     /**
-     * @param audience empty for the issuer's first
+     * The subject of a web token.
+     *
+     * @param audience empty for the issuer's first audience
      */
     record Web(String issuer, String subject, String audience) implements Assumer {}
 
@@ -61,7 +66,7 @@ record SessionGrant(
         return assumer instanceof Chain(SessionGrant caller) ? caller.firstAssumer() : assumer;
     }
 
-    /** Returns what a chained session keeps of this one: enough to tell whether it is revoked. */
+    /** Returns what a chained session keeps of this one: enough to check whether it is revoked. */
     Chain asCaller() {
         return new Chain(
                 new SessionGrant(roleArn, "", assumer, issued, expires, "", tags.withoutValues()));

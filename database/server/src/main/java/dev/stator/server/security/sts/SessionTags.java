@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 /**
  * The tags of a session (IAM user guide, "Pass session tags in AWS STS"). Keys ignore case.
  *
- * @param transitiveKeys of the tags that a chained session inherits
+ * @param transitiveKeys the keys of the tags that a chained session inherits
  */
 record SessionTags(Map<String, String> values, Set<String> transitiveKeys) {
     static final SessionTags NONE = new SessionTags(Map.of(), Set.of());

@@ -35,13 +35,16 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 
 /**
- * Issues and finds temporary credentials, for one reading of the credentials. Any thread may call
- * it.
+ * Issues and verifies temporary credentials, for one version of the credentials file. Any thread
+ * may call it.
  *
- * <p>No session is stored. Its token is a {@link SessionGrant}, followed by an HMAC of that and the
- * access key ID. Its secret is another HMAC of the same, so the token holds no secret. A session
- * has the role's present policies, and holds only while the role would grant it again. A chained
- * session holds only while the sessions before it would, except that it may outlast their expiry.
+ * <p>No session is stored. Its token is a {@link SessionGrant}, followed by an HMAC of the grant
+ * and the access key ID. Its secret is another HMAC of the same input, so the token holds no
+ * secret.
+ *
+ * <p>A session has the role's current policies, and is valid only while the role would grant it
+ * again. A chained session is valid only while the sessions before it are, except that it may
+ * outlast their expiry.
  */
 public final class Sessions {
     public static final Sessions NONE = new Sessions(ClientAccess.OPEN.identities());
@@ -71,7 +74,7 @@ public final class Sessions {
     private int cachedTokenChars;
 
     record IssuedCredentials(String accessKeyId, String secret, String token, Principal principal) {
-        /** Without the secret and the token. */
+        /** Omits the secret and the token. */
         @Override
         public String toString() {
             return accessKeyId;
@@ -140,7 +143,7 @@ public final class Sessions {
                 .findFirst();
     }
 
-    /** Returns the role of a session, if it and all earlier ones of its chain still hold. */
+    /** Returns the role of a session, if it and all earlier ones of its chain are still valid. */
     private Optional<IamRoles.Role> roleOf(SessionGrant grant) {
         return roleFor(grant.roleArn(), grant.assumer(), grant.issued())
                 .filter(role -> tagRefusal(role, grant.tags()).isEmpty());
@@ -311,7 +314,10 @@ public final class Sessions {
         return mac(key, "secret", accessKeyId, grant).substring(0, SECRET_LENGTH);
     }
 
-    /** Covers the form, so that a token is invalid on a node that cannot read its grant. */
+    /**
+     * Returns an HMAC that also covers the grant's format, so that a token is invalid on a node
+     * that cannot read it.
+     */
     private static String mac(SecretKey key, String purpose, String accessKeyId, String grant) {
         try {
             Mac mac = Mac.getInstance(key.getAlgorithm());

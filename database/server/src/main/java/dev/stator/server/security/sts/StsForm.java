@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The parameters of a call of STS. Each is taken once, and what is left over is refused: to ignore
- * a parameter that narrows a session would widen it. No error quotes a value.
+ * The parameters of a call of STS. Each is read once, and what is left over is refused: to ignore a
+ * parameter that narrows a session would widen it. No error quotes a value.
  */
 public final class StsForm {
     public static final int BYTES_MAX = 64 << 10;
@@ -39,10 +39,10 @@ public final class StsForm {
     private final Map<String, String> parameters = new LinkedHashMap<>();
 
     /**
-     * What a caller asks of a role.
+     * The parameters of a request to assume a role.
      *
      * @param policy empty if there is none
-     * @param tokenLengthMin to which the session's token is padded
+     * @param tokenLengthMin the length to which the session's token is padded
      */
     public record RoleRequest(
             String roleArn,
@@ -81,7 +81,10 @@ public final class StsForm {
         }
     }
 
-    /** A longer text may be a token in the wrong place. */
+    /**
+     * Quotes a parameter's name for an error. A long name is omitted, since it may be a misplaced
+     * token.
+     */
     private static String quoted(String name) {
         return name.length() > QUOTED_LENGTH_MAX
                 ? "a parameter with a long name"
@@ -103,7 +106,7 @@ public final class StsForm {
         return required("WebIdentityToken", WEB_TOKEN).strip();
     }
 
-    /** Takes all parameters that are left. */
+    /** Reads the request to assume a role, and refuses any unsupported parameter that remains. */
     public RoleRequest roleRequest(Operation operation) {
         RoleRequest request =
                 new RoleRequest(

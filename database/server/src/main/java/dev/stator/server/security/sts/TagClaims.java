@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the session tags of a web token, in the nested and the flattened form. A claim of tags that
- * cannot be read refuses the token, since a Deny may depend on it.
+ * Reads the session tags of a web token, in the nested and the flattened form. A token with
+ * malformed tags is refused, since a Deny may depend on them.
  */
 final class TagClaims {
     private static final String CLAIM = "https://aws.amazon.com/tags";

@@ -34,7 +34,7 @@ public final class TokenService {
     private static final int DURATION_SECONDS_DEFAULT = 3_600;
     private static final int DURATION_SECONDS_OF_CHAINED_MAX = 3_600;
 
-    /** A token names all roles of its chain, so that each can revoke it. */
+    /** The most roles in a chain. A token names all of them, so that each can revoke it. */
     private static final int CHAIN_LENGTH_MAX = 8;
 
     private static final String TAG_SESSION = "sts:TagSession";
@@ -46,8 +46,8 @@ public final class TokenService {
     private final WebTokenLimits limits = new WebTokenLimits(System.nanoTime());
 
     /**
-     * @param members of the answer, as XML. They may hold a secret
-     * @param auditFields what the audit log may tell of the answer
+     * @param members the members of the answer, as XML. They may hold a secret
+     * @param auditFields the fields of the answer that the audit log may record
      */
     public record StsResult(String members, Map<String, String> auditFields) {
         @Override
@@ -190,7 +190,10 @@ public final class TokenService {
                                 .thenApplyAsync(_ -> retry(token, tried, request, now), executor));
     }
 
-    /** The credentials may have changed during the wait, so the token is read anew. */
+    /**
+     * Verifies the token with the refreshed keys. It is parsed again, since the credentials may
+     * have changed during the wait.
+     */
     private StsResult retry(String token, JWKSet tried, RoleRequest request, Instant now) {
         Sessions sessions = currentSessions.get();
         WebToken web = WebToken.parse(token, sessions.roles().issuers());

@@ -5,7 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Bounds the web tokens that a server verifies for callers without a key. Any thread may call it.
+ * Limits the rate at which a server verifies web tokens for callers without a key. Any thread may
+ * call it.
  */
 final class UnsignedCallLimiter {
     private static final int CALLS_PER_SECOND = 200;

@@ -32,10 +32,10 @@ import java.util.regex.Pattern;
 record WebToken(Issuer issuer, SignedJWT signed) {
     private static final int SUBJECT_LENGTH_MAX = 255;
 
-    /** As in IAM (user guide, "OIDC federation"). */
+    /** The same tolerance as in IAM (user guide, "OIDC federation"). */
     private static final int CLOCK_SKEW_SECONDS_MAX = 300;
 
-    /** Other types, such as that of a logout token, do not say who their bearer is. */
+    /** The accepted types. Others, such as that of a logout token, do not identify their bearer. */
     private static final Pattern TYPES = Pattern.compile("(?i)(application/)?(jwt|at\\+jwt|jose)");
 
     private static final String ROLES_CLAIM = "https://aws.amazon.com/roles";
@@ -49,7 +49,7 @@ record WebToken(Issuer issuer, SignedJWT signed) {
                     JWSAlgorithm.ES512);
 
     /**
-     * @param audience the first of the token that its issuer's entry lists
+     * @param audience the token's first audience that its issuer's entry lists
      */
     record WebIdentity(Issuer issuer, String subject, String audience, SessionTags tags) {}
 
@@ -85,7 +85,7 @@ record WebToken(Issuer issuer, SignedJWT signed) {
      * @throws StsException if a claim is wrong
      */
     Optional<WebIdentity> verify(JWKSet keys, String roleArn) {
-        // Each of the keys would be tried.
+        // Without a key ID, every key would have to be tried.
         if (signed.getHeader().getKeyID() == null && keys.size() > 1) {
             throw invalidToken("The token needs a 'kid', since its issuer has several keys");
         }
@@ -146,7 +146,7 @@ record WebToken(Issuer issuer, SignedJWT signed) {
         return invalidToken("The web identity token is not a signed JSON Web Token");
     }
 
-    /** Without the token. */
+    /** Omits the token. */
     @Override
     public String toString() {
         return "a token of " + issuer.name();

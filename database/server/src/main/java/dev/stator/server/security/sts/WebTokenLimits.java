@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /**
  * Throttles the calls with web tokens. Calls that were refused before have a rate of their own, so
- * a client that repeats a bad token does not throttle the others at its address. Any thread may
+ * a client that retries a bad token does not throttle the others at its address. Any thread may
  * call it.
  */
 final class WebTokenLimits {
@@ -26,11 +26,7 @@ final class WebTokenLimits {
         defaultLimiter = new UnsignedCallLimiter(nowNanos);
     }
 
-    /**
-     * Runs a call, which fails if it is refused.
-     *
-     * @param roleAndToken the role and the token
-     */
+    /** Runs a call unless it is throttled. A call that fails is remembered as refused. */
     <T> CompletableFuture<T> run(
             String address,
             String roleAndToken,

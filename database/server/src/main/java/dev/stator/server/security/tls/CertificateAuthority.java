@@ -24,15 +24,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The authority of a cluster: a key in a directory, and the certificates that it signs. A node's
- * certificate names the node and nothing else, as a DNS name.
+ * The certificate authority of a cluster: a key in a directory, and the certificates that it signs.
+ * A node's certificate names the node and nothing else, as a DNS name.
  */
 public final class CertificateAuthority {
     private static final String ALIAS = CertificateDirectory.AUTHORITY;
     private static final int DAYS = 3650;
     private static final int LINE_LENGTH = 64;
 
-    /** Clocks of other machines may be behind. */
+    /** Certificates are backdated, because the clocks of other machines may be behind. */
     private static final String START_DATE = "-1H";
 
     private static final List<String> ALGORITHM =
@@ -47,9 +47,8 @@ public final class CertificateAuthority {
     }
 
     /**
-     * The authority of the directory.
+     * Returns the directory's authority, if it has one.
      *
-     * @return empty where it has none
      * @throws ConfigException if its files cannot be used
      */
     public static Optional<CertificateAuthority> in(CertificateDirectory directory) {
@@ -61,7 +60,7 @@ public final class CertificateAuthority {
         return Optional.of(new CertificateAuthority(directory, KeyedCertificate.read(files)));
     }
 
-    /** Makes one, in a directory that has none. */
+    /** Creates an authority in a directory that has none. */
     public static CertificateAuthority create(CertificateDirectory directory)
             throws IOException, GeneralSecurityException, InterruptedException {
         Files.createDirectories(directory.path());
@@ -84,9 +83,9 @@ public final class CertificateAuthority {
     }
 
     /**
-     * Makes a key and its certificate for a node.
+     * Creates a key and its certificate for a node.
      *
-     * @param mayReplace whether they may take the place of others
+     * @param mayReplace whether existing files may be replaced
      */
     public X509Certificate issue(String node, int days, boolean mayReplace)
             throws IOException, GeneralSecurityException, InterruptedException {
@@ -122,7 +121,10 @@ public final class CertificateAuthority {
         return signer.certificate();
     }
 
-    /** Tells authorities apart, where a node trusts two of them for a while. */
+    /**
+     * Returns a suffix for the authority's name, which distinguishes two authorities while a node
+     * trusts both.
+     */
     private static String randomSuffix() {
         return HexFormat.of().toHexDigits(new SecureRandom().nextInt());
     }
@@ -134,7 +136,7 @@ public final class CertificateAuthority {
         return all;
     }
 
-    /** In one step: a node that looks at the files meanwhile sees them whole. */
+    /** Writes a PEM file by renaming, so that a node never reads a partial file. */
     private static void write(Path file, String kind, byte[] content, CopyOption... options)
             throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
@@ -156,7 +158,10 @@ public final class CertificateAuthority {
         Files.move(temporary, file, options);
     }
 
-    /** From the first moment on; elsewhere than on POSIX the directory's rights count. */
+    /**
+     * Returns the permissions with which a file is created. Without POSIX, those of the directory
+     * apply.
+     */
     private static FileAttribute<?>[] permissions(String kind) {
         if (!FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
             return new FileAttribute<?>[0];

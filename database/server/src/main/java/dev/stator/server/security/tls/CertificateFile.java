@@ -19,8 +19,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * Certificates in a PEM file (RFC 7468, section 5). What stands between them is passed over, as the
- * text that OpenSSL writes before each.
+ * Reads the certificates in a PEM file (RFC 7468, section 5). Text between them, such as OpenSSL
+ * writes, is skipped.
  */
 public final class CertificateFile {
     private static final Pattern CERTIFICATE =
@@ -28,7 +28,7 @@ public final class CertificateFile {
 
     private CertificateFile() {}
 
-    /** One certificate at least. */
+    /** Returns the certificates, and refuses a file without any. */
     public static List<X509Certificate> parse(String pem, Path file) {
         List<X509Certificate> found = new ArrayList<>();
         Matcher blocks = CERTIFICATE.matcher(pem);

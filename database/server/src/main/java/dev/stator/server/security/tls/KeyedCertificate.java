@@ -12,16 +12,16 @@ import java.security.cert.X509Certificate;
 /**
  * A certificate with its key.
  *
- * @param chain the certificate first, then those that vouch for it
+ * @param chain the certificate first, then its issuers
  */
-@SuppressWarnings("ArrayRecordComponent") // As the JDK takes it; never compared.
+@SuppressWarnings("ArrayRecordComponent") // The JDK needs an array. It is never compared.
 record KeyedCertificate(X509Certificate[] chain, PrivateKey key) {
     private static final byte[] PROBE = "whose key is this?".getBytes(StandardCharsets.US_ASCII);
 
     /**
      * Reads both files.
      *
-     * @throws ConfigException if they cannot be used, or not together
+     * @throws ConfigException if they cannot be used, or the key does not match the certificate
      */
     static KeyedCertificate read(TlsFiles files) {
         X509Certificate[] chain =

@@ -17,9 +17,9 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Makes certificates with the JDK's keytool, which is in every run-time: no public class of the JDK
- * makes any. Closing deletes the key store. That is in a directory that only its owner may read,
- * under a random password.
+ * Creates certificates with keytool, which every Java runtime has, because the JDK has no public
+ * API for that. The temporary key store has a random password, and is in a directory that only its
+ * owner may read. Closing deletes it.
  */
 final class Keytool implements AutoCloseable {
     private static final String PASSWORD_VARIABLE = "KEYTOOL_PASSWORD";
@@ -33,7 +33,7 @@ final class Keytool implements AutoCloseable {
     /**
      * Begins with an empty store.
      *
-     * @param parent where keys may lie for a while
+     * @param parent a directory in which keys may be stored temporarily
      */
     Keytool(Path parent) throws IOException {
         byte[] random = new byte[PASSWORD_BYTES];
@@ -43,7 +43,7 @@ final class Keytool implements AutoCloseable {
         this.file = directory.resolve("keys.p12");
     }
 
-    /** Makes a key with its certificate, as the arguments say (JDK, "The keytool Command"). */
+    /** Creates a key and its certificate with the given arguments (JDK, "The keytool Command"). */
     KeyedCertificate createKey(String alias, List<String> arguments)
             throws IOException, GeneralSecurityException, InterruptedException {
         List<String> command = new ArrayList<>();
@@ -75,7 +75,7 @@ final class Keytool implements AutoCloseable {
                 (PrivateKey) store.getKey(alias, password.toCharArray()));
     }
 
-    /** Puts a key into the store that others are to be signed with. */
+    /** Adds the key with which further certificates are signed. */
     void add(String alias, KeyedCertificate signer) throws IOException, GeneralSecurityException {
         KeyStore store = KeyStore.getInstance(STORE_TYPE);
         store.load(null, null);

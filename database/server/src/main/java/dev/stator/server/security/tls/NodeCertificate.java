@@ -34,20 +34,22 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * What a node proves itself with to the other nodes of its cluster, and knows them by: certificates
- * of the cluster's own authority, each for the name of a node. Both ends of a connection show one
- * (RFC 8446, section 4.3.2).
+ * A node's certificate and trusted authorities, for mutual TLS between nodes (RFC 8446, section
+ * 4.3.2). The cluster's own authority issues each certificate for the name of a node.
  *
- * <p>The files may be replaced at any time: connections that are open go on with what they began
- * with. Safe for use by any thread.
+ * <p>A connecting node sends a hash of its authority's public key as the server name. So the
+ * accepting node can withhold its certificate from clients that know no trusted authority.
+ *
+ * <p>The files may be replaced at any time. Open connections keep the certificates with which they
+ * began. Any thread may call it.
  */
 public final class NodeCertificate {
     private static final String PROTOCOL = "TLSv1.3";
-    private static final int DNS_NAME = 2; // RFC 5280, section 4.2.1.6, as the JDK counts.
+    private static final int DNS_NAME = 2; // The type dNSName of RFC 5280, section 4.2.1.6.
 
     private static final int SERVER_NAME_BYTES = 16;
 
-    /** Who resumes a session is not looked at again; so none lives longer. */
+    /** Sessions are short, because certificates are not checked again when one is resumed. */
     private static final int SESSION_SECONDS = 1;
 
     private final CertificateDirectory directory;
@@ -56,11 +58,11 @@ public final class NodeCertificate {
     private volatile TlsContexts loaded;
 
     /**
-     * What was read last.
+     * The result of the last load.
      *
-     * @param expiry of the certificate or its authority, whichever is first
-     * @param serverName of the authority that vouches for this node
-     * @param knownNames of all authorities that are trusted
+     * @param expiry when the certificate or its authority expires, whichever is first
+     * @param serverName the server name of the authority that issued this node's certificate
+     * @param knownNames the server names of all trusted authorities
      */
     private record TlsContexts(
             SslContext accepting,
@@ -83,9 +85,9 @@ public final class NodeCertificate {
     }
 
     /**
-     * Takes the files as they are now for all connections to come.
+     * Reloads the files for future connections.
      *
-     * @throws ConfigException if they cannot be used; then everything stays as it was
+     * @throws ConfigException if they cannot be used; nothing changes then
      */
     public void reload() {
         loaded = load();
@@ -100,7 +102,7 @@ public final class NodeCertificate {
         return loaded.accepting();
     }
 
-    /** For one connection from here. */
+    /** Returns the engine for one outbound connection. */
     public SSLEngine connecting(ByteBufAllocator allocator) {
         TlsContexts current = loaded;
         SSLEngine engine = current.connecting().newEngine(allocator);
@@ -111,8 +113,8 @@ public final class NodeCertificate {
     }
 
     /**
-     * Whether a client that asks for this server (RFC 6066, section 3) knows one of the trusted
-     * authorities. That proves no more than that it may be shown this node's certificate.
+     * Returns whether a client's server name (RFC 6066, section 3) is that of a trusted authority.
+     * This authenticates nothing: it only allows showing this node's certificate.
      */
     public boolean isKnownServerName(String name) {
         byte[] requested = name.getBytes(StandardCharsets.US_ASCII);
@@ -122,7 +124,7 @@ public final class NodeCertificate {
                                 known.getBytes(StandardCharsets.US_ASCII), requested));
     }
 
-    /** By its key alone, which a renewed authority keeps. */
+    /** Derives a server name from the authority's public key, which a renewed authority keeps. */
     private static String serverName(X509Certificate authority) {
         try {
             byte[] digest =
@@ -143,12 +145,14 @@ public final class NodeCertificate {
         }
     }
 
-    /** When other nodes will refuse it. */
+    /**
+     * Returns when the certificate or its authority expires. Other nodes refuse it from then on.
+     */
     public Instant expiry() {
         return loaded.expiry();
     }
 
-    /** The names of nodes in the certificate that the other end of a connection has shown. */
+    /** Returns the node names in the peer's certificate. */
     public static List<String> namesOfPeer(SSLSession session) {
         try {
             return names((X509Certificate) session.getPeerCertificates()[0]);
@@ -187,7 +191,7 @@ public final class NodeCertificate {
                             .formatted(own.certificate(), names(certificate), node));
         }
         X509TrustManager trust = trust(authorities);
-        try { // As the other nodes will look at it.
+        try { // These are the checks that the other nodes will make.
             trust.checkClientTrusted(keyed.chain(), certificate.getPublicKey().getAlgorithm());
             trust.checkServerTrusted(keyed.chain(), "UNKNOWN");
         } catch (CertificateException refused) {
@@ -209,7 +213,8 @@ public final class NodeCertificate {
                             .protocols(PROTOCOL)
                             .trustManager(trust)
                             .keyManager(keyed.key(), keyed.chain())
-                            .endpointIdentificationAlgorithm(null) // Names are those of nodes.
+                            // Certificates name nodes, not hosts.
+                            .endpointIdentificationAlgorithm(null)
                             .sessionTimeout(SESSION_SECONDS)
                             .build(),
                     expiry(keyed, authorities),
@@ -225,7 +230,10 @@ public final class NodeCertificate {
         }
     }
 
-    /** Those that have not ended: while another one is introduced the file has both. */
+    /**
+     * Returns the authorities that have not expired. During a rotation, the file has the old and
+     * the new one.
+     */
     private List<X509Certificate> authorities() {
         Path file = directory.authority();
         List<X509Certificate> all = CertificateFile.parse(directory.authorityText(), file);
@@ -268,7 +276,7 @@ public final class NodeCertificate {
             factory.init(store);
             return (X509TrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("the JDK's own trust manager is not to be had", e);
+            throw new IllegalStateException("the JDK's own trust manager is unavailable", e);
         }
     }
 
@@ -288,7 +296,7 @@ public final class NodeCertificate {
     }
 
     private static String reason(CertificateException refused) {
-        Throwable innermost = refused; // It says most.
+        Throwable innermost = refused; // It has the most specific message.
         while (innermost.getCause() != null) {
             innermost = innermost.getCause();
         }

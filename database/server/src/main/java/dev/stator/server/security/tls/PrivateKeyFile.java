@@ -18,8 +18,8 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * A private key in a PEM file (RFC 7468, sections 10 and 11). Netty's reader of such files takes no
- * keys but those of RSA, DSA and EC; here every algorithm of the JDK is taken, as Ed25519.
+ * Reads a private key from a PEM file (RFC 7468, sections 10 and 11). Netty's reader accepts only
+ * RSA, DSA and EC keys. This one accepts every algorithm of the JDK, such as Ed25519.
  */
 final class PrivateKeyFile {
     private static final Pattern PKCS8 =
@@ -68,7 +68,7 @@ final class PrivateKeyFile {
         PBEKeySpec secret = new PBEKeySpec(password.toCharArray());
         try {
             EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(encoded);
-            // PBES2 is a frame for several algorithms, which its parameters name.
+            // PBES2 is a container for several algorithms, which its parameters name.
             String scheme =
                     info.getAlgName().equals("PBES2")
                             ? String.valueOf(info.getAlgParameters())

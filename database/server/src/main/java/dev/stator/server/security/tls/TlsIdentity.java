@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate that connections are offered, and its key. Both may be replaced at any time:
- * connections that are open go on with what they began with. Safe for use by any thread.
+ * The certificate and key of the client port. Both may be replaced at any time. Open connections
+ * keep those with which they began. Any thread may call it.
  */
 public final class TlsIdentity {
     private static final Logger LOG = LoggerFactory.getLogger(TlsIdentity.class);
@@ -36,9 +36,9 @@ public final class TlsIdentity {
     }
 
     /**
-     * Takes the files as they are now for all connections to come.
+     * Reloads the files for future connections.
      *
-     * @throws ConfigException if they cannot be used; then everything stays as it was
+     * @throws ConfigException if they cannot be used; nothing changes then
      */
     public void reload() {
         KeyedCertificate own = KeyedCertificate.read(files);
@@ -51,7 +51,7 @@ public final class TlsIdentity {
         return expiry;
     }
 
-    /** What the next connection is to be offered. */
+    /** Returns the TLS context for the next connection. */
     public SslContext context() {
         return context;
     }

@@ -1,4 +1,6 @@
-/** What the server proves itself with to its clients (RFC 8446), and its renewal. */
+/**
+ * Creates, loads and renews the certificates for TLS (RFC 8446), with clients and between nodes.
+ */
 @NullMarked
 package dev.stator.server.security.tls;
 

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  *
  * @param start runs once the nodes have started
  * @param drain finishes the running work and saves its progress, while the routers still work
- * @param stop cuts the remaining work off. After a failed start of the process, this and {@code
+ * @param stop aborts the remaining work. After a failed start of the process, this and {@code
  *     drain} may run without {@code start}
  * @param metrics adds the part's samples to a scrape, from any thread and also before the start
  * @param alarms supplies the conditions that hold, to any thread and also before the start

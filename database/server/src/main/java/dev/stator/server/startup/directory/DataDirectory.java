@@ -23,7 +23,9 @@ public final class DataDirectory implements AutoCloseable {
     /** The directory and those of its parents that this start has created, innermost first. */
     private final List<Path> created;
 
-    /** Is present once a run may have written to the directory. */
+    /**
+     * The state to restore. It is present once this incarnation may have written to the directory.
+     */
     private Optional<IdentityFiles.PriorState> priorState = Optional.empty();
 
     private DataDirectory(FileDisk disk, List<Path> created) {
@@ -54,14 +56,17 @@ public final class DataDirectory implements AutoCloseable {
         return new IdentityFiles(disk);
     }
 
-    /** Saves the state that {@link #restore} needs. Call it before the first write of a run. */
+    /**
+     * Saves the state that {@link #restore} needs. Call it before the first write of an
+     * incarnation.
+     */
     void savePriorState() throws IOException {
         priorState = Optional.of(identityFiles().priorState());
     }
 
     /**
      * Restores the directory to its state before the start, and releases it. Call it only if no
-     * other node has heard of the run: such a node would take the directory for an older copy.
+     * other node knows this incarnation: such a node would treat the directory as a stale copy.
      *
      * @param isRefused whether it is certain that no cluster has accepted a new identity
      */

@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * it runs before any of them is opened.
  */
 final class DirectoryCheck {
-    /** The check reads no items. */
+    /** Minimal sizes suffice, because the check reads no items. */
     private static final RocksStoreOptions STORE_OPTIONS = new RocksStoreOptions(1 << 20, 1 << 20);
 
     private DirectoryCheck() {}

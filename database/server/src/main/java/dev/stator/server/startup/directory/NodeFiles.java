@@ -48,16 +48,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of a node's locked data directory: its identity, its own runs, the known runs of other
- * nodes, the WAL and the store. A directory with an identity but no WAL has lost the node's votes,
- * and is refused. So is a directory of which other nodes know later runs. A missing or damaged
- * store is refilled from the other nodes.
+ * The files of a node's locked data directory: its identity, its own incarnations, the known
+ * incarnations of other nodes, the WAL and the store. A directory with an identity but no WAL has
+ * lost the node's votes, and is refused. So is a directory of which other nodes know later
+ * incarnations. A missing or damaged store is rebuilt from the other nodes.
  *
  * <p>All checks that can refuse a directory precede {@link #beginIncarnation}, which is the first
  * write unless the directory is empty.
  *
- * <p>A node that hosts no replicas keeps only its identity and the runs. It writes no log, and its
- * empty store is in memory. Files from an earlier role stay untouched.
+ * <p>A node that hosts no replicas keeps only its identity and the incarnations. It writes no log,
+ * and its empty store is in memory. Files from an earlier role stay untouched.
  */
 public final class NodeFiles implements AutoCloseable {
     public static final String WAL_DIRECTORY = "wal";
@@ -126,7 +126,7 @@ public final class NodeFiles implements AutoCloseable {
                         : Set.of();
     }
 
-    /** Opens a directory, and begins a run. An empty one gets a new identity. */
+    /** Opens a directory, and begins an incarnation. An empty directory gets a new identity. */
     public static NodeFiles open(Path directory) throws IOException {
         NodeFiles files = check(directory);
         try {
@@ -139,7 +139,7 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /**
-     * Opens a directory that is locked already, and begins a run.
+     * Opens a directory that is locked already, and begins an incarnation.
      *
      * @param hostReplicas whether the node's roles let it host replicas
      */
@@ -168,8 +168,9 @@ public final class NodeFiles implements AutoCloseable {
     }
 
     /**
-     * Records the present run, and returns these files. On a full disk a member of a cluster waits
-     * for room from here on. Any other node fails, because it can start elsewhere.
+     * Records the current incarnation, and returns these files. On a full disk a member of a
+     * cluster waits for free space from here on. Any other node fails, because it can start
+     * elsewhere.
      */
     public NodeFiles beginIncarnation() throws IOException {
         diskFullRetry.setWaiting(failFastDisk.list().contains(IdentityFiles.CLUSTER_FILE));
@@ -177,7 +178,7 @@ public final class NodeFiles implements AutoCloseable {
         return this;
     }
 
-    /** Undoes the writes of a start that was refused before any other node heard of it. */
+    /** Undoes the writes of a start that was refused before any other node learned of it. */
     public void restore() {
         locked.ifPresent(directory -> directory.restore(true));
     }
@@ -220,7 +221,7 @@ public final class NodeFiles implements AutoCloseable {
         return inMemory(new MemoryDisk());
     }
 
-    /** The same on a given disk in memory. */
+    /** Creates a node's files on the given in-memory disk. */
     static NodeFiles inMemory(Disk disk) throws IOException {
         return new NodeFiles(disk, Optional.empty(), true).beginIncarnation();
     }
@@ -251,13 +252,13 @@ public final class NodeFiles implements AutoCloseable {
                 new DiskSpaceMonitor(free, diskFullRetry, store, log, memory.memtableBytes()));
     }
 
-    /** Returns the directory, for further small files such as the cluster's genesis. */
+    /** Returns the directory, for further small files such as that of the initial cluster. */
     public Disk disk() {
         return new WaitingDisk(failFastDisk, diskFullRetry.withoutWaiting());
     }
 
     /**
-     * Returns the names of the small files that say who the node is and what it knows of its
+     * Returns the names of the small files that hold the node's identity and what it knows of its
      * cluster.
      */
     public static List<String> identityFiles() {
@@ -270,12 +271,12 @@ public final class NodeFiles implements AutoCloseable {
                 IdentityFiles.NODES_FILE);
     }
 
-    /** Returns where the scrub keeps the rows that it heals. On a full disk its writes fail. */
+    /** Returns where the scrub keeps the rows that it repairs. On a full disk its writes fail. */
     public ScrubEvidence evidence() {
         return new ScrubEvidence(failFastDisk, ScrubEvidence.BYTES_MAX);
     }
 
-    /** Returns the runs of this node, including the present one. */
+    /** Returns the incarnations of this node, including the current one. */
     public IncarnationHistory incarnations() {
         return incarnations;
     }
@@ -297,7 +298,10 @@ public final class NodeFiles implements AutoCloseable {
                                         && !loggedGroups.contains(group));
     }
 
-    /** Returns the known runs of other nodes. Its writes fail instead of waiting for room. */
+    /**
+     * Returns the known incarnations of other nodes. Its writes fail instead of waiting for free
+     * space.
+     */
     public PeerIncarnations peerIncarnations() {
         return peerIncarnations;
     }
@@ -367,7 +371,7 @@ public final class NodeFiles implements AutoCloseable {
         return Backlog.open(directory, changes, onLoss);
     }
 
-    /** Returns the place of the spool, whose budget is computed like that of the change log. */
+    /** Returns the spool's directory, whose budget is computed like that of the change log. */
     public SpoolDirectory spoolDirectory(MemoryBudget memory) {
         long budgetBytes =
                 areInMemory() ? memory.spoolFilesBytes() : budgetBytes(SpoolDirectory.NAME);
@@ -418,7 +422,7 @@ public final class NodeFiles implements AutoCloseable {
             if (!diskFullRetry.isDiskFull(e)) {
                 throw e;
             }
-            LOG.warn("{} records feature level {} when its disk has room", disk, level);
+            LOG.warn("{} records feature level {} when its disk has free space", disk, level);
         }
     }
 

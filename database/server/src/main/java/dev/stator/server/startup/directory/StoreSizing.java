@@ -27,7 +27,10 @@ final class StoreSizing {
         return of(memory, descriptors, Runtime.getRuntime().availableProcessors());
     }
 
-    /** The stores take half of the descriptors and of the processors; clients need the rest. */
+    /**
+     * Sizes one store. The stores together take half of the descriptors and of the processors;
+     * clients need the rest.
+     */
     static RocksStoreOptions of(MemoryBudget memory, long descriptors, int processors) {
         long openFiles =
                 Math.min(

@@ -7,8 +7,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The identity of a running node, with its feature level. The level in force may be ahead of the
- * recorded one, because an event loop raises it and must not wait for room on the disk. Every
- * writer therefore calls {@link #recordLevel} first. It is thread-safe, and never waits for room.
+ * recorded one, because an event loop raises it and must not wait for free space on the disk. Every
+ * writer therefore calls {@link #recordLevel} first. It is thread-safe, and never waits for free
+ * space.
  */
 final class StoredIdentity {
     private final Disk disk;

@@ -12,8 +12,8 @@ import java.nio.ByteBuffer;
  * A directory whose writes, on a full disk, first use up the reserve and then wait. So the node's
  * log only pauses: nothing is promised or acknowledged meanwhile, while leases and reads go on.
  *
- * <p>A write that found no room is retried as a whole, with the same content at the same position.
- * A sync is not retried, because the content of the device is unknown after a failed one.
+ * <p>A write that failed for lack of space is retried as a whole, with the same content at the same
+ * position. A sync is not retried, because the content of the device is unknown after a failed one.
  */
 final class WaitingDisk extends ForwardingDisk {
     private final DiskFullRetry diskFullRetry;
@@ -23,7 +23,7 @@ final class WaitingDisk extends ForwardingDisk {
         this.diskFullRetry = diskFullRetry;
     }
 
-    /** Wraps a file so that its writes wait for room. */
+    /** Wraps a file so that its writes wait for free space. */
     @Override
     protected DiskFile opened(DiskFile file) {
         return new WaitingFile(file);

@@ -44,7 +44,10 @@ final class EmbeddedHandler implements ApiHandler {
         }
     }
 
-    /** The regions of this process call each other to create the seed's replicas. */
+    /**
+     * Returns whether a call comes from another region. The regions of this process call each other
+     * to create the seed's replicas.
+     */
     private boolean isBetweenRegions(ApiCall call) {
         return hasRegions && call.request() instanceof RemoteRequest;
     }
@@ -76,7 +79,10 @@ final class EmbeddedHandler implements ApiHandler {
         waiting.clear();
     }
 
-    /** Health checks that were written for DynamoDB Local wait for the status 400. */
+    /**
+     * Returns the error for a health check, if any. Checks that were written for DynamoDB Local
+     * wait for the status 400.
+     */
     @Override
     public Optional<ApiError> healthError() {
         if (!isSeeded) {

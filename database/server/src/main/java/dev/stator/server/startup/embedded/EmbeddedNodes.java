@@ -50,8 +50,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The nodes of an embedded cluster. If one fails, the others keep running. A node that failed on a
- * full disk restarts when there is room: its directory is intact, and the other nodes have what it
- * missed.
+ * full disk restarts when there is free space: its directory is intact, and the other nodes have
+ * what it missed.
  */
 final class EmbeddedNodes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedNodes.class);
@@ -99,7 +99,9 @@ final class EmbeddedNodes implements AutoCloseable {
     private int permanentlyStopped;
 
     /**
-     * @param allStopped receives the reason when the last node has stopped for good
+     * Creates the set without opening any node.
+     *
+     * @param allStopped receives the reason when the last node has stopped permanently
      */
     EmbeddedNodes(
             ZoneDirectories zones,
@@ -235,7 +237,8 @@ final class EmbeddedNodes implements AutoCloseable {
             return;
         }
         if (DiskSpace.isExhaustedBy(cause)) {
-            LOG.error("the node of zone {} has stopped until its disk has room", member.zone());
+            LOG.error(
+                    "the node of zone {} has stopped until its disk has free space", member.zone());
             restarts.add(
                     Thread.ofPlatform()
                             .daemon()
@@ -307,7 +310,8 @@ final class EmbeddedNodes implements AutoCloseable {
         NodeRuntime node;
         try {
             for (NodeRuntime other : nodes) {
-                // The other nodes record the run, as at any start, to detect an older copy later.
+                // The other nodes record the incarnation, as at any start, to detect a stale copy
+                // later.
                 if (other.isRunning() && !other.admit(member.node(), files.incarnations())) {
                     throw new IOException(other.name() + " has seen a later start of it");
                 }
@@ -349,7 +353,7 @@ final class EmbeddedNodes implements AutoCloseable {
         }
         nodes.forEach(NodeRuntime::close);
         for (Thread restart : ending) {
-            restart.interrupt(); // It may wait for room.
+            restart.interrupt(); // It may wait for free space.
             awaitEnd(restart); // The restart may have opened a directory again.
         }
         Set<NodeId> nodeIds = nodes.stream().map(NodeRuntime::nodeId).collect(Collectors.toSet());

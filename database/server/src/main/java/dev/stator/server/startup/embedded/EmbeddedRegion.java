@@ -54,10 +54,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Three nodes in three zones, with their routers, consumers and alarms. If one node fails, the
- * others keep running. Its owner calls the steps of the start and of the stop in their order here.
+ * others keep running. Its owner calls the steps of the start and of the stop in the order of their
+ * declarations.
  */
 final class EmbeddedRegion {
-    /** Names a process without regions in its history and its alarms. */
+    /** The name in the history and the alarms of a process without regions. */
     private static final String NAME = "embedded";
 
     private static final long INDEX_POLL_MILLIS = 10;
@@ -154,7 +155,9 @@ final class EmbeddedRegion {
     }
 
     /**
-     * @param allStopped receives the reason when the last node has stopped for good
+     * Starts the nodes, and creates their monitors.
+     *
+     * @param allStopped receives the reason when the last node has stopped permanently
      */
     void startNodes(ClientListener http, Consumer<String> allStopped)
             throws StartException, InterruptedException {
@@ -226,14 +229,15 @@ final class EmbeddedRegion {
         routers.awaitReadiness();
         Objects.requireNonNull(nodes).awaitLevel();
         health().start();
-        // A seed waits until its triggers read, and for its replicas.
+        // These start before the seed, which waits for its triggers and its replicas in other
+        // regions.
         background.all().forEach(part -> part.start().run());
     }
 
     /**
      * Loads the seed before any client is served. The next start completes an interrupted load.
      *
-     * @param regions all of this process, this one first
+     * @param regions all regions of this process, this one first
      */
     void seed(SeedConfig seed, List<EmbeddedRegion> regions)
             throws StartException, InterruptedException {
@@ -265,7 +269,9 @@ final class EmbeddedRegion {
     }
 
     /**
-     * @param index of the region among those behind the listener
+     * Starts to measure availability and to raise alarms.
+     *
+     * @param index the region's index among those that share the listener
      */
     void startMonitor(ClientListener http, Endpoint bound, int index) {
         http.server().countInto(index, monitor.measurements());
@@ -294,7 +300,10 @@ final class EmbeddedRegion {
         return plan.name().map(name -> name + ": ").orElse("") + line;
     }
 
-    /** Stops what sends requests of its own, while the routers and the other regions still work. */
+    /**
+     * Stops the parts that send their own requests, while the routers and the other regions still
+     * work.
+     */
     void stopConsumers() {
         outages.close();
         if (!process.settings.get(Setting.IN_MEMORY)) {

@@ -12,7 +12,9 @@ final class RegionHandler implements ApiHandler {
     private final List<Routers> routers;
 
     /**
-     * @param routers of the regions of these names, in the same order
+     * Creates a handler.
+     *
+     * @param routers the routers of the named regions, in the same order
      */
     RegionHandler(List<String> names, List<Routers> routers) {
         this.names = names;
@@ -37,7 +39,7 @@ final class RegionHandler implements ApiHandler {
         }
     }
 
-    /** The server is ready if all its regions are. */
+    /** Probes the regions one by one from this index on. The server is ready if all are. */
     private void probe(ApiCall call, int index) {
         if (index == routers.size() - 1) {
             routers.get(index).handle(call);

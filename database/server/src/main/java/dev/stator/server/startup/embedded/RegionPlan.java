@@ -67,7 +67,10 @@ record RegionPlan(
                 .toList();
     }
 
-    /** New clusters beside the old ones would look as if all data were lost. */
+    /**
+     * Refuses a data directory whose layout does not match the use of {@code --regions}. Creating
+     * new clusters beside the old ones would look as if all data were lost.
+     */
     private static void refuseOtherLayout(Path root, List<String> names) throws StartException {
         List<String> stored = regionsIn(root);
         if (names.isEmpty() && !stored.isEmpty() && !holdsCluster(root)) {

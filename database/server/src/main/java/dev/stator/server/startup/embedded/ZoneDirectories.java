@@ -34,10 +34,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directories of an embedded cluster, one for each zone. Any two hold all acknowledged data, so
- * one may be lost. A deleted or emptied directory is {@linkplain #beginRebuild filled} from the
- * others. A node whose directory is damaged or is an older copy does not start, because it may have
- * forgotten a vote.
+ * Opens the three zone directories of an embedded cluster, and decides which of them are safe to
+ * use.
+ *
+ * <p>A zone is in one of four states:
+ *
+ * <ul>
+ *   <li>intact: its node starts normally;
+ *   <li>awaiting rebuild: its directory was deleted or emptied;
+ *   <li>rebuilding: it has {@linkplain #beginRebuild its identity again}, and fetches its replicas
+ *       from the other zones;
+ *   <li>lost: its directory is damaged or is a stale copy. Its node does not start, because it may
+ *       have forgotten a vote.
+ * </ul>
+ *
+ * <p>Any two intact zones hold all acknowledged data. So the start is refused unless at least two
+ * zones are intact.
  */
 final class ZoneDirectories {
     private static final Logger LOG = LoggerFactory.getLogger(ZoneDirectories.class);
@@ -49,16 +61,22 @@ final class ZoneDirectories {
     private final Map<String, NodeFiles> files = new LinkedHashMap<>();
     private final Map<String, String> lost = new LinkedHashMap<>();
 
-    /** What damaged zones know of the others' runs. It still reveals an older copy. */
+    /**
+     * The incarnations of other zones that each damaged zone has recorded. They can still reveal a
+     * stale copy.
+     */
     private final Map<String, PeerIncarnations> knownByDamagedZones = new LinkedHashMap<>();
 
     /** The zones whose directories were deleted or emptied. */
     private final Set<String> awaitingRebuild = new LinkedHashSet<>();
 
-    /** The zones that are still being filled from the others. */
+    /** The zones that are still being rebuilt from the others. */
     private final Set<String> rebuilding = new LinkedHashSet<>();
 
-    /** Whether the zones have recorded their runs. Until then a start has written nothing. */
+    /**
+     * Whether the zones have recorded their new incarnations. Until then a start has written
+     * nothing.
+     */
     private boolean haveIncarnationsBegun;
 
     ZoneDirectories(DataLocation data) {
@@ -84,8 +102,8 @@ final class ZoneDirectories {
     }
 
     /**
-     * Opens the directories and returns their genesis. If none belongs to a cluster, it forms a new
-     * one.
+     * Opens the directories and returns their initial cluster. If none belongs to a cluster, it
+     * forms a new one.
      */
     InitialCluster open() throws StartException, InterruptedException {
         refuseDirectoryOfNode();
@@ -191,16 +209,16 @@ final class ZoneDirectories {
         }
     }
 
-    /** Returns whether the zone's directory has to be {@linkplain #beginRebuild filled}. */
+    /** Returns whether the zone's directory has to be {@linkplain #beginRebuild rebuilt}. */
     boolean awaitsRebuild(String zone) {
         return awaitingRebuild.contains(zone);
     }
 
     /**
-     * Gives a vacant directory its member's identity again. The node then fetches the data from the
+     * Gives an empty directory its member's identity again. The node then fetches the data from the
      * others.
      *
-     * @param lastIncarnation the member's latest run that the other nodes know
+     * @param lastIncarnation the member's latest incarnation that the other nodes know
      * @param lastGroup the highest group id of which the member may have had a replica
      */
     NodeFiles beginRebuild(
@@ -211,7 +229,7 @@ final class ZoneDirectories {
             throws IOException, StartException {
         Invariants.check(
                 awaitsRebuild(member.name()) && !files.containsKey(member.name()),
-                "a zone that is not vacant is to be filled",
+                "only an empty zone is rebuilt",
                 member.name(),
                 awaitingRebuild);
         Path directory = directory(member.name());
@@ -311,7 +329,7 @@ final class ZoneDirectories {
     }
 
     /**
-     * Records that a zone still has to be filled from the others.
+     * Records that a zone still has to be rebuilt from the others.
      *
      * @throws StartException if another zone is lost too, so that some data may have no copy left
      */
@@ -328,7 +346,7 @@ final class ZoneDirectories {
         }
     }
 
-    /** Returns the operator's warnings about zones that are lost or not filled yet. */
+    /** Returns the operator's warnings about zones that are lost or not rebuilt yet. */
     List<String> warnings() {
         List<String> all = new ArrayList<>(warningsOfLost());
         for (String zone : rebuilding) {
@@ -386,8 +404,8 @@ final class ZoneDirectories {
     }
 
     /**
-     * Reads a zone's genesis. A damaged file counts as missing: the genesis never changes, and the
-     * other zones have it.
+     * Reads a zone's record of the initial cluster. A damaged file counts as missing: the record
+     * never changes, and the other zones have it.
      */
     private Optional<InitialCluster> readInitialCluster(String zone, NodeFiles node)
             throws StartException {
@@ -416,8 +434,8 @@ final class ZoneDirectories {
     }
 
     /**
-     * Gives up every directory that is an older copy, which the runs known to the other zones
-     * reveal.
+     * Marks every stale copy as lost. The incarnations that the other zones have recorded reveal
+     * such a copy.
      */
     private void excludeStaleCopies() throws StartException {
         Map<String, PeerIncarnations> knownByZone = new LinkedHashMap<>(knownByDamagedZones);
@@ -440,7 +458,7 @@ final class ZoneDirectories {
         return new UUID(node.nodeId().high(), node.nodeId().low());
     }
 
-    /** Has each zone record the runs of the others. */
+    /** Has each zone record the incarnations of the others. */
     private void exchangeIncarnations() throws StartException {
         for (Map.Entry<String, NodeFiles> zone : files.entrySet()) {
             NodeFiles peer = zone.getValue();
@@ -452,7 +470,7 @@ final class ZoneDirectories {
                 Invariants.check(
                         peer.diskFullRetry()
                                 .callFiles(directory, () -> peer.peerIncarnations().admit(others)),
-                        "an older copy has begun a run",
+                        "a stale copy has begun an incarnation",
                         directory,
                         others.keySet());
             } catch (IOException e) {

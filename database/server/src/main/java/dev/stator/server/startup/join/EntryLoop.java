@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The events and timers of a node's entry into its cluster. The starting thread runs them until the
- * node is a member, and a thread of their own afterwards.
+ * The event loop on which a node forms or joins its cluster. The starting thread runs it until the
+ * node is a member, and a dedicated thread afterwards.
  */
 final class EntryLoop implements EntryPort {
     /** Messages are dropped while this many events wait, and their senders retry. */
@@ -43,14 +43,15 @@ final class EntryLoop implements EntryPort {
         }
     }
 
-    /** Drops the messages that have waited. No question may be unanswered. */
+    /**
+     * Drops the queued messages. Call it only while no request is in flight, because a reply would
+     * be dropped too.
+     */
     void dropMessages() {
         events.clear();
     }
 
-    /**
-     * Waits for the next event or timer, and runs it. A reply that has come precedes its timeout.
-     */
+    /** Waits for the next event or timer, and runs it. A queued reply runs before its timeout. */
     void runNext() throws IOException, InterruptedException {
         Timer first = timers.peek();
         Continuation event =
@@ -83,7 +84,7 @@ final class EntryLoop implements EntryPort {
 
     @Override
     public void ask(String name, String address, byte[] request, Callback<Reply> then) {
-        // A host name may be slow to resolve, which must not delay the other questions.
+        // A host name may be slow to resolve, which must not delay the other requests.
         var _ =
                 CompletableFuture.supplyAsync(
                                 Endpoint.parse(address)::resolve, Thread::startVirtualThread)

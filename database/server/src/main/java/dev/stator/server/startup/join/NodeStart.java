@@ -72,7 +72,7 @@ public final class NodeStart {
         return config;
     }
 
-    /** Waits until the start has passed its check, and begins a run in the directory. */
+    /** Waits until the start has passed its check, and begins an incarnation in the directory. */
     public NodeFiles openFiles() throws StartException, IOException, InterruptedException {
         rpc.onHandshake(message -> loop.offer(() -> entry.onMessage(message)));
         DataDirectory checked = await(then -> entry.check(() -> then.accept(directory)));
@@ -86,7 +86,7 @@ public final class NodeStart {
      */
     public Entered enter(NodeFiles files, int shards)
             throws StartException, IOException, InterruptedException {
-        loop.dropMessages(); // They may be hours old, if the files have waited for room.
+        loop.dropMessages(); // They may be hours old after a wait for disk space.
         StartingNode self = new StartingNode(files.nodeId(), shards, UUID.randomUUID());
         return await(then -> entry.enter(files.disk(), self, then));
     }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The parts of this process that answer for it to starting nodes.
+ * Supplies the state with which this node answers other nodes that are starting.
  *
  * @param node supplies the runtime, which is empty during the start
  */

@@ -4,16 +4,16 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/** A server that was started. May be used by any thread. */
+/** A started server. Any thread may call it. */
 public interface RunningServer extends AutoCloseable {
 
-    /** Where it answers clients, with the port that was chosen where the configuration said 0. */
+    /** Returns the address for clients, with the actual port if the configured one is 0. */
     InetSocketAddress httpAddress();
 
-    /** Where it tells metrics, if it does. */
+    /** Returns the address of the metrics endpoint, if there is one. */
     Optional<InetSocketAddress> metricsAddress();
 
-    /** What the operator should know from the start on, each in one line. */
+    /** Returns the start's warnings for the operator, one line each. */
     default List<String> warnings() {
         return List.of();
     }
@@ -21,13 +21,13 @@ public interface RunningServer extends AutoCloseable {
     /**
      * Waits until the server has stopped.
      *
-     * @return why, in one line, where it stopped by itself; empty after {@link #close}
+     * @return the reason in one line, if it stopped by itself; empty after {@link #close}
      */
     Optional<String> awaitStop() throws InterruptedException;
 
     /**
-     * Stops the server in good order and returns when it has stopped. A second call changes
-     * nothing, and returns no earlier: the process ends when its last shutdown hook returns.
+     * Stops the server cleanly, and returns when it has stopped. A second call also waits for that,
+     * because the process ends when its last shutdown hook returns.
      */
     @Override
     void close();

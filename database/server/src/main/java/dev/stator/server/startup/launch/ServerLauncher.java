@@ -13,8 +13,8 @@ public interface ServerLauncher {
     RunningServer start(EmbeddedConfig config) throws StartException, InterruptedException;
 
     /**
-     * Starts one node of a cluster. Waits without bound for the other nodes where the cluster is
-     * not formed yet; an interrupt ends that.
+     * Starts one node of a cluster. If the cluster has not formed yet, it waits for the other nodes
+     * until it is interrupted.
      */
     RunningServer start(NodeConfig config) throws StartException, InterruptedException;
 }

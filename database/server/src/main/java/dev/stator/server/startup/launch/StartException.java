@@ -1,8 +1,8 @@
 package dev.stator.server.startup.launch;
 
 /**
- * Carries a {@link StartFailure} out of the start of a server. It has no stack trace: it is an
- * answer.
+ * Carries a {@link StartFailure} out of the start of a server. It has no stack trace, because it is
+ * an expected outcome.
  */
 public final class StartException extends Exception {
     private static final long serialVersionUID = 1L;

@@ -9,19 +9,18 @@ import java.nio.file.Path;
  */
 public sealed interface StartFailure {
 
-    /** Somebody else listens there. */
+    /** Another process listens on the port. */
     record PortTaken(Endpoint endpoint) implements StartFailure {}
 
     /**
-     * The system does not let this process listen there: not an address of this machine, or a port
-     * for root only.
+     * The system refuses the endpoint, because the address is not local or the port is privileged.
      */
     record CannotListen(Endpoint endpoint, String reason) implements StartFailure {}
 
     /**
      * Another process, or another node of this one, uses the directory.
      *
-     * @param holder who, for example "process 4711"
+     * @param holder the lock's holder, for example "process 4711"
      */
     record DirectoryInUse(Path directory, String holder) implements StartFailure {}
 
@@ -35,13 +34,13 @@ public sealed interface StartFailure {
     record NoPermission(Path path) implements StartFailure {}
 
     /**
-     * The disk has no room for what a start writes.
+     * The disk has no space for the writes of a start.
      *
-     * @param freeBytes what is left of it
+     * @param freeBytes the disk's free space
      */
     record DiskFull(Path directory, long freeBytes) implements StartFailure {}
 
-    /** Files are missing or not as they were written. */
+    /** Files are missing or corrupt. */
     record DamagedDirectory(Path directory, String reason) implements StartFailure {}
 
     /**
@@ -50,9 +49,9 @@ public sealed interface StartFailure {
      */
     record NotInCluster(String reason) implements StartFailure {}
 
-    /** A variable of the environment has a value that it cannot have. */
+    /** An environment variable has an invalid value. */
     record WrongSetting(String reason) implements StartFailure {}
 
-    /** Anything else, in one line. */
+    /** Any other failure, described in one line. */
     record Other(String reason) implements StartFailure {}
 }

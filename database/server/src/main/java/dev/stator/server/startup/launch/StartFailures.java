@@ -59,7 +59,7 @@ public final class StartFailures {
     }
 
     /**
-     * Like {@link #ofDirectory}, but advises a node with a damaged directory to refill it from the
+     * Like {@link #ofDirectory}, but advises a node with a damaged directory to rebuild it from the
      * other nodes.
      */
     public static StartException ofNodeDirectory(Path directory, IOException cause) {

@@ -1,4 +1,4 @@
-/** What the command asks of the runtime: to start a server, and why one could not start. */
+/** The interface through which a command starts a server, and the reasons why a start can fail. */
 @NullMarked
 package dev.stator.server.startup.launch;
 

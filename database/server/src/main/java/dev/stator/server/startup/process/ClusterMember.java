@@ -92,7 +92,7 @@ final class ClusterMember {
     private volatile Optional<StartedRoles> started = Optional.empty();
 
     /**
-     * Starts nothing and sends nothing.
+     * Wires the transport and the routers. It starts nothing and sends nothing.
      *
      * @param stop receives the reason when the process must end
      */
@@ -290,7 +290,7 @@ final class ClusterMember {
 
     /**
      * Adopts a higher feature level. The directory records it before anything of that level is
-     * written, and the other nodes hear of it before they get such a message. So a loop waits for
+     * written, and the other nodes learn of it before they get such a message. So a loop waits for
      * the disk once for each level.
      */
     private void raise(int level) {

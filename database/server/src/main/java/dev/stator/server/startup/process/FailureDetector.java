@@ -8,12 +8,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Detects nodes of other processes that have fallen silent, because the process hangs or its
- * machine is gone. The connection to such a node stays open for a long time, but its heartbeats
- * stop.
+ * Detects other nodes that have stopped answering, because their process hangs or their machine is
+ * gone. The connection to such a node stays open for a long time, but its heartbeats stop.
  *
- * <p>Silence is counted in ticks of this process, not in elapsed time. So a pause of this process
- * counts as one tick, and does not make the other nodes look silent.
+ * <p>A node is unresponsive after {@link #TICKS_UNTIL_UNRESPONSIVE} ticks without a message, and
+ * down after {@link #TICKS_UNTIL_DOWN}. Any message resets the count. A node that has never sent
+ * one is neither reachable nor unresponsive.
+ *
+ * <p>The detector counts ticks of this process, not elapsed time. So a pause of this process counts
+ * as one tick, and does not make the other nodes look unresponsive.
  */
 final class FailureDetector {
     static final long TICK_MILLIS = 100;
@@ -27,7 +30,7 @@ final class FailureDetector {
      */
     static final int TICKS_UNTIL_DOWN = 12;
 
-    /** The ticks since the last message, for each node that was ever heard. */
+    /** The ticks since the last message, for each node that has ever sent one. */
     private final Map<NodeId, AtomicInteger> ticksSinceContact = new ConcurrentHashMap<>();
 
     private final Consumer<NodeId> onDown;
@@ -35,9 +38,11 @@ final class FailureDetector {
     private long tickedAtNanos;
 
     /**
-     * @param onDown is called once each time that a node counts as lost
-     * @param onFailover is called then too, and after a pause for which the others count this node
-     *     as lost
+     * Creates a detector.
+     *
+     * @param onDown is called once each time that a node goes down
+     * @param onFailover is called then too, and after a pause so long that the others count this
+     *     node as down
      */
     FailureDetector(Consumer<NodeId> onDown, Runnable onFailover) {
         this.onDown = onDown;
@@ -58,7 +63,7 @@ final class FailureDetector {
         return ticks != null && ticks.get() >= TICKS_UNTIL_UNRESPONSIVE;
     }
 
-    /** Returns whether the node was heard within about a lease. Any thread may call it. */
+    /** Returns whether the node has sent a message within about a lease. Any thread may call it. */
     boolean isReachable(NodeId node) {
         AtomicInteger ticks = ticksSinceContact.get(node);
         return ticks != null && ticks.get() < TICKS_UNTIL_DOWN;

@@ -9,7 +9,10 @@ import dev.stator.server.roles.runtime.ClusterContext;
 import dev.stator.server.roles.runtime.KnownThrottling;
 import java.util.function.BooleanSupplier;
 
-/** What the node of {@code stator node} learns of its cluster, and tells its process. */
+/**
+ * Connects the runtime of {@code stator node} to its process's view of the cluster: the nodes, the
+ * feature level and the clocks.
+ */
 record NodeClusterContext(
         AnnouncedLevels levels,
         RpcTransport transport,

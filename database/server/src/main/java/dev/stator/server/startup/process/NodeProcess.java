@@ -86,7 +86,8 @@ final class NodeProcess implements RunningServer {
     private final FailureDetector failureDetector;
 
     /**
-     * Is told of each node that is down. Nobody needs that before this one belongs to a cluster.
+     * Is notified of each node that goes down. It does nothing until this node belongs to a
+     * cluster.
      */
     private volatile Consumer<NodeId> onNodeDown = _ -> {};
 
@@ -94,15 +95,18 @@ final class NodeProcess implements RunningServer {
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
     /**
-     * Holds the directory while its start can be undone: until another node may have heard of this
-     * run.
+     * Holds the directory while its start can be undone: until another node may know this
+     * incarnation.
      */
     private Optional<DataDirectory> restorable = Optional.empty();
 
-    /** Whether a version that keeps no history could open the directory before this run. */
+    /** Whether a version that keeps no history could open the directory before this incarnation. */
     private boolean mayFollowOlderVersion;
 
-    /** It is in use also without canaries, so that their calls never pass for a client's. */
+    /**
+     * The key of canary calls. It exists even if this node runs no canaries, so that such calls are
+     * never treated as a client's.
+     */
     private final CanaryKey canaryKey = CanaryKey.random();
 
     private final ServedPorts ports;
@@ -363,7 +367,8 @@ final class NodeProcess implements RunningServer {
     }
 
     private void monitorCredentials(AccessKeys keys, ClusterMember member) {
-        member.onHigherLevel(keys.issuerKeys()::refreshAll); // They may not have been saved so far.
+        // A lower level may not have saved the keys.
+        member.onHigherLevel(keys.issuerKeys()::refreshAll);
         keys.issuerKeys().start(() -> issuerKeysDirectory(member.featureLevel()));
         if (resources.isRouter()) {
             monitor.alarms().add(() -> member.compareRouters(keys));
@@ -406,7 +411,7 @@ final class NodeProcess implements RunningServer {
                 parts.pop().close();
             } catch (Exception e) {
                 // AutoCloseable declares Exception. The remaining parts are closed all the same.
-                LOG.warn("a part did not close in good order: {}", e.toString());
+                LOG.warn("a part did not close cleanly: {}", e.toString());
             }
         }
         stopped.countDown();

@@ -14,7 +14,8 @@ import dev.stator.server.startup.launch.StartException;
 import java.util.Optional;
 
 /**
- * What a node derives from its configuration before it opens its directory, and its parts share.
+ * The resources that a node's parts share. They are derived from the configuration before the
+ * directory is opened.
  */
 record NodeResources(
         NodeConfig config,

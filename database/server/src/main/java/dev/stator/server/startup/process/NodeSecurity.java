@@ -68,7 +68,7 @@ final class NodeSecurity implements AutoCloseable {
                 Thread.sleep(WARNING_INTERVAL);
             }
         } catch (InterruptedException closed) {
-            LOG.debug("nobody looks at the certificate's end any more");
+            LOG.debug("stopped checking the certificate's expiry");
         }
     }
 

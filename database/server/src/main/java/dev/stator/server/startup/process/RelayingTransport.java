@@ -17,8 +17,8 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends each message over the path that the {@link Relay} has found. A router is told at once if
- * its receiver is silent or unreachable, and can try another node.
+ * Sends each message over the path that the {@link Relay} has found. A router is notified at once
+ * if its receiver is unresponsive or unreachable, and can try another node.
  *
  * <p>Any thread may call it. Senders take no lock.
  */
@@ -31,12 +31,15 @@ final class RelayingTransport implements Transport {
     private volatile Paths paths = Paths.DIRECT;
 
     /**
-     * What this node could not relay. The direct transport reports that from within its call, where
-     * nobody may send, so it waits here until {@link #read} ends.
+     * The messages that this node could not relay, and returns to their senders. The direct
+     * transport reports them from within a send, which must not be re-entered, so they wait here
+     * until {@link #read} ends.
      */
     private final Queue<Envelope> returning = new ConcurrentLinkedQueue<>();
 
     /**
+     * Wraps the direct transport.
+     *
      * @param level supplies the feature level that is in force
      */
     RelayingTransport(
@@ -67,7 +70,7 @@ final class RelayingTransport implements Transport {
         }
     }
 
-    /** Only shards send several messages at once, and theirs are never refused. */
+    /** Sends several messages. Only shards call this, and their messages are never refused. */
     @Override
     public void sendAll(List<Envelope> envelopes) {
         Paths present = paths;
@@ -75,12 +78,15 @@ final class RelayingTransport implements Transport {
                 present.hasRelays() ? envelopes.stream().map(present::route).toList() : envelopes);
     }
 
-    /** Takes a message from another node, and returns what a role is to get, if anything. */
+    /**
+     * Handles a message from another node. Returns the message to deliver to a role, or null if
+     * there is none.
+     */
     @Nullable Envelope receive(Envelope envelope) {
         Envelope forRole = Relay.reads(envelope.message()) ? read(envelope) : envelope;
         NodeId from = envelope.from().node();
         // A process whose shards hang still answers probes, and one that receives nothing still
-        // sends heartbeats. Both must count as silent.
+        // sends heartbeats. Both must count as unresponsive.
         if (!(envelope.message() instanceof RelayMessage) && !paths.isUnreachable(from)) {
             failureDetector.onContact(from);
         }
@@ -96,7 +102,7 @@ final class RelayingTransport implements Transport {
         return forRole;
     }
 
-    /** Takes a message that the direct transport has certainly not sent. */
+    /** Handles a message that the direct transport has certainly not sent. */
     void undelivered(Envelope envelope) {
         Envelope returned = Paths.returned(envelope);
         if (returned != null) {
@@ -106,7 +112,7 @@ final class RelayingTransport implements Transport {
         }
     }
 
-    /** Returns the same admission, whose refusals also hold for relayed messages. */
+    /** Wraps an admission check, so that its refusals also apply to relayed messages. */
     RpcServer.PeerAdmission wrapAdmission(RpcServer.PeerAdmission admission) {
         return (node, incarnations) -> {
             boolean isAdmitted = admission.admit(node, incarnations);
@@ -123,7 +129,9 @@ final class RelayingTransport implements Transport {
         return paths.isRelayed(node);
     }
 
-    /** Tells the routers that the direct link to a node has failed, unless they do not use it. */
+    /**
+     * Notifies the routers that the direct link to a node has failed, unless they do not use it.
+     */
     void linkLost(NodeId node) {
         if (!paths.isRelayed(node)) {
             callers.lost().accept(node, 0);
@@ -135,7 +143,7 @@ final class RelayingTransport implements Transport {
         paths = relay.paths();
     }
 
-    /** To be called every {@link Relay#TICK_MILLIS}. */
+    /** Advances the relay. Call it every {@link Relay#TICK_MILLIS}. */
     synchronized void tick() {
         relay.tick(level.getAsInt());
         paths = relay.paths();

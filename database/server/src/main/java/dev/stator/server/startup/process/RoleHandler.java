@@ -26,8 +26,8 @@ import java.util.function.BooleanSupplier;
  * storage, log    a quorum has the list of tables
  * </pre>
  *
- * <p>Without MemDS a router serves the tables that it knows. If all said no then, a load balancer
- * would turn that into an outage.
+ * <p>Without MemDS a router serves the tables that it knows. If all failed their probes, a load
+ * balancer would turn that into an outage.
  */
 record RoleHandler(
         NodeEntry self,

@@ -32,14 +32,14 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Finds out whether all routers have the same credentials and audit settings in force. Each tells
- * the others its own. The digest of the credentials covers the secrets, so it goes only to nodes,
- * and only salted and stretched.
+ * Finds out whether all routers have the same credentials and audit settings in force. Each router
+ * reports its own to the others. The digest of the credentials covers the secrets, so it goes only
+ * to nodes, and only salted and stretched.
  */
 final class RouterComparison {
     private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A router that is down has nothing in force. */
+    /** Older reports are dropped, so that a router that is down is not compared. */
     private static final long FRESH_NANOS = 4 * REPORT_INTERVAL_NANOS;
 
     private static final int ITERATIONS = 100_000;
@@ -68,7 +68,7 @@ final class RouterComparison {
         this.transport = transport;
     }
 
-    /** Leaves out the directory, which may differ between machines. */
+    /** Summarizes the audit settings. It omits the directory, which may differ between machines. */
     private static String auditOf(Settings settings) {
         if (!settings.get(Setting.AUDIT_LOG)) {
             return "no audit log";
@@ -86,7 +86,7 @@ final class RouterComparison {
                                                 XxHash64.hash(names, 0, names.length)));
     }
 
-    /** Any thread may call it. */
+    /** Records a router's report. Any thread may call it. */
     void receive(NodeId from, Message.OfRouterSettings message, long nowNanos) {
         switch (message) {
             case Message.CredentialsDigest(String digest) ->
@@ -97,7 +97,8 @@ final class RouterComparison {
     }
 
     /**
-     * Tells the other routers if that is due, and compares. One thread calls it.
+     * Reports to the other routers if that is due, and returns the differences as alarm conditions.
+     * One thread calls it.
      *
      * @param digest empty where any key is accepted
      * @param level the feature level in force
@@ -151,7 +152,10 @@ final class RouterComparison {
         return conditions;
     }
 
-    /** A router that has just started may have lost its first messages, so it repeats them. */
+    /**
+     * Returns whether to report now. A router that has just started may have lost its first
+     * messages, so it resends them while any router's report is missing.
+     */
     private boolean isDue(String digest, List<ClusterNode> routers, long nowNanos) {
         ReportedValue own = credentials.get(self);
         return own == null
@@ -160,7 +164,7 @@ final class RouterComparison {
                 || routers.stream().anyMatch(router -> !credentials.containsKey(router.node()));
     }
 
-    /** Returns the names of the routers that have lately told each value, with commas. */
+    /** Returns, for each recently reported value, the comma-separated names of its routers. */
     private static Map<String, String> namesByValue(
             Map<NodeId, ReportedValue> latest, List<ClusterNode> routers, long nowNanos) {
         latest.values().removeIf(reported -> nowNanos - reported.atNanos > FRESH_NANOS);
@@ -174,7 +178,10 @@ final class RouterComparison {
         return names;
     }
 
-    /** Each rollout is a cause of its own, so two in a row do not add up. */
+    /**
+     * Returns an alarm cause for each pair of this router's value and another. So each rollout is a
+     * separate cause, and the durations of two in a row do not add up.
+     */
     private static List<String> pairs(String own, Set<String> all) {
         return all.stream()
                 .filter(other -> !other.equals(own))

@@ -33,7 +33,7 @@ record DefinitionFile(
     /**
      * Reads a serverless.yml; empty if the file is of another kind.
      *
-     * @param included takes the files that it uses, as absolute and normalized paths
+     * @param included receives the files that it uses, as absolute and normalized paths
      */
     static Optional<DefinitionFile> readService(
             Path file, List<String> regions, Set<Path> included, Consumer<String> report)
@@ -59,7 +59,7 @@ record DefinitionFile(
     /**
      * Reads any other definition; empty if the file is of another kind.
      *
-     * @param regions those of the server; the first gets the tables
+     * @param regions the server's regions; the first gets the tables
      */
     static Optional<DefinitionFile> read(Path file, List<String> regions, Consumer<String> report)
             throws IOException, SeedException {
@@ -82,7 +82,7 @@ record DefinitionFile(
         }
     }
 
-    /** Returns no text for a file that cannot be a definition. */
+    /** Returns the file's text, or an empty text if the file cannot be a definition. */
     private static String textOf(Path file) throws IOException {
         return NAME.matcher(file.toString()).matches() && Files.isRegularFile(file)
                 ? DefinitionText.read(file).orElse("")
@@ -97,7 +97,10 @@ record DefinitionFile(
         return new DefinitionFile(true, template.tables(triggers), triggers);
     }
 
-    /** Refuses no file, because items can have the members of a request too. */
+    /**
+     * Reads a CreateEventSourceMapping request. It never rejects a file, because items can have the
+     * same members.
+     */
     private static Optional<DefinitionFile> trigger(
             Path file, String text, Consumer<String> report) {
         if (!text.contains('"' + TriggerDefinition.SOURCE + '"')) {
@@ -134,7 +137,7 @@ record DefinitionFile(
                         ? TableDefinition.ofDescription(file.toString(), table, report)
                         : TableDefinition.ofRequest(file.toString(), table, report);
         if (root.has("Table") && file.endsWith("schema.json")) {
-            // The seed is itself the folder that dynamodump makes of one table.
+            // The seed is itself the folder that dynamodump creates for one table.
             definition = definition.withAlias("data");
         }
         return Optional.of(new DefinitionFile(false, List.of(definition), List.of()));

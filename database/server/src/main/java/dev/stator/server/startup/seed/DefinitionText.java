@@ -31,7 +31,10 @@ final class DefinitionText {
         }
     }
 
-    /** Returns the first value. Items can have a template's words too, and many may follow. */
+    /**
+     * Parses a file, ignoring anything after the first JSON value. A file of many items can contain
+     * a template's keywords too.
+     */
     static JsonNode parse(Path file, String text) throws SeedException {
         try {
             return file.toString().endsWith(".json") || text.stripLeading().startsWith("{")

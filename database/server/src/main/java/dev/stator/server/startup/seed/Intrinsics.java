@@ -21,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class Intrinsics {
     private static final int DEPTH_MAX = 100;
 
-    /** Counts values and characters, which aliases and functions can multiply. */
+    /** Bounds the evaluated values and characters, which aliases and functions can multiply. */
     private static final long WORK_MAX = 4_000_000;
 
     private static final int VALUE_WORK = 8;
@@ -45,7 +45,7 @@ final class Intrinsics {
     private final Optional<String> region;
     private long work;
 
-    /** A value that only a deployment knows. */
+    /** Signals a value that only a deployment knows. */
     static final class UnresolvedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -59,6 +59,8 @@ final class Intrinsics {
     }
 
     /**
+     * Creates an evaluator.
+     *
      * @param region the value of {@code AWS::Region}
      */
     Intrinsics(String file, JsonNode template, Optional<String> region) {
@@ -67,26 +69,26 @@ final class Intrinsics {
         this.region = region;
     }
 
-    /** Returns what stands in a template for a value that cannot be resolved. */
+    /** Returns a marker that replaces an unresolvable value in a template. */
     static JsonNode unknown(String reason) {
         return NODES.objectNode().put(UNKNOWN, reason);
     }
 
-    /** Returns the reason if the value is such a one. */
+    /** Returns the reason if the value is an {@link #unknown} marker. */
     static Optional<String> whyUnknown(JsonNode value) {
         return value.path(UNKNOWN).stringValueOpt();
     }
 
-    /** Returns the first such value at any depth of a tree that shares no nodes. */
+    /** Returns the first {@link #unknown} marker at any depth of a tree that shares no nodes. */
     static Optional<JsonNode> unknownIn(JsonNode tree) {
         return Optional.ofNullable(tree.findParent(UNKNOWN));
     }
 
     /**
-     * Returns a copy of a value without functions.
+     * Returns a copy of a value with all functions evaluated.
      *
-     * @param warnings hears of dispensable members that are left out because they cannot be
-     *     resolved
+     * @param warnings receives a message for each optional member that is omitted because it cannot
+     *     be resolved
      */
     JsonNode resolve(JsonNode value, Consumer<String> warnings)
             throws UnresolvedException, SeedException {

@@ -11,6 +11,8 @@ import java.util.Optional;
 /** Runs operations of the API within the process, and waits for them. */
 public interface LocalCalls {
     /**
+     * Runs a request, and waits for its response.
+     *
      * @throws dev.stator.model.error.ApiException if it fails
      */
     ApiResponse call(ApiRequest request) throws InterruptedException;

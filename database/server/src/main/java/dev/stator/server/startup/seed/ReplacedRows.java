@@ -7,12 +7,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Counts the rows of one table that a later row with the same key replaces, and names the first.
+ * Counts the rows of one table that a later row with the same key replaces, and reports the first
+ * few.
  */
 final class ReplacedRows {
     private static final int NAMED_MAX = 5;
 
-    /** About what the objects around the bytes of a key take in the set. */
+    /** The approximate heap overhead of a key in the set. */
     private static final int ENTRY_BYTES = 100;
 
     private final Set<PlacementKey> seen = new HashSet<>();

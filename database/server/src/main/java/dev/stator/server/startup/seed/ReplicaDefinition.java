@@ -16,7 +16,7 @@ record ReplicaDefinition(String region, ObjectNode members) {
     static final String TABLE_CLASS = "TableClass";
     static final String PROTECTION = "DeletionProtectionEnabled";
 
-    /** Returns the request that creates it, for the region of the table. */
+    /** Returns the request that creates the replica. It is sent to the table's region. */
     ApiRequest creation(String table) {
         ObjectNode request = JsonNodeFactory.instance.objectNode().put("TableName", table);
         ObjectNode create = request.putArray("ReplicaUpdates").addObject().putObject("Create");
@@ -24,7 +24,10 @@ record ReplicaDefinition(String region, ObjectNode members) {
         return TableDefinition.request(Operation.UPDATE_TABLE, request);
     }
 
-    /** Returns the requests that complete it, for its own region. Each may be repeated. */
+    /**
+     * Returns the requests that apply the replica's settings. They are sent to its own region, and
+     * are idempotent.
+     */
     List<ApiRequest> settings(String tableArn) {
         List<ApiRequest> requests = new ArrayList<>();
         if (members.has("Tags") && !members.path("Tags").isEmpty()) {

@@ -33,8 +33,10 @@ public final class Seed {
     private final Consumer<String> report;
 
     /**
-     * @param regions those of the server; the first gets the seed, and the others replicas
-     * @param progressFile where to remember what was loaded; null where the data does not outlive
+     * Prepares a seed.
+     *
+     * @param regions the server's regions; the first gets the seed, and the others get replicas
+     * @param progressFile the file that records what was loaded; null if the data does not outlive
      *     the process
      */
     public Seed(
@@ -50,7 +52,7 @@ public final class Seed {
     }
 
     /**
-     * Makes what is not there yet, and loads its items. Replicas follow, and triggers come last.
+     * Creates the missing tables, and loads their items. Replicas follow, and triggers come last.
      *
      * @param hasFunction whether the seed's account may invoke a function of that name
      * @param queues the ARNs of that account's queues
@@ -82,7 +84,7 @@ public final class Seed {
         }
     }
 
-    /** Returns false if the table was there before the seed. */
+    /** Creates and loads a table. Returns false if it existed before the seed. */
     private boolean load(TableDefinition table, List<ItemSource> sources)
             throws IOException, InterruptedException, SeedException {
         String name = table.name();
@@ -120,7 +122,7 @@ public final class Seed {
         try {
             calls.call(timeToLive);
         } catch (ApiException e) {
-            // A start that was interrupted may have come this far.
+            // An interrupted start may have enabled it already.
             if (!isInForce(timeToLive, table)) {
                 throw new SeedException("time to live of " + table + ": " + e.error().message());
             }

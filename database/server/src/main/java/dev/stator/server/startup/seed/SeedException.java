@@ -1,6 +1,8 @@
 package dev.stator.server.startup.seed;
 
-/** Why a directory cannot be loaded, with the file and the line where there is one. */
+/**
+ * Signals that a seed cannot be loaded. The message has the file and the line, if they are known.
+ */
 public final class SeedException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -56,8 +56,10 @@ final class SeedFolder {
     record ItemSource(Path path, boolean isShared) {}
 
     /**
+     * Reads the definitions.
+     *
      * @param path a directory, or one file that defines tables
-     * @param regions those of the server; the first gets the tables
+     * @param regions the server's regions; the first gets the tables
      */
     SeedFolder(Path path, List<String> regions, Consumer<String> report)
             throws IOException, SeedException {
@@ -96,7 +98,10 @@ final class SeedFolder {
         }
     }
 
-    /** Returns the other entries. A file for one table overrides a template. */
+    /**
+     * Reads the definition files, and returns the other entries. A file for one table overrides a
+     * template.
+     */
     private List<Path> readDefinitions(List<Path> entries, List<String> regions)
             throws IOException, SeedException {
         List<DefinitionFile> files = new ArrayList<>();
@@ -251,7 +256,8 @@ final class SeedFolder {
     private record OwningTable(String prefix, String table) {}
 
     /**
-     * An entry belongs to the table with the longest name or alias that its own name begins with.
+     * Finds an entry's table: the one with the longest name or alias that the entry's name begins
+     * with.
      */
     private Optional<OwningTable> owner(Path entry) {
         String prefix = name(entry);

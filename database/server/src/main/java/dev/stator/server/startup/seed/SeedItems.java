@@ -35,13 +35,16 @@ import java.util.function.Consumer;
 
 /** Writes the items of files into one table, in their order. */
 final class SeedItems {
-    /** What BatchWriteItem takes. */
+    /** The item limit of BatchWriteItem. */
     private static final int BATCH_ITEMS = 25;
 
-    /** Of JSON, about: a request may have 16 MB. */
+    /** The approximate JSON size of a batch, well below a request's limit of 16 MB. */
     private static final int BATCH_BYTES = 2 << 20;
 
-    /** The keys that are remembered take this much, or an eighth of the heap. */
+    /**
+     * Bounds the keys that are kept to detect duplicates. They also take at most an eighth of the
+     * heap.
+     */
     private static final long KEY_BYTES_MAX = 128 << 20;
 
     private final LocalCalls calls;
@@ -144,7 +147,7 @@ final class SeedItems {
         batchBytes = 0;
     }
 
-    /** Returns what was not processed. */
+    /** Writes a batch, and returns the unprocessed requests. */
     private List<WriteRequest> write(List<WriteRequest> requests) throws InterruptedException {
         SequencedMap<String, List<WriteRequest>> items = new LinkedHashMap<>();
         items.put(table, requests);
@@ -156,7 +159,10 @@ final class SeedItems {
                 : List.of();
     }
 
-    /** Where the item stands for which a batch was refused: none of it was written. */
+    /**
+     * Returns the position of the item for which a batch was rejected. Nothing of the batch was
+     * written, so it retries the items one by one.
+     */
     private FilePosition findRejectedItem() throws InterruptedException {
         for (PendingWrite write : batch.values()) {
             try {

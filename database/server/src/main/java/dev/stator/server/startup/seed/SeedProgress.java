@@ -13,9 +13,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which tables and triggers of a seed were begun and which are done, a line each, kept beside the
- * data. So what was loaded once is not loaded again, though items or tables were deleted since; and
- * a table that was there before is told from one that is half loaded.
+ * Records which tables and triggers of a seed are begun and which are done, one line each, in a
+ * file beside the data. So nothing is loaded twice, even if items or tables were deleted since. It
+ * also distinguishes a half-loaded table from one that existed before the seed.
  */
 final class SeedProgress {
     private static final String BEGUN = "begun ";
@@ -25,7 +25,9 @@ final class SeedProgress {
     private final Set<String> lines;
 
     /**
-     * @param file null to remember nothing beyond this object
+     * Reads the recorded progress.
+     *
+     * @param file null to keep the progress in memory only
      */
     SeedProgress(@Nullable Path file) throws IOException {
         this.file = file;

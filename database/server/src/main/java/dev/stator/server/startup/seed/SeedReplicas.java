@@ -16,20 +16,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Gives loaded tables their replicas: all tables side by side, and each one replica at a time. What
- * an interrupted start has created is kept.
+ * Creates the replicas of loaded tables: for all tables in parallel, and one replica at a time for
+ * each. It keeps the replicas that an interrupted start has created.
  *
- * @param regions the first has the tables
+ * @param regions the server's regions; the first has the tables
  */
 record SeedReplicas(SequencedMap<String, LocalCalls> regions, Consumer<String> report) {
     private static final long POLL_MILLIS = 20;
 
-    /** The start fails if no replica becomes active for so long. */
+    /** The start fails if no replica becomes active for this long. */
     private static final long WAIT_MINUTES_MAX = 10;
 
     private record PendingReplica(TableDefinition table, ReplicaDefinition replica) {}
 
-    /** Returns when the replicas are active, and so have all items. */
+    /** Creates the replicas, and waits until they are active and so have all items. */
     void create(List<TableDefinition> tables) throws InterruptedException, SeedException {
         List<PendingReplica> remaining = new ArrayList<>();
         tables.forEach(table ->

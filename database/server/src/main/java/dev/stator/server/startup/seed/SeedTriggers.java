@@ -29,7 +29,10 @@ record SeedTriggers(
     private static final long POLL_MILLIS = 20;
     private static final int POLLS_MAX = 1_500;
 
-    /** Returns when the triggers read, so that one at LATEST gets the first write of a client. */
+    /**
+     * Creates the triggers and waits until they read their streams, so that one at LATEST gets a
+     * client's first write.
+     */
     void create(SeedFolder folder) throws IOException, InterruptedException, SeedException {
         List<String> created = new ArrayList<>();
         for (TriggerDefinition trigger : folder.triggers()) {
@@ -56,7 +59,10 @@ record SeedTriggers(
         }
     }
 
-    /** Without the exact ARN, the name decides: a template's region and account are seldom ours. */
+    /**
+     * Resolves a trigger's failure queue. If no ARN matches exactly, it matches by name, because a
+     * template's region and account are seldom the server's.
+     */
     private TriggerDefinition withQueue(TriggerDefinition trigger) {
         String wanted = trigger.queue().orElse(null);
         if (wanted == null) {

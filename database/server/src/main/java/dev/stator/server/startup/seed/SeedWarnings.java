@@ -5,7 +5,7 @@ import dev.stator.interchange.WarningSink;
 import java.util.function.Consumer;
 
 /**
- * Reports what the readers of files say. A seed has no flags, so it advises changes of the file.
+ * Reports the warnings of the file readers. A seed has no flags, so it advises changes of the file.
  *
  * @param isShared whether the file is read once for each of its tables, so that no row is left out
  */

@@ -15,15 +15,19 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Turns a service of the Serverless Framework into a template: its resources, and for each function
- * one of SAM with the stream events. Only what these need is resolved.
+ * Converts a service of the Serverless Framework into a CloudFormation template. The template has
+ * the service's resources, and a SAM function with the stream events for each of its functions.
+ * Only the variables that these need are resolved.
  */
 final class ServerlessFile {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final Pattern SERVICE = Pattern.compile("(?m)^[\"']?service[\"']? *:");
     private static final Pattern PROVIDER = Pattern.compile("(?m)^[\"']?provider[\"']? *:");
 
-    /** The members of a stream event that have the name of the mapping's, but for the capital. */
+    /**
+     * Matches the members of a stream event that an event source mapping has under the same name,
+     * capitalized.
+     */
     private static final Pattern AS_IN_MAPPING =
             Pattern.compile(
                     "batchSize|startingPosition(Timestamp)?|enabled|parallelizationFactor"
@@ -41,7 +45,7 @@ final class ServerlessFile {
         warnings = note -> report.accept(file + ": " + note);
     }
 
-    /** Returns whether a file has the name or the words of a service. */
+    /** Returns whether a file has the name or the keywords of a service. */
     static boolean mayBeIn(Path file, String text) {
         return String.valueOf(file.getFileName()).matches("serverless\\.(json|ya?ml)")
                 || (SERVICE.matcher(text).find() && PROVIDER.matcher(text).find());
@@ -82,7 +86,7 @@ final class ServerlessFile {
         return template;
     }
 
-    /** Returns the maps that a member has: itself, or those of a list. */
+    /** Returns a member's value if it is a map, or the maps in it if it is a list. */
     private List<JsonNode> parts(JsonNode owner, String member) throws IOException, SeedException {
         JsonNode value = variables.at(owner, member);
         List<JsonNode> parts = new ArrayList<>();
@@ -103,7 +107,7 @@ final class ServerlessFile {
         return reason.isEmpty();
     }
 
-    /** Maps are merged at every depth, and else the later value counts. */
+    /** Merges maps recursively. For other values, the later one wins. */
     private static void merge(JsonNode later, ObjectNode target) {
         for (Map.Entry<String, JsonNode> member : later.properties()) {
             if (isMap(member.getValue())
@@ -155,7 +159,10 @@ final class ServerlessFile {
         return resource;
     }
 
-    /** The framework's defaults differ from Lambda's. */
+    /**
+     * Converts a stream event into a mapping, with the framework's defaults, which differ from
+     * Lambda's.
+     */
     private static JsonNode mapping(JsonNode stream) {
         ObjectNode mapping =
                 NODES.objectNode().put("BatchSize", 10).put("StartingPosition", "TRIM_HORIZON");
@@ -166,7 +173,7 @@ final class ServerlessFile {
             String name = member.getKey();
             JsonNode value = member.getValue();
             switch (name) {
-                case "type" -> {} // The source tells it.
+                case "type" -> {} // The source implies the type.
                 case "arn" -> mapping.set("Stream", value);
                 case "batchWindow" -> mapping.set("MaximumBatchingWindowInSeconds", value);
                 case "functionResponseType" -> mapping.putArray("FunctionResponseTypes").add(value);

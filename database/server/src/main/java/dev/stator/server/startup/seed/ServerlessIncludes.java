@@ -37,7 +37,10 @@ final class ServerlessIncludes {
         return used;
     }
 
-    /** Returns a file's value with its variables; a missing node if there is no such file. */
+    /**
+     * Returns a file's content with its variables unresolved, or a missing node if there is no such
+     * file.
+     */
     JsonNode read(String name) throws IOException, SeedException {
         Optional<Path> file = find(name);
         if (file.isEmpty()) {

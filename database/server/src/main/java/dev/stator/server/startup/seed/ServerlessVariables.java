@@ -17,18 +17,22 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Resolves the variables of a serverless.yml as the Serverless Framework does without options (its
  * guide, "Variables"). A variable is a list of alternatives, and the first that has a value counts.
- * What has no value, or only in a deployment, becomes {@link Intrinsics#unknown}.
+ * A variable that has no value, or has one only in a deployment, becomes {@link
+ * Intrinsics#unknown}.
  */
 final class ServerlessVariables {
     private static final int DEPTH_MAX = 100;
 
-    /** Counts values and characters, which aliases and variables can multiply. */
+    /** Bounds the resolved values and characters, which aliases and variables can multiply. */
     private static final long WORK_MAX = 4_000_000;
 
     private static final int VALUE_WORK = 8;
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-    /** CloudFormation's own, such as ${AWS::Region} and ${Table.Arn}, do not match. */
+    /**
+     * Matches the start of a variable. CloudFormation's own variables, such as ${AWS::Region} and
+     * ${Table.Arn}, do not match.
+     */
     private static final Pattern START = Pattern.compile("\\$\\{\\s*[a-z][\\w.-]*+(\\(|:(?!:))");
 
     private static final Pattern SOURCE =
@@ -57,7 +61,7 @@ final class ServerlessVariables {
         }
     }
 
-    /** Returns a copy of a value without variables at any depth. */
+    /** Returns a copy of a value with the variables resolved at every depth. */
     JsonNode resolveDeep(JsonNode node) throws IOException, SeedException {
         enter();
         JsonNode value = resolveShallow(node);
@@ -127,7 +131,8 @@ final class ServerlessVariables {
     }
 
     /**
-     * Collects the alternatives of a variable, and returns the index after it; -1 if it is open.
+     * Collects the alternatives of a variable, and returns the index after it; -1 if it is not
+     * closed.
      */
     private static int split(String text, int from, List<String> alternatives) {
         int nesting = 0;
@@ -211,7 +216,10 @@ final class ServerlessVariables {
         return text.matches("(?s)'.*'|\".*\"");
     }
 
-    /** Returns a missing node where the source has no value, and nothing if it cannot be asked. */
+    /**
+     * Looks a variable up. Returns a missing node if the source has no value, and empty if only a
+     * deployment can query the source.
+     */
     private Optional<JsonNode> lookUp(String source, String parameter, String address)
             throws IOException, SeedException {
         return Optional.ofNullable(
@@ -249,7 +257,10 @@ final class ServerlessVariables {
         return value == null ? NODES.missingNode() : NODES.stringNode(value);
     }
 
-    /** Version 3 has its parameters under params, and version 4 also under stages. */
+    /**
+     * Looks a parameter up. The framework's version 3 has them under params, and version 4 also
+     * under stages.
+     */
     private JsonNode parameter(String name) throws IOException, SeedException {
         if (stage.isObject()) {
             return stage;

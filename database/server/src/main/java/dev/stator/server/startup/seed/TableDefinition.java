@@ -20,8 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param origin the file that defines it, for messages
  * @param alias a second name that its files with items may have, such as a logical id
- * @param timeToLive the request that turns it on, where the definition asks for that
- * @param replicas those in other regions than the one that gets the seed
+ * @param timeToLive the request that enables time to live, if the definition asks for that
+ * @param replicas the replicas in regions other than the one that gets the seed
  */
 record TableDefinition(
         String origin,
@@ -33,7 +33,7 @@ record TableDefinition(
     static final String GLOBAL_INDEXES = "GlobalSecondaryIndexes";
     static final String ON_DEMAND = "PAY_PER_REQUEST";
 
-    /** The members that are used, and those of a description that only tell a state. */
+    /** Matches the members that a seed uses, and the read-only members of a description. */
     private static final Pattern KNOWN =
             Pattern.compile(
                     "Table(Name|Class|ClassSummary|Status|SizeBytes|Arn|Id)|AttributeDefinitions|KeySchema"
@@ -67,7 +67,7 @@ record TableDefinition(
         }
     }
 
-    /** Reads the member {@code PowerOffTable} of an answer of DescribeTable. */
+    /** Reads the member {@code "Table"} of an answer of DescribeTable. */
     static TableDefinition ofDescription(String origin, ObjectNode table, Consumer<String> report)
             throws SeedException {
         // A description shows a throughput of zero for an on-demand table, which no request may
@@ -108,7 +108,10 @@ record TableDefinition(
         return new TableDefinition(origin, alias, request, timeToLive, others);
     }
 
-    /** A description shows -1 for a limit that was lifted, which CreateTable refuses. */
+    /**
+     * Removes on-demand limits of -1. A description shows that value for a lifted limit, but
+     * CreateTable rejects it.
+     */
     private static void removeAbsentLimits(JsonNode tableOrIndex) {
         if (tableOrIndex instanceof ObjectNode owner
                 && owner.path("OnDemandThroughput") instanceof ObjectNode limits) {
@@ -119,7 +122,10 @@ record TableDefinition(
         }
     }
 
-    /** Returns whether the table or one of its global indexes had the member. */
+    /**
+     * Removes a member from the table and its global indexes, and returns whether any of them had
+     * it.
+     */
     private static boolean removeWithIndexes(ObjectNode table, String member) {
         boolean wasThere = table.remove(member) != null;
         for (JsonNode index : table.path(GLOBAL_INDEXES)) {

@@ -48,7 +48,9 @@ final class Template {
     private final Consumer<String> report;
 
     /**
-     * @param regions those of the server; the first gets the tables
+     * Wraps a parsed template.
+     *
+     * @param regions the server's regions; the first gets the tables
      */
     Template(String file, JsonNode root, List<String> regions, Consumer<String> report) {
         this.file = file;
@@ -58,13 +60,15 @@ final class Template {
         replicas = new TemplateReplicas(file, root, regions);
     }
 
-    /** Returns whether a text has the words of a template with a table. */
+    /** Returns whether a text has the keywords of a template with a table. */
     static boolean mayBeIn(String text) {
         return text.contains("Resources") && TABLE_TYPE.matcher(text).find();
     }
 
     /**
-     * @param triggers takes the triggers that the template declares
+     * Returns the template's tables.
+     *
+     * @param triggers receives the triggers that the template declares
      */
     List<TableDefinition> tables(List<TriggerDefinition> triggers) throws SeedException {
         List<TableDefinition> tables = new ArrayList<>();
@@ -129,8 +133,8 @@ final class Template {
     }
 
     /**
-     * Returns the members of an object that have known names, and names the others. An object that
-     * is unknown as a whole stays so.
+     * Returns the members of an object that have known names, and warns of the others. An {@link
+     * Intrinsics#unknown} marker is kept unchanged.
      */
     static ObjectNode retainKnown(
             Pattern known, JsonNode object, String prefix, Consumer<String> warnings) {
@@ -151,7 +155,7 @@ final class Template {
         return kept;
     }
 
-    /** The serverless transform gives a table the key {@code id}, a string, and no throughput. */
+    /** Expands a SAM SimpleTable. By default it has the string key {@code id} and is on demand. */
     private static void expandSimpleTable(ObjectNode table) {
         JsonNode key = table.path("PrimaryKey");
         String name = key.has("Name") ? key.path("Name").asString("") : "id";
@@ -173,7 +177,10 @@ final class Template {
         }
     }
 
-    /** CloudFormation takes text for numbers and booleans, and the API does not. */
+    /**
+     * Converts texts to numbers and booleans. CloudFormation accepts text for these, but the API
+     * does not.
+     */
     static void restoreTypes(JsonNode node) {
         node.forEach(Template::restoreTypes);
         if (node instanceof ObjectNode object) {
@@ -189,7 +196,10 @@ final class Template {
         }
     }
 
-    /** A list whose indexes all depend on conditions can be empty, which the API refuses. */
+    /**
+     * Removes the unknown members of indexes, and empty lists of indexes. Conditions can leave a
+     * list empty, which the API rejects.
+     */
     private static void convertIndexes(ObjectNode table, Consumer<String> warnings) {
         for (String kind : List.of(GLOBAL_INDEXES, "LocalSecondaryIndexes")) {
             if (table.path(kind) instanceof ArrayNode indexes) {
@@ -220,7 +230,10 @@ final class Template {
         }
     }
 
-    /** A global table has no fixed throughput, and that of another table may be unresolved. */
+    /**
+     * Falls back to on-demand mode if a throughput is missing. A global table has no fixed
+     * throughput, and that of another table may be unresolved.
+     */
     private static void chooseBillingMode(ObjectNode table, Consumer<String> warnings) {
         boolean hasThroughput = table.has(THROUGHPUT);
         for (JsonNode index : table.path(GLOBAL_INDEXES)) {

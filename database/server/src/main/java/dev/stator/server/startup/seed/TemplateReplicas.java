@@ -25,7 +25,9 @@ final class TemplateReplicas {
     private final Intrinsics intrinsics;
 
     /**
-     * @param regions those of the server; the first stands for the region of the stack
+     * Creates a reader.
+     *
+     * @param regions the server's regions; the first stands for the region of the stack
      */
     TemplateReplicas(String file, JsonNode root, List<String> regions) {
         this.regions = regions;
@@ -80,7 +82,7 @@ final class TemplateReplicas {
         return others;
     }
 
-    /** Resolves each replica apart, unless a function gives the whole list. */
+    /** Resolves each replica separately, unless a function gives the whole list. */
     private List<JsonNode> resolve(JsonNode replicas, Consumer<String> warnings)
             throws SeedException {
         List<JsonNode> resolved = new ArrayList<>();

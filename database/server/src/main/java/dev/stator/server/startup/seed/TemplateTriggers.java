@@ -73,6 +73,8 @@ final class TemplateTriggers {
     }
 
     /**
+     * Adds a trigger, or reports why it is skipped.
+     *
      * @param owner the function that has the trigger as an event
      */
     private void add(String id, JsonNode resource, JsonNode properties, Optional<String> owner) {
@@ -133,7 +135,7 @@ final class TemplateTriggers {
     }
 
     /**
-     * A resource without a known name has its logical id, by which SAM's tools invoke a function.
+     * Returns a resource's name, or else its logical ID, by which SAM's tools invoke a function.
      */
     private String nameOf(String id, String property) throws SeedException {
         String name = textOrEmpty(resources.path(id).path("Properties").path(property));
@@ -176,7 +178,10 @@ final class TemplateTriggers {
         }
     }
 
-    /** Returns the resource that a value names by Ref, GetAtt or a Sub of nothing else. */
+    /**
+     * Returns the resource that a value names by Ref, GetAtt or a Sub that holds only the
+     * reference.
+     */
     private Optional<String> resourceIn(JsonNode value) {
         JsonNode attribute = value.path("Fn::GetAtt");
         String named =

@@ -30,13 +30,13 @@ import tools.jackson.databind.node.ObjectNode;
  * Reads a CloudFormation template in YAML as the JSON that it stands for: {@code !Sub x} becomes
  * {@code {"Fn::Sub":"x"}}. A scalar is a number or boolean only where that prints as the same text.
  * An alias shares the node of its anchor, so the tree takes little more memory than the text does,
- * and whoever walks it has to bound the walk. The library resolves merge keys only in its own tree,
- * and without a bound.
+ * and callers must bound their traversal of it. The library resolves merge keys only in its own
+ * tree, and without a bound.
  */
 final class TemplateYaml {
     private static final int DEPTH_MAX = 100;
 
-    /** Counts the members that merge keys copy, and the mappings that they name. */
+    /** Bounds the members that merge keys copy, and the mappings that they name. */
     private static final int MERGED_MAX = 20_000;
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,18}(\\.\\d{1,18})?");
@@ -121,7 +121,7 @@ final class TemplateYaml {
                 : NODES.stringNode(text);
     }
 
-    /** A mapping's own members override merged ones, wherever the merge key stands. */
+    /** Reads a mapping. Its own members override merged ones, wherever the merge key stands. */
     private ObjectNode mapping(int depth) throws SeedException {
         ObjectNode members = NODES.objectNode();
         ObjectNode inherited = NODES.objectNode();
@@ -137,7 +137,10 @@ final class TemplateYaml {
         return inherited.isEmpty() ? members : inherited.setAll(members);
     }
 
-    /** The first mapping of a list wins. Readers of YAML disagree about which of two keys does. */
+    /**
+     * Applies a merge key. In a list, the first mapping wins. A member that two merge keys give is
+     * rejected, because YAML parsers disagree on which one wins.
+     */
     private void merge(Event key, JsonNode value, ObjectNode inherited) throws SeedException {
         Set<String> seen = new HashSet<>();
         for (JsonNode source : value.isArray() ? value : List.of(value)) {

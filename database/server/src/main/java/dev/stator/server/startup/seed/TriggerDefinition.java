@@ -14,7 +14,7 @@ import tools.jackson.databind.node.ObjectNode;
  * stream has no ARN yet.
  *
  * @param origin the file that declares it, for messages
- * @param members of CreateEventSourceMapping
+ * @param members the members of its CreateEventSourceMapping request
  * @param queue the ARN or the name of a template's failure queue, which the server may lack
  */
 record TriggerDefinition(
@@ -37,12 +37,12 @@ record TriggerDefinition(
                 origin, tableOf(source).orElse(source), function, request, Optional.empty());
     }
 
-    /** Returns what tells it from the other triggers. No table has such a name. */
+    /** Returns the trigger's unique name, which cannot collide with a table's. */
     String name() {
         return table + " to " + function;
     }
 
-    /** Returns it with this failure destination. */
+    /** Returns a copy with this failure destination. */
     TriggerDefinition sendingTo(String queueArn) {
         ObjectNode more = members.deepCopy();
         more.putObject("DestinationConfig").putObject("OnFailure").put("Destination", queueArn);

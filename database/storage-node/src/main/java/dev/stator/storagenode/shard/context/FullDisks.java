@@ -16,11 +16,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks which nodes have a full disk. A full node tells the others every second.
+ * Tracks which nodes have a full disk. A full node notifies the others every second.
  *
- * <p>A leader takes writes only while it and a quorum have room: a write that no quorum stores
- * would cost it its leadership, and the group its reads. A full leader hands its group over if the
- * others are a quorum with room. The system group is exempt, so that tables can be deleted.
+ * <p>A leader takes writes only while it and a quorum have free space: a write that no quorum
+ * stores would cost it its leadership, and the group its reads. A full leader transfers its
+ * leadership if the others are a quorum with free space. The system group is exempt, so that tables
+ * can be deleted.
  */
 public final class FullDisks {
     static final long REPORT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -58,7 +59,10 @@ public final class FullDisks {
         }
     }
 
-    /** Returns whether it is time to hand over the groups that are better led elsewhere. */
+    /**
+     * Returns whether it is time to transfer the leadership of the groups that are better led
+     * elsewhere.
+     */
     public boolean onTick(long now) {
         if (!reportedAtNanos.isEmpty()) {
             reportedAtNanos.values().removeIf(atNanos -> now - atNanos >= REPORT_VALID_NANOS);
@@ -96,14 +100,14 @@ public final class FullDisks {
         return port.featureLevel() >= FeatureLevel.FULL_DISKS;
     }
 
-    /** Returns whether the group's leader must refuse writes that need room. */
+    /** Returns whether the group's leader must refuse writes that need space. */
     public boolean lacksSpace(ReplicationGroup group, long now) {
         return (port.diskIsFull() || lacksQuorum(group, now)) && !group.id().equals(GroupId.SYSTEM);
     }
 
     /**
      * Returns whether the full disk of another member leaves this group without a quorum that has
-     * room.
+     * space.
      */
     public boolean lacksQuorum(ReplicationGroup group, long now) {
         return !reportedAtNanos.isEmpty()

@@ -20,7 +20,7 @@ public final class ParkedReads {
         /** Answers the reads whose time is over. */
         void expire(long nowNanos);
 
-        /** Answers the reads that have something to tell. */
+        /** Answers the reads that no longer need to wait. */
         void recheck();
 
         boolean isEmpty();
@@ -35,7 +35,7 @@ public final class ParkedReads {
         checkedNanos = nowNanos;
     }
 
-    /** Counts a read in. Returns false at the bound. */
+    /** Counts a new waiting read. Returns false at the bound. */
     public boolean add(ReplicaReads holder) {
         if (reads == READS_MAX) {
             return false;
@@ -45,12 +45,15 @@ public final class ParkedReads {
         return true;
     }
 
-    /** Counts a read out. */
+    /** Notes that a read has stopped waiting. */
     public void answered() {
         reads--;
     }
 
-    /** Has the reads reviewed after the current events, so that one page has all their records. */
+    /**
+     * Schedules a recheck of the reads after the current events, so that one page has all their
+     * records.
+     */
     public void changed(ReplicaReads holder) {
         changed.add(holder);
     }

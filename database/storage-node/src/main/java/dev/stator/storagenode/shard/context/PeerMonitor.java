@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Notices when another node falls silent, restarts or comes back. Its groups then need a leader, or
- * it needs the messages that it has missed.
+ * Notices when another node becomes unresponsive, restarts or comes back. Its groups then need a
+ * leader, or it needs the messages that it has missed.
  */
 public final class PeerMonitor {
     private final Leases leases;
@@ -48,9 +48,9 @@ public final class PeerMonitor {
     }
 
     /**
-     * Returns whether a node has fallen silent, restarted or come back since the last look.
+     * Returns whether a node has become unresponsive, restarted or come back since the last check.
      *
-     * @param reachableAgain gets each node that may have missed or forgotten what it was told
+     * @param reachableAgain gets each node that may have missed or forgotten earlier messages
      */
     public boolean check(long nowNanos, Consumer<NodeId> reachableAgain) {
         boolean hasChanged = false;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardContext {
     /**
-     * The interval between ticks while work is under way: short enough to resend lost messages
+     * The interval between ticks while work is in flight: short enough to resend lost messages
      * soon, long enough to cost little.
      */
     public static final long TICK_NANOS = 20_000_000L;
@@ -112,7 +112,7 @@ public final class ShardContext {
         return nowNanos;
     }
 
-    /** Returns an id that this shard has not used before, in any run of the node. */
+    /** Returns an id that this shard has not used before, in any incarnation of the node. */
     public long newCallId() {
         return ++lastCallId;
     }
@@ -161,12 +161,11 @@ public final class ShardContext {
         return spool;
     }
 
-    /** Returns whether the table is archived. */
     public boolean isArchived(long tableId) {
         return spool != null && spool.sink().isArchived(tableId);
     }
 
-    /** Returns null without an archive, and while the feature level allows no dated entries. */
+    /** Returns null without an archive, and while the feature level allows no time records. */
     public @Nullable ClockJumps clockJumps() {
         return port.featureLevel() >= FeatureLevel.TIME_RECORDS ? clockJumps : null;
     }

@@ -12,28 +12,28 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the ticks of a shard's replicas. A replica is awake while it has work under way, and
- * otherwise sleeps until its alarm or its next event. A sleeping replica costs memory only.
+ * Schedules the ticks of a shard's replicas. A replica is awake while it has work, and otherwise
+ * idle until its timer or its next event. An idle replica costs memory only.
  *
- * <p>Only a few replicas campaign at a time; the others wait in order and cost nothing meanwhile.
- * After a start all groups of a node need a leader. If all campaigned at once, requests would be
- * repeated before they are answered, and each round would take longer than the one before.
+ * <p>Only a few replicas hold elections at a time; the others wait in order and cost nothing
+ * meanwhile. After a start all groups of a node need a leader. If all held elections at once,
+ * requests would be retried before they are answered, and each round would take longer than the one
+ * before.
  */
 public final class TickScheduler {
-    /**
-     * The most replicas that campaign at once. Each has two requests to each other member under
-     * way.
-     */
+    /** The most elections at a time. Each has two requests in flight to each other member. */
     static final int ELECTIONS_MAX = 128;
 
     /**
      * The most replicas that get one tick; the others come first in the next one. All replicas wake
-     * when a node is heard again, and ticking thousands can take longer than a lease on a busy
-     * machine. Then no node would be heard in time, and all would wake again.
+     * when a node is reachable again, and ticking thousands can take longer than a lease on a busy
+     * machine. Then no node would answer in time, and all would wake again.
      */
     static final int TICKED_MAX = 512;
 
-    /** The replicas that a sweep wakes per tick, however many are awake. */
+    /**
+     * The fewest replicas that a pass of {@link #wakeAll} wakes per tick, however many are awake.
+     */
     private static final int WOKEN_MIN = 64;
 
     /** A replica, as the schedule sees it. */
@@ -50,28 +50,27 @@ public final class TickScheduler {
     /** The awake replicas, in the order of their next ticks. */
     private final WakeQueue awake = new WakeQueue();
 
-    /** The replicas that were campaigning at their last tick. */
+    /** The replicas that were candidates at their last tick. */
     private final SequencedSet<Tickable> candidates = new LinkedHashSet<>();
 
-    /** The replicas that wait for their turn to campaign, oldest first. */
+    /** The replicas that wait for a permit to start an election, oldest first. */
     private final SequencedSet<Tickable> awaitingPermit = new LinkedHashSet<>();
 
-    /** The sleeping replicas, by the time of their alarms. */
+    /** The idle replicas, by the time of their timers. */
     private final NavigableMap<Long, List<Tickable>> timers = new TreeMap<>();
 
-    /** What the present sweep has yet to wake, and the sweep that follows it. */
+    /** The replicas that the current pass of {@link #wakeAll} has yet to wake. */
     private @Nullable NavigableMap<GroupId, ? extends Tickable> currentPass;
 
     private @Nullable NavigableMap<GroupId, ? extends Tickable> nextPass;
 
-    /** Wakes a replica. */
     void wake(Tickable replica) {
         awake.add(replica);
     }
 
     /**
      * Wakes all replicas over the next ticks, so that those with work do not queue behind them. The
-     * first one, the system group, never waits for an earlier sweep.
+     * first one, the system group, never waits for an earlier pass.
      *
      * @param replicas a live view
      */
@@ -84,7 +83,7 @@ public final class TickScheduler {
 
     /**
      * Wakes the next replicas for {@link #wakeAll}. Each leader among them writes to its followers.
-     * If heartbeats waited behind all that, the lease would break and the next sweep begin.
+     * If heartbeats waited behind all that, the lease would break and the next pass begin.
      */
     public void wakeNext(boolean isCongested) {
         if (currentPass == null) {
@@ -120,7 +119,7 @@ public final class TickScheduler {
     /**
      * Ticks the replicas that are due.
      *
-     * @param mayStartElection whether the shard lets its replicas campaign
+     * @param mayStartElection whether the shard lets its replicas start elections
      */
     public void onTick(long nowNanos, boolean mayStartElection) {
         wakeUntil(nowNanos);
@@ -142,8 +141,8 @@ public final class TickScheduler {
     }
 
     /**
-     * Ticks one replica at once, for a campaign that must not wait. Those that wait in order leave
-     * it as many turns as they take.
+     * Ticks one replica at once, for an election that must not wait. Such elections may double
+     * {@link #ELECTIONS_MAX}.
      */
     public void tickNow(Tickable replica, long nowNanos) {
         candidates.removeIf(other -> !other.isCandidate());
@@ -188,7 +187,7 @@ public final class TickScheduler {
     }
 
     /**
-     * Sets an alarm. An earlier alarm stays: a needless tick costs less than the search for its
+     * Sets a timer. An earlier timer stays: a needless tick costs less than the search for its
      * entry.
      */
     private void setTimer(Tickable replica, long atNanos) {

@@ -16,7 +16,7 @@ public final class WakeQueue {
         private @Nullable Link previous;
         private @Nullable Link next;
 
-        /** The time of the replica's alarm. Any other alarm for it is ignored. */
+        /** The time of the replica's timer. Any other timer for it is ignored. */
         long timerNanos;
 
         boolean hasTimer;

@@ -22,8 +22,8 @@ public final class AbsentReplicas {
     }
 
     /**
-     * Takes over the stream reads of a replica that is about to be dropped. The change log is told
-     * where the replica ends, since it answers for nothing beyond its last entry.
+     * Takes over the stream reads of a replica that is about to be dropped. The change log gets the
+     * replica's last LSN, since it answers for nothing beyond its last entry.
      *
      * @return whether the change log was given anything that may not be durable yet
      */
@@ -48,7 +48,7 @@ public final class AbsentReplicas {
 
     private void read(GroupId group, ReadChanges read, Consumer<PartitionResponse> answer) {
         StreamPageBuilder page = new StreamPageBuilder(read);
-        // Only an entry behind the end shows that nothing is missing between the last one and it.
+        // Only an entry above the requested end shows that nothing is missing up to that end.
         long toLsn = read.afterLsn() < read.untilLsn() ? Long.MAX_VALUE : read.untilLsn();
         port.readChangeLog(
                 group,
@@ -60,7 +60,7 @@ public final class AbsentReplicas {
 
     /**
      * Returns the LSN below which entries may be missing, or zero. If the change log does not know
-     * the group, the page reads to nowhere, and so vouches for nothing.
+     * the group, the page does not advance, and so confirms nothing.
      */
     private static long missing(ReadChanges read, long completeLsn) {
         boolean lacks = completeLsn != ShardPort.NOT_IN_CHANGE_LOG && completeLsn > read.afterLsn();

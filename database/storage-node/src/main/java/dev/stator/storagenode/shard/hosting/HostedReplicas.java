@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicas of a shard. This class opens them at the start, creates new ones, and drops them.
  *
- * <p>A replica is created in one of three ways: as a first member of a new group ({@link #host}),
- * as a first member of a child of a split ({@link #hostChild}), or as a later member of an existing
- * group ({@link #join}).
+ * <p>A replica is created in one of three ways: as an initial member of a new group ({@link
+ * #host}), as an initial member of a child of a split ({@link #hostChild}), or as a later member of
+ * an existing group ({@link #join}).
  */
 public final class HostedReplicas {
     private final ShardContext shard;
@@ -125,7 +125,7 @@ public final class HostedReplicas {
      * <p>After a crash the store may be ahead of the change log. After a power failure it may also
      * be ahead of the replica's own log, and only other members have the entries in between. The
      * change log must have such entries durably, or record the gap, before the replicas take part:
-     * from then on the logs may be cut, and the gap would go unnoticed.
+     * from then on the logs may be truncated, and the gap would go unnoticed.
      */
     public void start(Map<Long, StorePosition> positions) {
         logged.checkComplete();
@@ -202,7 +202,7 @@ public final class HostedReplicas {
         return byId.containsKey(group);
     }
 
-    /** Creates a first member of a new group, unless the replica exists or was dropped. */
+    /** Creates an initial member of a new group, unless the replica exists or was dropped. */
     public void host(ReplicaDescriptor descriptor) {
         if (!started) {
             hostedAtStart.add(descriptor);
@@ -223,7 +223,7 @@ public final class HostedReplicas {
     }
 
     /**
-     * Returns whether a first member joins its group, because it has lost its log. It gets rows
+     * Returns whether an initial member joins its group, because it has lost its log. It gets rows
      * before a log, so after a restart only the tombstone of a join names their owner.
      */
     private boolean rejoins(GroupId group) {
@@ -236,8 +236,8 @@ public final class HostedReplicas {
     }
 
     /**
-     * Creates a first member of a group that was split off at an LSN, unless the replica exists or
-     * was dropped.
+     * Creates an initial member of a group that was split off at an LSN, unless the replica exists
+     * or was dropped.
      */
     public void hostChild(ReplicaDescriptor descriptor, long lsn) {
         GroupId group = descriptor.group();
@@ -245,7 +245,7 @@ public final class HostedReplicas {
         if (hosts(group) || descriptor.members().stream().noneMatch(m -> m.node().equals(self))) {
             return;
         }
-        // If the parent was refilled after the loss and has not reached the split, then the lost
+        // If the parent was rebuilt after the loss and has not reached the split, then the lost
         // disk had no replica of the child, and no promise is forgotten.
         if (logged.mayHaveLostLogOf(group) && !ownership.awaitsSplit(descriptor)) {
             join(descriptor); // Also over the tombstone of a join that a restart has interrupted.

@@ -25,9 +25,9 @@ import java.util.function.Predicate;
  * has forgotten its promises.
  *
  * <pre>
- * dropped ──► LEAVING ──the WAL has the tombstone──► the store deletes the items: BURIED
- * BURIED ──its group lives, and makes this node a member again──► a replica
- * BURIED ──auto-admin says that its group has ended, and the store is flushed──► FORGOTTEN
+ * dropped ──► LEAVING ──the WAL has the tombstone──► the store deletes the items: DELETED
+ * DELETED ──its group lives, and makes this node a member again──► a replica
+ * DELETED ──auto-admin reports that its group has ended, and the store is flushed──► FORGOTTEN
  * </pre>
  *
  * A range of ended groups refuses the same requests as the tombstones that it replaces. The WAL has
@@ -53,7 +53,7 @@ public final class ReplicaTombstones {
     private long flushAtNanos;
 
     /**
-     * @param isPresent tells whether a group has a replica or a partial snapshot on this shard
+     * @param isPresent tests whether a group has a replica or a partial snapshot on this shard
      */
     ReplicaTombstones(ShardContext shard, KeyOwnership ownership, Predicate<GroupId> isPresent) {
         this.shard = shard;
@@ -77,7 +77,7 @@ public final class ReplicaTombstones {
         return Optional.ofNullable(dropped.get(group));
     }
 
-    /** Returns whether a replica may begin as one of the first members of its group. */
+    /** Returns whether a replica may begin as one of the initial members of its group. */
     boolean mayBegin(GroupId group) {
         return !dropped.containsKey(group) && !ended.contains(group);
     }
@@ -93,8 +93,9 @@ public final class ReplicaTombstones {
     }
 
     /**
-     * Returns what a former replica has left to a joining one. If there was none it writes a
-     * tombstone, so that a restart finds the rows that the store gets before the replica has a log.
+     * Returns the promise and LSN that a joining replica inherits from a former one. If there was
+     * none it writes a tombstone, so that a restart finds the rows that the store gets before the
+     * replica has a log.
      */
     ReplicaRecord.Removal removalFor(ReplicaDescriptor joining) {
         GroupId group = joining.group();
@@ -172,7 +173,7 @@ public final class ReplicaTombstones {
         }
     }
 
-    /** Returns whether the group has ended, and the store was told to delete all of it. */
+    /** Returns whether the group has ended, and the store was given the deletes of all its rows. */
     private boolean isGone(GroupId group) {
         return ended.contains(group) && !leaving.contains(group) && !isPresent.test(group);
     }

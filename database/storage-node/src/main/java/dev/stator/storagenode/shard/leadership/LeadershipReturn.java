@@ -8,14 +8,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Returns leaderships to the first members of their groups, where placement wants them. Otherwise
- * one node would lead everything after a rolling restart. Only the shard's thread uses this class.
+ * Returns leaderships to the groups' preferred leaders, where placement wants them. Otherwise one
+ * node would lead everything after a rolling restart. Only the shard's thread uses this class.
  */
 public final class LeadershipReturn {
-    /** The most hand-overs per call. Each leaves its group without a leader for a moment. */
+    /**
+     * The most leadership transfers per call. Each leaves its group without a leader for a moment.
+     */
     static final int RETURNS_MAX = 4;
 
-    /** The pause before another attempt, if the first member has declined or failed again. */
+    /** The pause before another attempt, if the preferred leader has declined or failed again. */
     static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final Map<GroupId, Long> returned = new HashMap<>();
@@ -24,7 +26,6 @@ public final class LeadershipReturn {
     public interface LedGroup {
         GroupId id();
 
-        /** Returns whether the first member could lead as well. */
         boolean isPreferredLeaderReady(long nowNanos);
 
         void transferLeadership(long nowNanos);
@@ -49,7 +50,10 @@ public final class LeadershipReturn {
         };
     }
 
-    /** Hands over some of the given groups. It is called every second with another slice. */
+    /**
+     * Transfers the leadership of some of the groups. It is called every second with another page
+     * of them.
+     */
     public void check(List<? extends LedGroup> groups, long nowNanos) {
         returned.values().removeIf(atNanos -> nowNanos - atNanos >= RETRY_NANOS);
         int left = RETURNS_MAX;

@@ -17,16 +17,19 @@ import java.util.SequencedSet;
 /**
  * Decides whether a shard may lead, and gives up its leaderships.
  *
- * <p>A shard is unfit while its node may not lead, or once its store or WAL has been behind for
- * long. It then resigns in every group. A shard that is unfit or stopping starts no campaign, and
- * passes on a leadership that is handed to it.
+ * <p>A shard is ineligible while its node may not lead, or once its store or WAL has been behind
+ * for long. It then resigns in every group. A shard that is ineligible or stopping starts no
+ * election, and passes on a leadership that is transferred to it.
  *
- * <p>Before a stop each leader takes no more writes, resigns once those under way are committed,
- * and then follows the new leader. So no write has an unknown outcome unless links flicker, and a
+ * <p>Before a stop each leader takes no more writes, resigns once those in flight are committed,
+ * and then follows the new leader. So no write has an unknown outcome unless links flap, and a
  * router that calls meanwhile is redirected.
  */
 public final class ShardLeadership {
-    /** The most groups handed over at a time. More would wait for each other without a leader. */
+    /**
+     * The most leadership transfers at a time. More groups would wait for each other without a
+     * leader.
+     */
     static final int GROUPS_MAX = 16;
 
     private final ShardContext shard;
@@ -141,7 +144,7 @@ public final class ShardLeadership {
      * is damaged, or whose node has withdrawn, passes it on, unless only the resigned leader would
      * be left.
      *
-     * @return whether the replica should campaign at once
+     * @return whether the replica should start an election at once
      */
     public boolean onTransfer(HostedReplica replica, GroupMessage.LeadershipTransfer transfer) {
         boolean passesOn =
@@ -163,7 +166,7 @@ public final class ShardLeadership {
     }
 
     /**
-     * Advances the hand-over before a stop. Call it until it returns true.
+     * Advances the leadership transfers before a stop. Call it until it returns true.
      *
      * @return whether other nodes lead all groups, or have taken none for the time of a lease
      */
@@ -175,7 +178,7 @@ public final class ShardLeadership {
         }
         if (waiting.isEmpty() && inFlight.isEmpty()) {
             replicas.stream().filter(HostedReplica::leads).forEach(waiting::add);
-            // An election that is under way may need this node's vote.
+            // An election in progress may need this node's vote.
             replicas.stream()
                     .filter(each -> !each.leads() && !isTransferred(each))
                     .forEach(waiting::add);

@@ -11,10 +11,10 @@ import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.List;
 
 /**
- * Decides whether a shard takes more entries, from its own leaders or from others. It takes none
- * while too much waits for the WAL, and few while the store is far behind. A refused writer is told
- * that nothing was done. A refused leader gets no answer, as if its message were lost, and so its
- * window closes.
+ * Decides whether a shard accepts more entries, from its own leaders or from others. It accepts
+ * none while too much waits for the WAL, and few while the store is far behind. A refused writer
+ * learns that its write had no effect. A refused leader gets no answer, as if its message were
+ * lost, and so its window closes.
  */
 public final class BackPressure {
     /** The memory that a record needs besides its entries. */
@@ -80,7 +80,7 @@ public final class BackPressure {
         return unsyncedBytes < limits.unsyncedBytes();
     }
 
-    /** Returns whether the WAL has room for records that can wait, such as checkpoints. */
+    /** Returns whether the WAL has capacity for records that can wait, such as checkpoints. */
     public boolean walHasSpareCapacity() {
         return unsyncedBytes < limits.unsyncedBytes() / 2;
     }

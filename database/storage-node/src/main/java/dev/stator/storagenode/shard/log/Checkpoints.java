@@ -9,8 +9,8 @@ import java.util.SequencedMap;
  *
  * <p>A checkpoint holds a replica's whole log. That log is longest just before the stores are
  * flushed and shortest just after: 4 MiB and 0.3 MiB for a busy group, which delay all other
- * records by 40 to 80 ms and by less than 1 ms. So a long log waits until it has been cut. The
- * bytes per tick are bounded too, because the log of a group with a lagging member stays long.
+ * records by 40 to 80 ms and by less than 1 ms. So a long log waits until it has been truncated.
+ * The bytes per tick are bounded too, because the log of a group with a lagging member stays long.
  */
 public final class Checkpoints {
     /** The bytes written per tick. The following ticks make up for an excess. */
@@ -21,12 +21,12 @@ public final class Checkpoints {
      */
     static final int WRITTEN_MAX = 256;
 
-    /** The longest wait for a cut. It usually exceeds the time between two flushes. */
+    /** The longest wait for a truncation. It usually exceeds the time between two flushes. */
     static final long POSTPONED_NANOS_MAX = 35_000_000_000L;
 
     /**
      * The flushes that a checkpoint waits for. The first may have begun long before the request,
-     * and other members flush a little later. A log that the second has not cut stays long.
+     * and other members flush a little later. A log that the second has not truncated stays long.
      */
     private static final int FLUSHES_AWAITED = 2;
 

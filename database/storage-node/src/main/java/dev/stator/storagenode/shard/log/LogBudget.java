@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 /**
  * Bounds the total size of the logs that a shard's replicas keep in memory. While a member is down
  * each log grows to its own bound, and thousands of such logs exceed a node's memory. So the
- * longest logs are cut, and the member gets snapshots of their groups.
+ * longest logs are truncated, and the member gets snapshots of their groups.
  *
- * <p>Only a leader cuts. Its followers do so when they learn of the cut.
+ * <p>Only a leader truncates. Its followers do so when they learn of the truncation.
  *
- * <p>A log cannot be cut while its leader has the only store, or while a member gets a snapshot.
- * Once such logs together reach half of the bound, their writers are slowed down: they may add only
- * a fraction of the remaining room, so the bound is never reached.
+ * <p>A log cannot be truncated while its leader has the only store, or while a member gets a
+ * snapshot. Once such logs together reach half of the bound, their writers are slowed down: they
+ * may add only a fraction of the remaining capacity, so the bound is never reached.
  */
 public final class LogBudget {
     static final long CHECK_EVERY_NANOS = 200_000_000L;
@@ -26,12 +26,14 @@ public final class LogBudget {
      */
     private static final long FULL_AFTER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** An unused allowance expires after this time. */
+    /** Allowed growth that is not used expires after this time. */
     private static final long BURST_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final long bytesMax;
 
-    /** The bound on the logs that cannot be cut. It is at least what a single log may have. */
+    /**
+     * The bound on the logs that cannot be truncated. It is at least what a single log may have.
+     */
     private final long retainedBytesMax;
 
     private long nextCheckNanos;
@@ -46,7 +48,10 @@ public final class LogBudget {
     private long retainedBytes;
     private long checkedAtNanos;
 
-    /** The bytes by which the logs that cannot be cut may grow. A large entry makes it negative. */
+    /**
+     * The bytes by which the logs that cannot be truncated may grow. A large entry makes it
+     * negative.
+     */
     private double allowedBytes;
 
     /** A replica, as the budget sees it. */
@@ -58,7 +63,7 @@ public final class LogBudget {
         RetainedLog retainedLog();
 
         /**
-         * Cuts as much of the log as may be cut.
+         * Truncates as much of the log as may be truncated.
          *
          * @return the bytes that were freed
          */
@@ -104,7 +109,9 @@ public final class LogBudget {
         return bytes;
     }
 
-    /** Returns whether there is room for the entries that accumulate while a snapshot is sent. */
+    /**
+     * Returns whether there is capacity for the entries that accumulate while a snapshot is sent.
+     */
     public boolean hasCapacity() {
         return hasCapacity;
     }
@@ -136,7 +143,7 @@ public final class LogBudget {
                         : 0;
     }
 
-    /** Takes the sums if that is due, and cuts the longest logs. */
+    /** Takes the sums if that is due, and truncates the longest logs. */
     public void onTick(Collection<? extends LogOwner> replicas, long nowNanos) {
         if (nowNanos - nextCheckNanos < 0) {
             return;

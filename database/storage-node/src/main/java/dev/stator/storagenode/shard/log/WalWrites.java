@@ -64,7 +64,7 @@ public final class WalWrites {
         } else if (last.answer() == null) {
             pending.add(new PendingRecord(last.replica(), last.then(), answer, last.bytes()));
         } else {
-            pending.add(last); // The caller repeats its request; by then the record is durable.
+            pending.add(last); // The caller retries its request; by then the record is durable.
         }
     }
 

@@ -30,7 +30,7 @@ public interface ArchiveCopy {
         NOT_ARCHIVED,
         /** The archive has not reached the LSN yet, or does not know the partition yet. */
         BEHIND,
-        /** The archive has lost its copy of the partition, and needs a base. */
+        /** The archive has lost its copy of the partition, and needs a full copy. */
         GAP,
         /** The archive's copy begins above the LSN. */
         SUPERSEDED,
@@ -47,6 +47,9 @@ public interface ArchiveCopy {
      */
     void read(Read read, Collector collector, Consumer<Outcome> then);
 
-    /** Reports that the archive differs at this LSN from all replicas, so that it gets a base. */
+    /**
+     * Reports that the archive differs at this LSN from all replicas, so that it gets a new full
+     * copy.
+     */
     void reportMismatch(GroupId group, long lsn);
 }

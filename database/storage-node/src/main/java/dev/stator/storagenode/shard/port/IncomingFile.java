@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * A file that another thread writes beside the store, and that the store then ingests unchanged.
- * Only one call may be under way at a time, except for {@link #discard}.
+ * Only one call may be in flight at a time, except for {@link #discard}.
  */
 public interface IncomingFile {
 

@@ -18,10 +18,10 @@ public interface ScrubPort {
     void viewAfterBatches(Consumer<SnapshotView> then);
 
     /**
-     * Makes rows durable outside the store, before they are healed.
+     * Makes rows durable outside the store, before they are repaired.
      *
      * @param rows as the replica had them at the LSN; a delete stands for a row that it lacked
-     * @param kept is told false if there is no room for them, or the disk fails
+     * @param kept gets false if there is no space for them, or the disk fails
      */
     void keepEvidence(GroupId group, long lsn, List<StoreWrite> rows, Consumer<Boolean> kept);
 

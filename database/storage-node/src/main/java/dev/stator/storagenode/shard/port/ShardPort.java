@@ -67,8 +67,8 @@ public interface ShardPort {
     void readStore(byte[] key, Consumer<byte @Nullable []> then, Consumer<String> damaged);
 
     /**
-     * Makes the reads where {@link #scanStore} scans, or none of them if the waiter's time passes
-     * first.
+     * Runs the reads on a thread of {@link #scanStore}, or none of them if the call's deadline
+     * passes first.
      */
     void readStore(ChainedReads reads, Tenant tenant, Runnable then, Consumer<String> damaged);
 
@@ -155,7 +155,7 @@ public interface ShardPort {
      * of streams, and may be lost at any time.
      *
      * @param entries in the order of the log; those at or below the last kept entry are skipped
-     * @return false if there is no room, in which case none is kept
+     * @return false if there is no space, in which case none is kept
      */
     boolean appendToBacklog(GroupId group, List<LogEntry> entries);
 
@@ -189,7 +189,7 @@ public interface ShardPort {
 
     /**
      * Makes durable what the change log was given, backlogs too, even while the store waits for
-     * room.
+     * space.
      */
     void flushChangeLog(Runnable then);
 
@@ -201,7 +201,7 @@ public interface ShardPort {
      * the writes that the index lacks are answered.
      *
      * @param recordedBytes the size of all change records that the partition ever had
-     * @param appliedBytes the size of those that the index has taken
+     * @param appliedBytes the size of those that the index has applied
      */
     void indexProgressed(TableId index, GroupId source, long recordedBytes, long appliedBytes);
 
@@ -218,8 +218,7 @@ public interface ShardPort {
     boolean awaitIndex(TableId table, Runnable then);
 
     /**
-     * Returns whether the node's disk has no room for more than what it has taken already: clients'
-     * writes are refused, and reads go on.
+     * Returns whether the node's disk is full. Clients' writes are then refused, and reads go on.
      */
     boolean diskIsFull();
 

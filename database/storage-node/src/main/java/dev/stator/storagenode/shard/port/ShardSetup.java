@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param nodes all nodes of the cluster at the start, this one included
  * @param index the number of this shard on its node
- * @param incarnation the number of this run of the node, above that of every earlier run
+ * @param incarnation the node's incarnation, which is above every earlier one
  * @param limits the bounds on what the shard's groups send and keep
  * @param itemCacheBytes the size of the shard's item cache
  * @param collectionBytesMax see {@link #COLLECTION_BYTES_MAX}

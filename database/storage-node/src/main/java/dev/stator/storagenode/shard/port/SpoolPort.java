@@ -6,14 +6,14 @@ import java.util.function.Consumer;
 public interface SpoolPort {
     SpoolSink sink();
 
-    /** Returns how far settled times stay behind the clock. It is the same on all nodes. */
+    /** Returns how far closed timestamps stay behind the clock. It is the same on all nodes. */
     long closeLagMicros();
 
     /** Reads a clock that runs on while the process pauses, and is never set. */
     long monotonicMicros();
 
     /**
-     * Makes durable what the spool was given so far. It does not wait for room, and it completes
+     * Makes durable what the spool was given so far. It does not wait for space, and it completes
      * also where the disk fails.
      */
     void flush(Runnable then);

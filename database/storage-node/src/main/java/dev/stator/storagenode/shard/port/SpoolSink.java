@@ -7,9 +7,9 @@ import dev.stator.replication.LogEntry;
 import java.util.List;
 
 /**
- * The node's spool, as its shards see it. No call waits or fails: a spool without room loses what
- * it is given, and the archivist finds the hole. What was given is durable with the next flush of
- * the store.
+ * The node's spool, as its shards see it. No call waits or fails: a full spool loses what it is
+ * given, and the archiver finds the hole. What was given is durable with the next flush of the
+ * store.
  */
 public interface SpoolSink {
     /** Returns whether the table is archived. */
@@ -22,12 +22,14 @@ public interface SpoolSink {
      */
     void submit(GroupId group, long tableId, LogEntry entry, boolean leads);
 
-    /** Takes entries that a crash may have taken from the spool. The log holds them in memory. */
+    /** Takes entries that the spool may have lost in a crash. The log holds them in memory. */
     void resubmit(GroupId group, TableId table, List<LogEntry> entries);
 
     void submit(ArchiveRecord record);
 
-    /** Returns whether so little waits for an upload that a page of a base crowds out no entry. */
+    /**
+     * Returns whether so little waits for an upload that a page of a full copy crowds out no entry.
+     */
     boolean hasSpaceForFullCopy();
 
     /** Returns a number that grows with each loss. */

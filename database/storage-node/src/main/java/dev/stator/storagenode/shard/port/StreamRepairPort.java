@@ -9,13 +9,15 @@ public interface StreamRepairPort {
     /** The entries above one LSN and up to another. */
     record Gap(long afterLsn, long toLsn) {}
 
-    /** Tells the log that the feature level allows it to store which entries it has deleted. */
+    /**
+     * Lets the change log record which entries it has deleted. The feature level must allow that.
+     */
     void enable();
 
     /** Returns the group's last LSN in the files that are synced; zero if they have none. */
     long durableLsn(GroupId group);
 
-    /** Reports that the files have lost the last entries of so many groups. */
+    /** Reports that the files have lost the last entries of this many groups. */
     void reportLostEnds(int groups);
 
     /** Returns the gaps below the group's last entry, in order. Expired entries are no gap. */

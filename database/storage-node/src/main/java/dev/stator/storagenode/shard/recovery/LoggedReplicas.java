@@ -129,7 +129,7 @@ public final class LoggedReplicas {
     public void checkComplete() {
         Invariants.check(
                 withoutCheckpoint.isEmpty(),
-                "the log speaks of replicas that it does not introduce");
+                "the WAL has records of a replica without a checkpoint");
     }
 
     public Collection<LoggedReplica> replicas() {
@@ -153,9 +153,9 @@ public final class LoggedReplicas {
     }
 
     /**
-     * Tells a change log with unknown losses up to which LSN each group's entries may be missing.
-     * Later entries are in the group's own log, and are given to it again. Call it after the last
-     * record and before the start.
+     * Records in a change log with unknown losses up to which LSN each group's entries may be
+     * missing. Later entries are in the group's own log, and are given to it again. Call it after
+     * the last record and before the start.
      */
     public void markLostChanges(Map<Long, StorePosition> positions) {
         replicas.forEach((group, known) -> port.recordChangeLogGap(group, known.durable.baseLsn()));
@@ -183,7 +183,7 @@ public final class LoggedReplicas {
         return lacked;
     }
 
-    /** Makes a gap of the entries that the change log had at a checkpoint, and has no more. */
+    /** Records a gap for the entries that the change log had at a checkpoint and has lost since. */
     private boolean markLostEnds(Map<Long, StorePosition> positions) {
         boolean lacked = false;
         int groups = 0;
@@ -192,7 +192,8 @@ public final class LoggedReplicas {
             if (known.changeLogLsn > ends.changeLogLsns().getOrDefault(group.value(), 0L)) {
                 port.recordChangeLogGap(group, known.changeLogLsn);
                 lacked = true;
-                // A replica without items may have cut its log before the change log was synced.
+                // A replica without items may have truncated its log before the change log was
+                // synced.
                 long appliedLsn =
                         positions.getOrDefault(group.value(), StorePosition.NONE).appliedLsn();
                 groups += appliedLsn >= known.durable.baseLsn() ? 1 : 0;
@@ -222,7 +223,8 @@ public final class LoggedReplicas {
 
     /**
      * Gives the spool the entries that the store has and the logs still hold, because a crash may
-     * have taken them from it. Entries below a log's base were durable in the spool before the cut.
+     * have taken them from it. Entries below a log's base were durable in the spool before the
+     * truncation.
      *
      * @return whether there were any
      */

@@ -13,13 +13,13 @@ import java.util.Map;
 /**
  * Bounds the memory of a shard's logs while the WAL is replayed.
  *
- * <p>The WAL records a cut of a log only with the next checkpoint, so it holds far more than the
- * logs held in memory. Past the bound, the longest logs lose their oldest entries. The bound is
- * twice the budget of a running shard, so these entries were usually cut before the restart.
+ * <p>The WAL records a truncation of a log only with the next checkpoint, so it holds far more than
+ * the logs held in memory. Past the bound, the longest logs lose their oldest entries. The bound is
+ * twice the budget of a running shard, so these entries were usually truncated before the restart.
  *
  * <p>An entry is dropped only if the store has it on disk, and the change log too if it has a
  * stream record. A group with a log replica drops nothing: this store may be the only one with the
- * entry, and the log replica would follow the cut.
+ * entry, and the log replica would follow the truncation.
  */
 final class ReplayBound {
     private final long bytesMax;
@@ -36,7 +36,7 @@ final class ReplayBound {
         static final DurableEnds UNKNOWN = new DurableEnds(Map.of(), Map.of());
     }
 
-    /** Counts added bytes, and cuts the longest logs if the bound is passed. */
+    /** Counts added bytes, and truncates the longest logs if the bound is passed. */
     void onGrowth(
             long addedBytes, Collection<LoggedReplicas.LoggedReplica> replicas, DurableEnds ends) {
         bytes += addedBytes;
@@ -69,8 +69,8 @@ final class ReplayBound {
     }
 
     /**
-     * Cuts one log. The entry that the store applied last stays, because the start compares its
-     * ballot.
+     * Truncates one log. The entry that the store applied last stays, because the start compares
+     * its ballot.
      */
     private static void truncate(
             LoggedReplicas.LoggedReplica replica, long keptBytes, DurableEnds ends) {

@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Assembles a stretch of a log from the two series of files that hold it: the backlog and the
- * stream records. One thread at a time uses it.
+ * Assembles a range of a log from the two series of files that hold it: the backlog and the stream
+ * records. One thread at a time uses it.
  */
 final class BacklogPage {
     private final int maxBytes;

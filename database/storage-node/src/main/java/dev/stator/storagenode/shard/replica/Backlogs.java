@@ -26,20 +26,21 @@ import java.util.function.Supplier;
 
 /**
  * Saves the entries that members and indexes lack to the change log when the logs in memory are
- * cut, and reads them back on demand. Entries with stream records are in the change log already.
+ * truncated, and reads them back on demand. Entries with stream records are in the change log
+ * already.
  *
  * <p>Correctness does not depend on a backlog: a member that meets a gap gets a snapshot, and an
- * index is repaired. So a group's backlog is given up when the node has no room for it, or when a
+ * index is repaired. So a group's backlog is abandoned when the node has no space for it, or when a
  * snapshot would be smaller.
  */
 public final class Backlogs {
-    /** The most reads under way. Each one fills one message. */
+    /** The most reads in flight. Each one fills one message. */
     static final int READS_MAX = 4;
 
     private final ShardContext shard;
     private final Function<GroupId, OptionalLong> sizes;
 
-    /** The groups in which a member lacked entries at the last cut. It is never iterated. */
+    /** The groups in which a member lacked entries at the last truncation. It is never iterated. */
     private final Map<GroupId, BacklogState> states = new HashMap<>();
 
     private final SequencedMap<ReaderId, Runnable> waiting = new LinkedHashMap<>();
@@ -63,7 +64,7 @@ public final class Backlogs {
     record ReaderId(GroupId group, NodeId node, TableId index) {}
 
     /**
-     * @param sizes returns the size of a group's items, if the census has counted them
+     * @param sizes returns the size of a group's items, if the item count scan has counted them
      */
     public Backlogs(ShardContext shard, Function<GroupId, OptionalLong> sizes) {
         this.shard = shard;
@@ -71,9 +72,9 @@ public final class Backlogs {
     }
 
     /**
-     * Saves what members lack before the replica's log is cut.
+     * Saves what members lack before the replica's log is truncated.
      *
-     * @return the LSN up to which the log may be cut
+     * @return the LSN up to which the log may be truncated
      */
     long keep(HostedReplica replica, long toLsn) {
         if (toLsn > replica.group().baseLsn()) {
@@ -105,7 +106,7 @@ public final class Backlogs {
      * Saves the log up to an LSN for the indexes. It saves from the first entry on, because the
      * files accept nothing below what they have, and a member may lack those entries.
      *
-     * @return false if there is no room
+     * @return false if there is no space
      */
     boolean keepForIndexes(HostedReplica replica, long toLsn) {
         return append(replica.group(), replica.group().baseLsn(), toLsn);
@@ -157,8 +158,8 @@ public final class Backlogs {
     /**
      * Reads the next entries for an index.
      *
-     * @param then gets the first entries of the stretch, without a gap. It is not called if the
-     *     reader asks for another stretch before its turn
+     * @param then gets the first entries of the range, without a gap. It is not called if the
+     *     reader asks for another range before its turn
      */
     void read(ReaderId reader, BacklogRange range, Consumer<List<LogEntry>> then) {
         await(

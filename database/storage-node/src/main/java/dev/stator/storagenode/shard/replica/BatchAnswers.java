@@ -25,7 +25,10 @@ final class BatchAnswers {
         }
     }
 
-    /** A refusal of all writes is one of the batch, so that the router retries them together. */
+    /**
+     * Returns the batch's answer. If all writes have the same refusal, it returns that, so that the
+     * router retries them together.
+     */
     private PartitionResponse combined() {
         List<PartitionResponse> all = List.of(answers);
         PartitionResponse first = all.getFirst();

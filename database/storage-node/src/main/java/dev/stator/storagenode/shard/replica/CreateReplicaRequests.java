@@ -14,7 +14,7 @@ final class CreateReplicaRequests {
     private CreateReplicaRequests() {}
 
     /**
-     * Returns the invitation for a member. A first member creates its replica as the others did; a
+     * Returns the request for a member. An initial member creates its replica as the others did; a
      * later member joins.
      */
     static Message of(HostedReplica sender, NodeId member, LongSupplier callIds) {
@@ -29,7 +29,7 @@ final class CreateReplicaRequests {
                 : new MembershipMessage.JoinGroup(descriptor);
     }
 
-    /** Returns whether these are the first members of a group that was split off. */
+    /** Returns whether these are the initial members of a group that was split off. */
     static boolean isOfChild(Configuration members) {
         return members.lsn() > 0 && members.ballot().equals(Ballot.NONE);
     }

@@ -6,8 +6,8 @@ import dev.stator.replication.Ballot;
  * Tracks when a replica last held everything that its group had committed. That time decides
  * whether it may answer eventually consistent reads.
  *
- * <p>Hearing the leader is not enough: a replica that was down for an hour hears it long before it
- * has caught up. So a notice, in which the leader states its committed LSN, counts from its
+ * <p>Reaching the leader is not enough: a replica that was down for an hour reaches it long before
+ * it has caught up. So a notice, in which the leader states its committed LSN, counts from its
  * arrival, but only once the replica has applied that LSN. The replica must also have applied the
  * first entry of the leader's ballot, because a new leader does not know the committed LSN before
  * that entry is committed. While no later commit is known, an unbroken exchange of messages counts
@@ -43,8 +43,8 @@ final class Freshness {
     /**
      * Takes a leader's notice of its committed LSN.
      *
-     * @param isReachable whether the replica currently hears the leader. If not, the notice may be
-     *     old, from an earlier run of either node, and is only a lower bound
+     * @param isReachable whether the leader is currently reachable. If not, the notice may be old,
+     *     from an earlier incarnation of either node, and is only a lower bound
      */
     void onCommitNotice(Ballot ballot, long committedLsn, boolean isReachable, long nowNanos) {
         announcedLsn = Math.max(announcedLsn, committedLsn);

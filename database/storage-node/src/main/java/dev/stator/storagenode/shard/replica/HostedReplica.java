@@ -53,7 +53,7 @@ public final class HostedReplica
     private final long openedNanos;
     private long recordsPersisted;
 
-    /** What the last checkpoint says of the change log; see {@link ReplicaRecord.Hosted}. */
+    /** How far the change log reached at the last checkpoint; see {@link ReplicaRecord.Hosted}. */
     private long changeLogLsn;
 
     private boolean wantsFlush;
@@ -99,7 +99,8 @@ public final class HostedReplica
     }
 
     /**
-     * Creates a first member of a group that was split off at an LSN. Its log begins at that LSN.
+     * Creates an initial member of a group that was split off at an LSN. Its log begins at that
+     * LSN.
      */
     public static HostedReplica child(
             ShardContext shard, ReplicaHost host, ReplicaDescriptor descriptor, long lsn) {
@@ -147,7 +148,7 @@ public final class HostedReplica
         return PartitionState.decode(state).splits().narrow(descriptor);
     }
 
-    /** Returns when the replica was created or recovered in this run of the node. */
+    /** Returns when the replica was created or recovered in this incarnation of the node. */
     public long openedNanos() {
         return openedNanos;
     }
@@ -223,7 +224,7 @@ public final class HostedReplica
         long freedBytes = before - group.logSizeBytes();
         if (freedBytes > 0) {
             logShare.update(this);
-            shard.wake(this); // The followers must learn of the cut.
+            shard.wake(this); // The followers must learn of the truncation.
         }
         return freedBytes;
     }
@@ -258,8 +259,8 @@ public final class HostedReplica
     }
 
     /**
-     * Returns the message, or null if the shard has no room for its entries. A new leader's message
-     * is kept without entries, so that the replica follows it.
+     * Returns the message, or null if the shard has no capacity for its entries. A new leader's
+     * message is kept without entries, so that the replica follows it.
      */
     private @Nullable GroupMessage withinBounds(GroupMessage message) {
         if (message instanceof GroupMessage.Accept accept
@@ -369,12 +370,12 @@ public final class HostedReplica
         return storage.changes().changeLogLsnAt(baseLsn, partition().committedLsn());
     }
 
-    /** Takes what the WAL's last checkpoint says of the change log. */
+    /** Takes the change log's LSN from the WAL's last checkpoint. */
     public void recoverChangeLogLsn(long lsn) {
         changeLogLsn = lsn;
     }
 
-    /** Asks for a checkpoint if the last one could not say how far the change log reaches. */
+    /** Asks for a checkpoint if the last one could not record how far the change log reaches. */
     public void recordChangeLogEnd() {
         if (changeLogLsn == 0 && !stopped && changeLogLsnAt(group.baseLsn()) > 0) {
             shard.checkpoints().request(this, shard.nowNanos());

@@ -43,7 +43,10 @@ final class HotKeys {
         highest = first;
     }
 
-    /** A Query counts for its collection only, and a Scan for none: it would follow each split. */
+    /**
+     * Counts a call. A Query counts only for its item collection. A Scan counts for no key, since
+     * it would follow each split.
+     */
     void offer(ReplicaCaps.ExaminedCall call, double capSeconds, long nowNanos) {
         PlacementKey key = call.key();
         lowest = key.compareTo(lowest) < 0 ? key : lowest;
@@ -80,8 +83,8 @@ final class HotKeys {
     }
 
     /**
-     * Returns a bound of a hot key that has calls on both sides. Of several it is the middle one,
-     * so that both parts go on at the same time.
+     * Returns a split point beside a hot key, with calls on both sides of it. Of several it returns
+     * the middle one, so that both parts can split further in parallel.
      */
     Optional<PlacementKey> splitPoint(KeyRange partition, long nowNanos) {
         dropEmpty(nowNanos);

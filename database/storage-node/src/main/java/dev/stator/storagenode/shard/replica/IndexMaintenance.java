@@ -53,12 +53,12 @@ public final class IndexMaintenance implements FeedHost {
     private final FeedSender feedSender;
     private final UnappliedLog unapplied;
 
-    /** Auto-admin's open question, or null. */
+    /** Auto-admin's pending request, or null. */
     private @Nullable DefineRequest pendingDefine;
 
     /**
-     * Auto-admin's question whether this partition knows its table's indexes and has backfilled
-     * them. Auto-admin repeats it, but the replica also answers as soon as the answer changes.
+     * Auto-admin's request to define the table and report the backfilled indexes. Auto-admin
+     * retries it, but the replica also answers as soon as the answer changes.
      */
     private static final class DefineRequest {
         private final Address from;
@@ -98,9 +98,9 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     /**
-     * Advances the feeds, and answers auto-admin if there is news.
+     * Advances the feeds, and answers auto-admin if the answer has changed.
      *
-     * @return whether work is still under way
+     * @return whether there is still work
      */
     boolean advance() {
         boolean isBusy = feedSender.advance();
@@ -116,13 +116,14 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     /**
-     * Returns how far the log may be cut, given that the group wants to cut it up to {@code toLsn}.
+     * Returns how far the log may be truncated, given that the group wants to truncate it up to
+     * {@code toLsn}.
      */
     long release(long toLsn) {
         return unapplied.release(toLsn);
     }
 
-    /** Returns whether a cut is held back, so that the group must ask again. */
+    /** Returns whether a truncation is held back, so that the group must ask again. */
     boolean delaysTruncation() {
         return unapplied.delaysTruncation();
     }
@@ -150,7 +151,7 @@ public final class IndexMaintenance implements FeedHost {
         return feedSender.lags();
     }
 
-    /** Returns the size of the change records that some index has not taken. */
+    /** Returns the size of the change records that some index has not applied. */
     public long unappliedBytes() {
         feedSender.advance();
         return feedSender.unappliedBytes();
@@ -173,7 +174,7 @@ public final class IndexMaintenance implements FeedHost {
     public void onMessage(Address from, IndexMessage message) {
         switch (message) {
             case DefineTable define -> {
-                if (replica.group().leads()) { // A follower would never end the question.
+                if (replica.group().leads()) { // A follower would never complete the request.
                     pendingDefine = new DefineRequest(from, define);
                     define(pendingDefine);
                 }
@@ -291,8 +292,8 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     /**
-     * Answers a request for entries. A member that lacks them stays silent, since it may have them
-     * soon.
+     * Answers a request for entries. A member that lacks them does not answer, since it may have
+     * them soon.
      */
     private void sendEntries(Address from, AskLog ask) {
         long toLsn = Math.min(ask.toLsn(), replica.group().committedLsn());

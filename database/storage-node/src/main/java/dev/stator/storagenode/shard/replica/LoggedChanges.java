@@ -8,22 +8,23 @@ import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.function.LongConsumer;
 
 /**
- * What the node's change log must have of one replica.
+ * Tracks what the node's change log must have of one replica.
  *
  * <p>Most entries have no stream record, so the change log alone cannot tell lost entries at its
- * end from entries that it was never given. Each checkpoint in the WAL therefore says how far it
- * reaches, and the next start makes a gap of what has gone since. This is why a replica may answer
- * that nothing is missing between the change log's last entry and its applied LSN.
+ * end from entries that it was never given. Each checkpoint in the WAL therefore records how far it
+ * reaches, and the next start records a gap for what was lost since. This is why a replica may
+ * answer that nothing is missing between the change log's last entry and its applied LSN.
  */
 public final class LoggedChanges {
     private final ShardPort port;
     private final GroupId group;
 
-    /** The last entry with a record that the replica has applied in this run, or zero. */
+    /** The last entry with a record that the replica has applied in this incarnation, or zero. */
     private long appendedLsn;
 
     /**
-     * The same since the replica has its present items. A replica without items follows any cut.
+     * Like {@link #appendedLsn}, but reset when the replica loses its items. A replica without
+     * items follows any truncation.
      */
     private long requiredLsn;
 
@@ -41,14 +42,17 @@ public final class LoggedChanges {
         requiredLsn = 0;
     }
 
-    /** Returns whether the change log was given entries of the group in this run of the node. */
+    /**
+     * Returns whether the change log was given entries of the group in this incarnation of the
+     * node.
+     */
     public boolean hasAppended() {
         return appendedLsn > 0;
     }
 
     /**
      * Returns how far the change log must reach below the base of the replica's log. A replica
-     * without items cuts its log before its last record is synced, so that counts too.
+     * without items truncates its log before its last record is synced, so that counts too.
      *
      * @param committedLsn the last entry that was applied. A base above it begins a log replica
      */
@@ -56,7 +60,7 @@ public final class LoggedChanges {
         long durableLsn = port.streamRepair().durableLsn(group);
         Invariants.check(
                 baseLsn > committedLsn || requiredLsn > baseLsn || requiredLsn <= durableLsn,
-                "a log is cut only below the records that the change log has synced",
+                "a log is truncated only below the records that the change log has synced",
                 requiredLsn,
                 durableLsn);
         return port.featureLevel() < FeatureLevel.CHANGE_LOG_ENDS

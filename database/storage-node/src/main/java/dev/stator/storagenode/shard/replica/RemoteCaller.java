@@ -46,7 +46,7 @@ record RemoteCaller(
         return tenant.hasDeadline() && nowNanos - deadlineNanos >= 0;
     }
 
-    /** Returns the waiter with the time that it has left now. */
+    /** Returns the tenant with the time that it has left now. */
     Tenant tenantAt(long nowNanos) {
         long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - nowNanos);
         return tenant.hasDeadline()

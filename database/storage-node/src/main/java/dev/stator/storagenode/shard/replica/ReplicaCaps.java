@@ -15,7 +15,7 @@ import dev.stator.storagenode.partition.Partition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the calls of clients to the caps of one replica while the cluster's throttling is on.
+ * Limits the calls of clients to the caps of one replica while the cluster's throttling is on.
  *
  * <p>It counts only calls that this replica would serve. A router that has a stale leader or range
  * must get the answer that corrects its route.
@@ -24,7 +24,7 @@ final class ReplicaCaps {
     /**
      * A call that the buckets have examined.
      *
-     * @param key of the item, or where the range begins
+     * @param key the item's key, or the first key of the range
      */
     record ExaminedCall(
             PartitionRequest<?> request,

@@ -16,22 +16,25 @@ public interface ReplicaHost {
     /** Returns the backlogs of the shard. */
     Backlogs backlogs();
 
-    /** Has the replica flushed once the current events are handled. */
+    /** Flushes the replica once the current events are handled. */
     void flushLater(HostedReplica replica);
 
-    /** Has the replica stopped once the current events are handled: it cannot apply an entry. */
+    /** Stops the replica once the current events are handled: it cannot apply an entry. */
     void onDefect(ReplicaStorage storage);
 
-    /** Has the replica dropped once the current events are handled: its group has removed it. */
+    /** Drops the replica once the current events are handled: its group has removed it. */
     void removed(HostedReplica replica, ReplicaRecord.Removal removal);
 
     /** Reports that a joining replica has its first log. */
     void joined(HostedReplica replica);
 
-    /** Reports that the first record of a replica in this run is durable. */
+    /** Reports that the first record of a replica in this incarnation is durable. */
     void logged(GroupId group);
 
-    /** Reports that the replica has gained or lost the leadership, or leads other members. */
+    /**
+     * Reports that the replica has gained or lost the leadership, or that the members of the group
+     * that it leads have changed.
+     */
     void leadershipChanged(HostedReplica replica, Ballot ballot, boolean leads);
 
     /** Reports the request rates of a window that has ended, and whether they call for a split. */

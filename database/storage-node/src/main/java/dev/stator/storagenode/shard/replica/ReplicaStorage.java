@@ -52,7 +52,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The items of a replica. It connects the partition, which turns requests into commands and applies
- * them, with the node's store. The storage of a log replica is void.
+ * them, with the node's store.
+ *
+ * <p>A replica either has all its items or counts as having none, as a log replica does. Without
+ * items it serves no calls and applies no entries. It gets them from a snapshot or a split, with a
+ * new {@link Partition}.
  */
 public final class ReplicaStorage implements PartitionHost {
     /** At most one undecodable value is reported in this time. */
@@ -72,7 +76,9 @@ public final class ReplicaStorage implements PartitionHost {
     /** Null until a read of the stream asks to wait. */
     private @Nullable WaitingReads waitingReads;
 
-    /** Whether the store lacks the replica's items. Only a whole snapshot or a split ends that. */
+    /**
+     * Whether the store lacks the replica's items. Only a complete snapshot or a split ends that.
+     */
     private boolean lacksItems;
 
     private Heat heat;
@@ -124,7 +130,7 @@ public final class ReplicaStorage implements PartitionHost {
         }
     }
 
-    /** Tells the group what the store holds. */
+    /** Starts the group from the store's position. */
     void start(StorePosition position) {
         if (!lacksItems) {
             PartitionState state = PartitionState.decode(position.state());
@@ -244,7 +250,7 @@ public final class ReplicaStorage implements PartitionHost {
         }
     }
 
-    /** Has the reads that wait for a record look again, after the current events. */
+    /** Schedules a recheck of the reads that wait for a stream record. */
     void wakeReads() {
         if (waitingReads != null) {
             waitingReads.changed();
@@ -279,7 +285,8 @@ public final class ReplicaStorage implements PartitionHost {
         StoreBatch batch = adapt.apply(effects);
         freshness.committed(entry.lsn(), entry.ballot());
         SpoolPort spool = spool();
-        if (spool != null) { // First, so that the flush which has the batch has the entry too.
+        // The spool comes first, so that a flush which covers the batch covers the entry too.
+        if (spool != null) {
             spool.sink().submit(id(), descriptor.tableId(), entry, replica.leads());
         }
         shard.port().applyToStore(batch);
@@ -337,7 +344,7 @@ public final class ReplicaStorage implements PartitionHost {
 
     /**
      * Returns whether a snapshot at this LSN is useful. It is not if the replica has passed that
-     * LSN, or if the log is cut above it, since the entries in between would be missing.
+     * LSN, or if the log is truncated above it, since the entries in between would be missing.
      */
     public boolean canUseSnapshot(long snapshotLsn) {
         return !group.leads()
@@ -346,7 +353,7 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     /**
-     * Installs a snapshot that is whole and on disk.
+     * Installs a snapshot that is complete and on disk.
      *
      * @return false if the snapshot has become useless
      */
@@ -376,8 +383,8 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     /**
-     * Turns the replica into a log replica. Its position in the store is voided too, so that its
-     * items do not count as whole after a restart.
+     * Turns the replica into a log replica. It also writes the no-store position, so that its items
+     * do not count as intact after a restart.
      */
     public void becomeLogReplica() {
         Invariants.check(
@@ -391,7 +398,7 @@ public final class ReplicaStorage implements PartitionHost {
         shard.wake(replica);
     }
 
-    /** Gives up the items, which the first chunk of a snapshot is about to replace. */
+    /** Discards the items, which the first chunk of a snapshot is about to replace. */
     public void discardForSnapshot(long snapshotLsn) {
         Invariants.check(
                 lacksItems || snapshotLsn > partition.committedLsn(),
@@ -402,7 +409,7 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     /**
-     * Gives up the items. The change log outlasts them, so it is told up to which LSN it is
+     * Discards the items. The change log outlasts them, so it gets the LSN up to which it is
      * complete.
      */
     private void discardItems() {

@@ -13,20 +13,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Keeps the part of a replica's log that has change records which an index has not taken. Every
- * storage replica does, since it may come to lead, or be asked by a leader that lacks them.
+ * Keeps the part of a replica's log with change records that an index has not applied. Every
+ * storage replica does so, since it may become leader, or be asked by a leader that lacks them.
  *
  * <pre>
- * RELEASED ──a cut reaches records──► HELD ──after a while──► WRITING ──durable──► RELEASED
- *     ▲                                │ ▲ no room, but memory  │
- *     └──trimmed; or no room at all────┘ └──────────────────────┘
+ *  RELEASED      ──a truncation would drop such records──► HELD
+ *  HELD          ──the indexes have applied them─────────► RELEASED
+ *  HELD          ──after a while, or memory is short─────► WRITING (to the backlog)
+ *  WRITING       ──the backlog is durable────────────────► RELEASED
+ *  HELD, WRITING ──the backlog has no space──────────────► HELD, or RELEASED if memory is short
  * </pre>
  *
- * <p>Held entries stay in memory and in the WAL. An index that keeps up takes them within a second.
- * So entries go into files only if an index lags or the logs have no room for them.
+ * <p>Held entries stay in memory and in the WAL. An index that keeps up applies them within a
+ * second. So entries go into files only if an index lags or the logs exceed their memory.
  */
 final class UnappliedLog {
-    /** This is several times the interval between two trims. */
+    /**
+     * How long entries are held: several times the interval between two truncations of change
+     * records.
+     */
     static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final HostedReplica replica;
@@ -36,7 +41,7 @@ final class UnappliedLog {
     private long heldSinceNanos;
     private long heldToLsn;
 
-    /** The log may be cut up to this LSN, whatever the indexes lack. */
+    /** The log may be truncated up to this LSN, whatever the indexes lack. */
     private long releasedLsn;
 
     private enum RetentionState {
@@ -51,7 +56,7 @@ final class UnappliedLog {
         this.backlogs = backlogs;
     }
 
-    /** Returns whether a cut is held back. The group needs ticks meanwhile. */
+    /** Returns whether a truncation is held back. The group needs ticks meanwhile. */
     boolean delaysTruncation() {
         if (state == RetentionState.HELD
                 && Math.max(freeLsn(), replica.group().baseLsn()) >= heldToLsn) {
@@ -61,7 +66,8 @@ final class UnappliedLog {
     }
 
     /**
-     * Returns how far the log may be cut, given that the group wants to cut it up to {@code toLsn}.
+     * Returns how far the log may be truncated, given that the group wants to truncate it up to
+     * {@code toLsn}.
      */
     long release(long toLsn) {
         heldToLsn = toLsn;

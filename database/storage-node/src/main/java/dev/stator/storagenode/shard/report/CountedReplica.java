@@ -6,7 +6,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.storagenode.shard.replica.HostedReplica;
 import java.util.SequencedMap;
 
-/** Presents a replica to the census. */
+/** Presents a replica to the item count scan. */
 record CountedReplica(HostedReplica replica) implements ItemCountScan.Countable {
     @Override
     public GroupId id() {

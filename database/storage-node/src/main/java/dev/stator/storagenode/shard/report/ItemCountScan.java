@@ -74,7 +74,7 @@ final class ItemCountScan {
         void scan(StoreRange range, Collector collector, Runnable done, Consumer<String> damaged);
     }
 
-    /** A replica, as the census sees it. */
+    /** A replica, as the scan sees it. */
     interface Countable {
         GroupId id();
 

@@ -32,12 +32,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a shard's reports. A repeated report has a bounded number of receivers, so all of them
+ * Sends a shard's reports. A periodic report has a bounded number of receivers, so all of them
  * together grow with the nodes and not with their square.
  *
  * <pre>
  * a changed route      every MemDS; the auto-admins of the system group's members, and of the group's
- * a slice, each second the auto-admins of the system group's members; a few MemDS nodes in turn
+ * a page, every second the auto-admins of the system group's members; a few MemDS nodes in turn
  * the system's route   every auto-admin, each second; each passes it on to the shards of its node
  * all routes           one node that has started, is back, or has joined the system group
  * </pre>
@@ -45,13 +45,13 @@ import org.jspecify.annotations.Nullable;
  * Only the shard's thread uses this class.
  */
 public final class ReportSender {
-    /** How many MemDS nodes get a slice. The others copy missed leaders from these. */
+    /** How many MemDS nodes get a page. The others copy missed leaders from these. */
     static final int MEMDS_NODES_MAX = 8;
 
-    /** The system group begins on the first so many storage nodes. */
+    /** The number of storage nodes on which the system group begins. */
     private static final int INITIAL_NODES = 3;
 
-    /** A node gets all routes in at most so many parts, one a second. */
+    /** A node gets all routes in at most this many parts, one a second. */
     private static final int PARTS_MAX = 10;
 
     /** What a shard knows of the groups that it leads, besides their routes. */
@@ -120,7 +120,10 @@ public final class ReportSender {
         }
     }
 
-    /** A node with only the role log never leads. A node that is not listed yet may. */
+    /**
+     * Chooses the nodes whose auto-admins may lead. A node with only the role log never leads, but
+     * one that is not listed yet may.
+     */
     private void chooseAdmins() {
         List<NodeId> before = admins;
         admins =
@@ -167,7 +170,10 @@ public final class ReportSender {
         }
     }
 
-    /** A member logs and counts what has changed when it leads next, so it needs the last route. */
+    /**
+     * Sends each changed route to its group's members. The one that leads next needs it to log and
+     * count what has changed.
+     */
     private void sendToMembers(PushRoutes updates) {
         Map<NodeId, List<GroupRoute>> byNode = new TreeMap<>();
         for (GroupRoute route : updates.routes()) {
@@ -213,7 +219,7 @@ public final class ReportSender {
                         .toList());
     }
 
-    /** Sends what is repeated each second, and returns the routes of the slice. */
+    /** Sends the reports of this second, and returns the routes of its page. */
     public List<GroupRoute> sendPage(Source source) {
         if (routes.beginsPass()) {
             memDsTurn += MEMDS_NODES_MAX;
@@ -239,9 +245,9 @@ public final class ReportSender {
     }
 
     /**
-     * This node's auto-admin answers with the system's route. A removed node gets that route no
-     * more, so the other nodes take turns too, until the leader hears it and tells it of its
-     * removal.
+     * Reports a page of the shard's replicas. This node's auto-admin answers with the system
+     * group's route. A removed node no longer gets that route, so it also reports to the other
+     * nodes in turn, until it reaches the leader and learns of its removal.
      */
     private void sendReplicas() {
         Set<NodeId> receivers = new LinkedHashSet<>(admins);

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 
 /**
  * Tracks what a shard reports about its groups: which it leads, and which replicas it has. A change
- * is sent at once and is not acknowledged. One slice of everything is sent each second, which
+ * is sent at once and is not acknowledged. One page of everything is sent each second, which
  * repairs lost messages at a constant cost. Only the shard's thread uses this class.
  */
 public final class RouteReporter {
@@ -20,15 +20,17 @@ public final class RouteReporter {
     static final int UPDATE_GROUPS = 512;
 
     /**
-     * The groups in one slice. At one slice a second, 10,000 groups take less than three minutes. A
-     * receiver forgets a group that it has not heard of for five.
+     * The groups in one page. At one page a second, 10,000 groups take less than three minutes. A
+     * receiver forgets a group that was not reported for five minutes.
      */
     static final int PAGE_GROUPS = 64;
 
-    /** Many nodes send smaller slices, so that a receiver gets about so many groups a second. */
+    /**
+     * In a large cluster the pages shrink, so that a receiver gets about this many groups a second.
+     */
     private static final int RECEIVED_GROUPS = 2_048;
 
-    /** The most slices that cover all groups. With more groups the slices grow. */
+    /** The most pages that cover all groups. With more groups the pages grow. */
     private static final int PAGES_MAX = 180;
 
     static final GroupId START = new GroupId(0);
@@ -73,7 +75,7 @@ public final class RouteReporter {
         return led.size();
     }
 
-    /** Returns whether the next slice of routes begins with the first group. */
+    /** Returns whether the next page of routes begins with the first group. */
     boolean beginsPass() {
         return routesCursor.equals(START);
     }
@@ -110,7 +112,7 @@ public final class RouteReporter {
         return Optional.of(new PushRoutes(routes));
     }
 
-    /** Returns the next slice of the groups that this node leads. */
+    /** Returns the next page of the groups that this node leads. */
     PushRoutes nextRoutes() {
         int size = pageGroups(led.size());
         List<GroupRoute> routes = routesAfter(routesCursor, size);
@@ -129,7 +131,7 @@ public final class RouteReporter {
         return routes;
     }
 
-    /** Returns the next slice of the replicas that this node has. */
+    /** Returns the next page of the replicas that this node has. */
     ReplicasHeld nextReplicas() {
         int size = pageGroups(held.size());
         List<GroupId> groups = new ArrayList<>();

@@ -32,8 +32,8 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * Reports a shard's groups to MemDS and auto-admin: changes at once, and one slice of everything
- * each second. The groups of that slice are also candidates for a {@link LeadershipReturn}.
+ * Reports a shard's groups to MemDS and auto-admin: changes at once, and one page of everything
+ * each second. The groups of that page are also candidates for a {@link LeadershipReturn}.
  */
 public final class ShardReporter {
     private static final long REPORT_NANOS = 1_000_000_000L;
@@ -85,7 +85,7 @@ public final class ShardReporter {
         }
     }
 
-    /** Returns the size of a group's items at the last census, if this shard has counted them. */
+    /** Returns the size of a group's items at the last count, if this shard has counted them. */
     public OptionalLong sizeBytes(GroupId group) {
         return itemCounts.sizeBytes(group);
     }
@@ -139,8 +139,8 @@ public final class ShardReporter {
     }
 
     /**
-     * Returns the replicas of a slice. It omits the system group, whose hand-over would move
-     * auto-admin.
+     * Returns the replicas of a page. It omits the system group, whose leadership transfer would
+     * move auto-admin.
      */
     private static List<HostedReplica> led(
             List<GroupRoute> page, Map<GroupId, HostedReplica> replicas) {

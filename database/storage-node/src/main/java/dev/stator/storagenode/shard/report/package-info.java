@@ -1,5 +1,6 @@
 /**
- * What a shard tells MemDS and auto-admin: its routes, its replicas, their sizes and their heat.
+ * What a shard reports to MemDS and auto-admin: its routes, its replicas, their sizes and their
+ * heat.
  */
 @NullMarked
 package dev.stator.storagenode.shard.report;

@@ -19,33 +19,36 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares the items of one partition with the archive's copy, during one pass.
  *
- * <p>The archive lags behind the log. So a step whose replicas agree leaves a <em>claim</em>: its
- * range, its LSN and the digest of the items. The pass goes on, and the claims are checked in order
- * as the archive reaches their LSNs. A claim that fails sends the cursor back for a
+ * <p>The archive lags behind the log. So a step whose replicas agree leaves a <em>pending
+ * check</em>: its range, its LSN and the digest of the items. The pass goes on, and the checks run
+ * in order as the archive reaches their LSNs. A check that fails sends the cursor back for a
  * <em>recheck</em> of its range. Steps of a recheck, and steps whose replicas differ, wait for the
  * archive and compare each row.
  */
 final class ArchiveComparison {
-    /** A pass pauses with this many unchecked claims. A new leader repeats their ranges. */
+    /** A pass pauses with this many pending checks. A new leader repeats their ranges. */
     static final int PENDING_MAX = 128;
 
-    /** How often a pass goes back because a base has replaced the copy that its claims need. */
+    /**
+     * How often a pass goes back because a new full copy has replaced the copy that its pending
+     * checks need.
+     */
     private static final int REWINDS_MAX = 2;
 
     private record PendingCheck(
             ScrubStep step, Bytes from, Bytes to, KeyRange items, Digest digest) {}
 
-    /** The range of a failed claim, and the key at which the pass goes on afterwards. */
+    /** The range of a failed check, and the key at which the pass goes on afterwards. */
     private record Recheck(Bytes from, Bytes to, Bytes resumeAt) {}
 
     private final ArchiveSource source;
     private final PassProgress progress;
     private final Deque<PendingCheck> pending = new ArrayDeque<>();
 
-    /** The question about the first claim. */
+    /** The query for the first pending check. */
     private @Nullable ArchiveQuery checking;
 
-    /** Whether the first claim has failed or was superseded, which the next step takes up. */
+    /** Whether the first pending check has failed or was superseded. The next step handles that. */
     private boolean isBlocked;
 
     private @Nullable Recheck recheck;
@@ -106,7 +109,7 @@ final class ArchiveComparison {
                 && (pending.size() >= PENDING_MAX || progress.cursor().key().equals(Digester.END));
     }
 
-    /** Checks the claims that the archive has reached. */
+    /** Runs the pending checks whose LSNs the archive has reached. */
     void checkPending() {
         while (!pending.isEmpty() && !isBlocked && recheck == null) {
             PendingCheck first = pending.element();
@@ -182,8 +185,8 @@ final class ArchiveComparison {
     }
 
     /**
-     * Asks for each row of a range. Returns empty if the archive has no say there. One that had a
-     * gap or damage earlier in the pass may have this range.
+     * Asks for each row of a range. Returns empty if the archive cannot be compared there. An
+     * archive that had a gap or damage earlier in the pass may have this range.
      */
     Optional<ArchiveQuery> askForRows(ScrubStep step, Bytes from, Bytes to) {
         return step.items(from, to)
@@ -191,14 +194,14 @@ final class ArchiveComparison {
                 .map(items -> source.query(step, items, true));
     }
 
-    /** Goes on with a question of {@link #askForRows}, and returns whether it is over. */
+    /** Advances a query of {@link #askForRows}, and returns whether it is over. */
     boolean advance(ArchiveQuery query) {
         return source.advance(query, true);
     }
 
     /**
-     * Takes such a question once it is over. Returns false if the step is to be repeated, because
-     * the archive has a copy only at later LSNs.
+     * Takes such a query once it is over. Returns false if the step must be retried, because the
+     * archive has a copy only at later LSNs.
      */
     boolean conclude(ArchiveQuery query) {
         if (query.outcome() == Outcome.SUPERSEDED) {
@@ -220,8 +223,9 @@ final class ArchiveComparison {
     }
 
     /**
-     * Asks for a base if the archive alone is wrong. It is called once all ranges are compared: a
-     * base would also replace the archive's copy of rows that the replicas have not settled.
+     * Asks for a full copy if the archive alone is wrong. It is called once all ranges are
+     * compared: a full copy would also replace the archive's copy of rows on which the replicas
+     * still differ.
      */
     void finish() {
         ScrubPass pass = progress.pass();

@@ -12,17 +12,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the archive for the digest of one range at one step. It is repeated until the archive has
+ * Asks the archive for the digest of one range at one step. It is retried until the archive has
  * that copy, cannot have it, or time is up.
  */
 final class ArchiveQuery {
-    /** It exceeds the time between two uploads, and that for which the archivist awaits a hole. */
+    /**
+     * This exceeds the time between two uploads, and the archiver's wait for a hole to be filled.
+     */
     static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** It is below the time after which an operator's command gives up. */
+    /** This is below the timeout of an operator's command. */
     static final long URGENT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(40);
 
-    /** The patience with an object store that fails. */
+    /** The timeout for an object store that fails. */
     static final long SHORT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -63,14 +65,15 @@ final class ArchiveQuery {
         this.answeredNanos = beganNanos;
     }
 
-    /** Asks if that is due, and returns whether the question is over. */
+    /** Asks if that is due, and returns whether the query is over. */
     boolean advance(boolean isUrgent, long timeoutNanos) {
         long nowNanos = shard.nowNanos();
         boolean isOver =
                 switch (outcome) {
                     case READ, NOT_ARCHIVED, SUPERSEDED, DAMAGED -> true;
                     case UNAVAILABLE -> nowNanos - answeredNanos >= SHORT_TIMEOUT_NANOS;
-                    // A difference is not left standing for a base, which might copy it.
+                    // A difference must not wait for a new full copy, which might include the wrong
+                    // rows.
                     case GAP -> ofEachRow;
                     case BEHIND -> false;
                 };

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The archive, as the passes of one shard share it. Once an urgent question has waited in vain, the
- * next ones wait only briefly, so that an operator does not wait that long for each partition.
+ * Reads the archive for all passes of one shard. Once an urgent query has timed out, the next ones
+ * wait only briefly, so that an operator does not wait that long for each partition.
  */
 final class ArchiveSource {
     private static final long SLOW_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -46,7 +46,7 @@ final class ArchiveSource {
         return had;
     }
 
-    /** Goes on with a question, and returns whether it is over. */
+    /** Advances a query, and returns whether it is over. */
     boolean advance(ArchiveQuery query, boolean isUrgent) {
         if (!isUrgent) {
             return query.advance(false, ArchiveQuery.TIMEOUT_NANOS);

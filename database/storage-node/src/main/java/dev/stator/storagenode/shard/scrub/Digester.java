@@ -33,7 +33,7 @@ final class Digester implements Collector {
     private long listedBytes;
     private byte[] lastKey = {};
 
-    /** Null while all rows were items, which come first. */
+    /** The digest of the items, which come first. It is null until they have ended. */
     private @Nullable Bytes ofItems;
 
     Digester(int bytesMax, boolean ofEachRow) {

@@ -85,7 +85,7 @@ final class IndexComparison {
                 ahead.intersect(
                         isAmongItems() ? replica.partition().descriptor().range() : listed());
         if (replica.partition().tableMetadata().isEmpty()) {
-            retry(); // A new catalog may not be applied yet.
+            retry(); // New table metadata may not be applied yet.
         } else if (!feedSender.auditable().contains(index)) {
             leaveIndex(); // It was deleted.
         } else if (rest.isEmpty()) {

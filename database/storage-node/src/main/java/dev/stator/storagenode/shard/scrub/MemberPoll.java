@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * One question of the scrub to some members. It is repeated until all have answered, or time is up.
+ * One request of the scrub to some members. It is retried until all have answered, or time is up.
  */
 final class MemberPoll {
     private final ShardContext shard;
@@ -33,7 +33,7 @@ final class MemberPoll {
         this.askAtNanos = shard.nowNanos();
     }
 
-    /** Sends the question if that is due, and returns whether the poll is over. */
+    /** Sends the request if that is due, and returns whether the poll is over. */
     boolean advance() {
         if (unanswered.isEmpty() || shard.nowNanos() - endsNanos >= 0) {
             return true;
@@ -46,7 +46,7 @@ final class MemberPoll {
         return false;
     }
 
-    /** Takes a message, unless it answers another question. */
+    /** Takes a message, unless it answers another request. */
     void onAnswer(NodeId member, ScrubMessage answer) {
         boolean fits =
                 switch (answer) {

@@ -13,8 +13,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pass that this shard leads. Each step logs the state of the pass, and then compares one range.
- * So the next leader, and the child of a split, go on from the last step.
+ * Runs one scrub pass over a partition, at its leader.
+ *
+ * <pre>
+ *  BETWEEN_STEPS ──► LOGGING ──► LOGGED ──► COMPARING_REPLICAS or COMPARING_INDEX ──► BETWEEN_STEPS
+ * </pre>
+ *
+ * <p>Each step logs the state of the pass, and then compares one range. Replicas are compared at
+ * the LSN of that entry, so lag causes no difference. The next leader, and the child of a split,
+ * continue from the last logged step. The pass is OVER when its end is committed, a commit times
+ * out, or the leadership ends.
  */
 final class PassCoordinator {
     /**
@@ -22,7 +30,10 @@ final class PassCoordinator {
      */
     private static final int COMMIT_LEASES = 10;
 
-    /** How often a pass that only checks its last claims logs that it has moved. */
+    /**
+     * The interval at which a pass logs its progress while only its last checks of the archive
+     * remain.
+     */
     private static final long LOG_PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private enum PassPhase {
@@ -46,7 +57,7 @@ final class PassCoordinator {
     private long commitByNanos;
     private long loggedNanos;
 
-    /** The last entry of the scrub that the replica has taken. */
+    /** The last entry of the scrub that the replica has applied. */
     private @Nullable ScrubStep step;
 
     /**
@@ -86,7 +97,10 @@ final class PassCoordinator {
         return !progress.isPaused() && !waitsForArchive();
     }
 
-    /** An operator's command gives up unless the log shows that a pass moves. */
+    /**
+     * Returns whether the next step waits for the archive. At its end a pass still logs its
+     * progress, or an operator's command would time out.
+     */
     private boolean waitsForArchive() {
         return archive.holdsBack()
                 && (shard.nowNanos() - loggedNanos < LOG_PROGRESS_NANOS
@@ -139,7 +153,7 @@ final class PassCoordinator {
         }
     }
 
-    /** Called right after a replica of the shard has taken an entry of the scrub. */
+    /** Called right after a replica of the shard has applied an entry of the scrub. */
     void onScrubEntry(HostedReplica hosted, long lsn) {
         if (hosted.equals(replica)) {
             step =

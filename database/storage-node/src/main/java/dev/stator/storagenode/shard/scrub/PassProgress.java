@@ -25,7 +25,7 @@ final class PassProgress {
     private long unpacedBytes;
 
     /**
-     * @param onFinding is told the first finding of its kind and replica
+     * @param onFinding gets the first finding of its kind and replica
      * @param state must have a running pass
      */
     PassProgress(ShardContext shard, Consumer<ScrubFinding> onFinding, ScrubState state) {

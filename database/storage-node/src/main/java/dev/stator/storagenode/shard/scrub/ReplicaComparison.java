@@ -34,23 +34,23 @@ import org.jspecify.annotations.Nullable;
  * Compares the replicas of one partition, one range in each step.
  *
  * <pre>
- *  the entry is ──► digests of ──differ──► digests of ──one copy is wrong──► heal it
+ *  the entry is ──► digests of ──differ──► digests of ──one copy is wrong──► repair it
  *  committed        the range              each row                          (the next step
- *                       │ equal                │ nothing to heal              compares again)
+ *                       │ equal                │ nothing to repair            compares again)
  *                       └──────► the cursor moves on ◄┘
  * </pre>
  *
  * Where there is an archive, it lists each row too, see {@link ArchiveComparison}. The leader's own
- * replica is asked like any other. If it is the wrong one it hands over, and the next leader heals
- * it.
+ * replica is asked like any other. If it is the wrong one it transfers its leadership, and the next
+ * leader repairs it.
  */
 final class ReplicaComparison {
-    /** The most steps at one cursor that wait for a missing member, or try to heal one. */
+    /** The most steps at one cursor that wait for a missing member, or try to repair one. */
     static final int ATTEMPTS_MAX = 4;
 
     private static final int DIGEST_LEASES = 5;
 
-    /** A healing waits for a file of evidence and for a flush of the store. */
+    /** A repair waits for a file of evidence and for a flush of the store. */
     private static final int REPAIR_LEASES = 30;
 
     private final ShardContext shard;
@@ -61,7 +61,7 @@ final class ReplicaComparison {
     /** The members that this pass asks no more, because they did not answer in time. */
     private final Set<NodeId> lagging = new TreeSet<>();
 
-    /** The members that this pass has tried to heal in vain. */
+    /** The members that this pass has failed to repair. */
     private final Set<NodeId> unrepairable = new TreeSet<>();
 
     private ScrubStep step;
@@ -233,7 +233,7 @@ final class ReplicaComparison {
         progress.moveTo(new ScrubPass.Cursor(0, key));
     }
 
-    /** Records the differences up to the first one that can be healed, where the cursor stops. */
+    /** Records the differences up to the first one that can be repaired, where the cursor stops. */
     private void resolve(List<RowDifference> differences, Bytes to) {
         for (int i = 0; i < differences.size(); i++) {
             RowDifference difference = differences.get(i);
@@ -294,8 +294,9 @@ final class ReplicaComparison {
     }
 
     /**
-     * Returns the order for one range, which begins at the first difference. It ends before a key
-     * at which the source is not among the agreeing copies, and before keys of other groups.
+     * Returns the repair request for one range, which begins at the first difference. It ends
+     * before a key at which the source is not among the agreeing copies, and before keys of other
+     * groups.
      */
     private RepairWanted repairRequest(NodeId wrong, List<RowDifference> differences) {
         RowDifference first = differences.getFirst();
@@ -316,7 +317,7 @@ final class ReplicaComparison {
         for (RowDifference each : repaired) {
             Invariants.check(
                     each.agreeing().size() >= 2 && !each.agreeing().contains(wrong),
-                    "a row is healed only if two other replicas agree on it",
+                    "a row is repaired only if two other replicas agree on it",
                     wrong,
                     each.agreeing());
         }

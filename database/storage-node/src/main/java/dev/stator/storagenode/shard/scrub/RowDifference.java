@@ -18,17 +18,17 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * A key at which copies differ. A missing row counts as a value. The archive can forbid a healing,
- * and never adds to a majority: its base is a copy of one replica.
+ * A key at which copies differ. A missing row counts as a value. The archive can forbid a repair,
+ * and never adds to a majority: its full copy comes from one replica.
  *
- * @param kind {@link Kind#WRONG} if the dissenting replicas may be healed
+ * @param kind {@link Kind#WRONG} if the dissenting replicas may be repaired
  * @param agreeing the replicas of the value that has at least two, and more than every other value;
  *     empty if no value has, or the archive forbids to rely on it
  * @param dissenting the replicas that the finding names
  */
 record RowDifference(Bytes key, Kind kind, List<NodeId> agreeing, List<NodeId> dissenting) {
 
-    /** Returns the replicas that may be healed. */
+    /** Returns the replicas that may be repaired. */
     List<NodeId> wrong() {
         return kind == Kind.WRONG ? dissenting : List.of();
     }
@@ -36,7 +36,7 @@ record RowDifference(Bytes key, Kind kind, List<NodeId> agreeing, List<NodeId> d
     /**
      * Returns the differences below a key among copies that have listed each row, in key order.
      *
-     * @param archive its items in the same range; empty if it has no say
+     * @param archive the archive's items in the same range; empty if it takes no part
      */
     static List<RowDifference> among(
             SortedMap<NodeId, Digest> replicas, Optional<Digest> archive, Bytes to) {

@@ -7,24 +7,24 @@ import dev.stator.storagenode.shard.port.ScrubLimits;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says when the pass of a partition is due, and how fast it may go. Each group has its own moment
- * in the period, which follows from its id. So groups that were created together are not scrubbed
- * together.
+ * Decides when the pass of a partition is due, and how fast it may go. Each group has its own
+ * offset in the period, which follows from its id. So groups that were created together are not
+ * scrubbed together.
  */
 record ScrubSchedule(ScrubLimits limits) {
     /** The first pass comes within this time, because until then no age is durable. */
     static final long FIRST_WITHIN_MILLIS = TimeUnit.HOURS.toMillis(1);
 
-    /** An incomplete pass is repeated after this part of the period. */
+    /** An incomplete pass is retried after the period divided by this number. */
     static final int RETRY_PART = 8;
 
-    /** A pass takes this part of the highest rate, unless it is wanted or late. */
+    /** Divides the highest rate, unless the pass is late or an operator waits for it. */
     static final int NORMAL_RATE_DIVISOR = 8;
 
-    /** The same while clients keep the shard busy. */
+    /** Divides the highest rate instead while clients keep the shard busy. */
     static final int BUSY_RATE_DIVISOR = 32;
 
-    /** With a shorter period a partition would be overdue after any pause. */
+    /** The least grace before a partition is overdue. With less, any pause would make it so. */
     private static final long GRACE_MILLIS_MIN = TimeUnit.MINUTES.toMillis(1);
 
     /** The golden ratio, as a fraction of 2^64, spreads consecutive ids evenly. */

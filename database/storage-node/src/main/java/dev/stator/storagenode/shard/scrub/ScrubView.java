@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One replica as it was at an entry of the scrub. It holds a view of the store, and answers the
- * leader's questions from it, one at a time.
+ * leader's requests from it, one at a time.
  */
 final class ScrubView {
     private final ShardContext shard;
@@ -47,10 +47,10 @@ final class ScrubView {
 
     private StorePosition position = StorePosition.NONE;
 
-    /** The question that came before the view was open. */
+    /** The request that came before the view was open. */
     private @Nullable Runnable waiting;
 
-    /** Whether a question is being answered. The view stays open meanwhile. */
+    /** Whether a request is being answered. The view stays open meanwhile. */
     private boolean isBusy = true;
 
     private boolean isClosed;
@@ -59,10 +59,10 @@ final class ScrubView {
     /** Whether the leader has asked for each row, after which it may wait for the archive. */
     private boolean isListed;
 
-    /** The outcome of the healing, for a leader that asks again. */
+    /** The outcome of the repair, for a leader that asks again. */
     private @Nullable RepairEnded repairResult;
 
-    /** The replica must have taken the scrub's entry last. */
+    /** The scrub's entry must be the last one that the replica has applied. */
     ScrubView(ShardContext shard, ScrubPort port, Repairs repairs, HostedReplica replica) {
         this.shard = shard;
         this.port = port;
@@ -77,7 +77,10 @@ final class ScrubView {
         return lsn;
     }
 
-    /** Returns for how long the leader has not needed this copy; negative while it may. */
+    /**
+     * Returns for how long the leader has not needed this view; negative while the leader may still
+     * be waiting for the archive.
+     */
     long unusedNanos() {
         return shard.nowNanos() - askedNanos - (isListed ? ArchiveQuery.URGENT_TIMEOUT_NANOS : 0);
     }

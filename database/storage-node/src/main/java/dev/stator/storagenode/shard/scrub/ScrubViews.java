@@ -19,14 +19,14 @@ import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The copies that a shard holds for the leaders of its groups, at most one of each group. */
+/** The views that a shard holds open for the scrubs of its groups, at most one for each group. */
 final class ScrubViews {
     /**
      * Each other node compares one range at a time, so this bound is reached only after a start.
      */
     static final int VIEWS_MAX = 64;
 
-    /** A view holds back compactions, so a copy that nobody asks for goes after this time. */
+    /** A view holds back compactions, so an unused one is closed after this time. */
     static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ShardContext shard;
@@ -34,7 +34,7 @@ final class ScrubViews {
     private final Repairs repairs;
     private final SequencedMap<GroupId, ScrubView> views = new LinkedHashMap<>();
 
-    /** The questions that have overtaken their entries. */
+    /** The requests that have arrived before their scrub entries were committed here. */
     private final SequencedMap<GroupId, DigestRequest> early = new LinkedHashMap<>();
 
     private record DigestRequest(Address leader, DigestWanted wanted) {}

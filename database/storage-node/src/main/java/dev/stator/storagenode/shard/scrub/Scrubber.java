@@ -36,7 +36,8 @@ public final class Scrubber {
     static final int SEARCHED_MAX = 256;
 
     /**
-     * The most passes that are begun at a time, and as many wanted ones. All but one of them pause.
+     * The most scheduled passes at a time. Operators may request as many more. Only one pass runs a
+     * step at a time.
      */
     static final int PASSES_MAX = 16;
 
@@ -122,7 +123,7 @@ public final class Scrubber {
         }
     }
 
-    /** Goes on with the step under way. It is called between events. */
+    /** Advances the current step. It is called between events. */
     public void advance() {
         if (archive.takeUpdates()) {
             passes.values().forEach(PassCoordinator::checkPending);

@@ -1,6 +1,6 @@
 /**
- * Compares the replicas of each partition with each other, and heals the one that differs from two
- * others.
+ * Compares the replicas of each partition with each other, and repairs the one that differs from
+ * two others.
  */
 @NullMarked
 package dev.stator.storagenode.shard.scrub;

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshot that one replica receives, in one transfer or in several. A chunk is taken only if
- * it continues exactly at the cursor or starts over. The first chunk voids what the store holds.
+ * it continues exactly at the cursor or starts over. The first chunk discards what the store holds.
  * The replica's acceptor keeps working meanwhile, because its promises and entries are in the log.
  *
- * <p>A replica that has items says so in its answer to the offer. The sender then reads all of its
- * own copy before it sends the first chunk.
+ * <p>A replica that has items reports that in its answer to the offer. The sender then reads all of
+ * its own copy before it sends the first chunk.
  */
 final class IncomingSnapshot {
     private final ShardContext shard;
@@ -58,7 +58,7 @@ final class IncomingSnapshot {
         private int written;
         private long lastContactNanos;
 
-        /** Whether the sender was told that the replica has items to give up. */
+        /** Whether the sender knows that the replica has items to give up. */
         private boolean knowsOfItems;
 
         Transfer(Address sender, long id, long nowNanos) {
@@ -138,7 +138,7 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Ends a silent transfer, and writes a chunk that is due.
+     * Ends a transfer whose sender is unresponsive, and writes a chunk that is due.
      *
      * @return whether this object is still needed: there is a transfer, or the replica lacks items
      */
@@ -154,7 +154,7 @@ final class IncomingSnapshot {
         return transfer != null || !replica.isUsable();
     }
 
-    /** Writes the next chunk, if it has arrived and the pace allows it. */
+    /** Writes the next chunk, if it has arrived and the pacer allows it. */
     private void advance() {
         Transfer current = transfer;
         SnapshotChunk chunk = current == null || busy ? null : current.waiting.get(current.begun);
@@ -252,7 +252,7 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Ends the transfer after a failed write to a file. It tells the sender, so that another
+     * Ends the transfer after a failed write to a file. It notifies the sender, so that another
      * transfer begins at once.
      */
     private void fail() {

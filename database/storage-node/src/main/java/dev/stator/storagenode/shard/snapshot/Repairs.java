@@ -102,8 +102,8 @@ public final class Repairs {
     /**
      * Replaces a range in which the scrub has found wrong rows by the rows of another member.
      *
-     * @param then is told whether the store was given all of them; at once if the replica is under
-     *     repair
+     * @param then gets whether the store was given all of them; false at once if the replica is
+     *     under repair
      */
     public void repairWrongRows(
             HostedReplica replica, StoreRange range, NodeId member, Consumer<Boolean> then) {
@@ -203,7 +203,7 @@ public final class Repairs {
     // ---- For the repairs of other nodes
 
     /**
-     * Reads rows for another member. If this replica cannot answer yet it stays silent, and the
+     * Reads rows for another member. If this replica cannot answer yet it sends nothing, and the
      * member retries.
      */
     void onRowsWanted(HostedReplica replica, Address from, RowsWanted wanted) {
@@ -229,7 +229,7 @@ public final class Repairs {
                         .anyMatch(own -> own.contains(wanted.range()));
     }
 
-    /** Reads the first rows of a wanted range that are sound here, up to the size of a chunk. */
+    /** Reads the first rows of a wanted range that are intact here, up to the size of a chunk. */
     private final class RowReader implements Collector {
         private final SnapshotView view;
         private final Address requester;

@@ -32,20 +32,21 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs one replica in place. The replica keeps its position and its sound rows, and goes on
+ * Repairs one replica in place. The replica keeps its position and its intact rows, and goes on
  * applying its log. It asks the other members in turn for the rows of its damaged ranges.
  *
- * <p>A round asks one member. It begins at the LSN that the replica has taken, and notes what later
+ * <p>A round asks one member. It begins at the replica's committed LSN, and notes what later
  * entries do to the damaged ranges. The member answers from a view at that LSN or a later one. Once
- * the replica has taken the view's LSN too, it lays the noted changes over the rows: a key that was
- * written since the round began has its last value, and any other one is the same at all three
- * LSNs. The result replaces the range in one batch. The module Repairing specifies it.
+ * the replica has reached the view's LSN too, it lays the noted changes over the rows: a key that
+ * was written since the round began has its last value, and any other one is the same at all three
+ * LSNs. The result replaces the range in one batch. The TLA+ module Repairing specifies it.
  *
- * <p>The scrub heals wrong rows by one such round, with a member that it names. Only a follower is
- * healed: a leader has evaluated writes on its rows, and keeps some of them in memory.
+ * <p>The scrub repairs wrong rows by one such round, with a member that it names. Only a follower
+ * is repaired in this way: a leader has evaluated writes on its rows, and keeps some of them in
+ * memory.
  *
- * <p>A leader whose damage lasts hands over, each time after twice as long: another member may be
- * able to serve these keys, or to go on with a snapshot.
+ * <p>A leader whose damage lasts transfers its leadership, each time after twice as long: another
+ * member may be able to serve these keys, or to go on with a snapshot.
  */
 final class ReplicaRepair {
     /** A round ends once it has noted this many bytes of changes. */
@@ -54,7 +55,9 @@ final class ReplicaRepair {
     /** A round ends once its member has left this many requests in a row unanswered. */
     private static final int ATTEMPTS_MAX = 8;
 
-    /** The pauses between rounds and between hand-overs double at most this many times. */
+    /**
+     * The pauses between rounds and between leadership transfers double at most this many times.
+     */
     private static final int DOUBLINGS_MAX = 4;
 
     private final ShardContext shard;
@@ -96,7 +99,7 @@ final class ReplicaRepair {
         damagedUntilNanos = shard.nowNanos() + timing.leaseNanos();
     }
 
-    /** Notes that the replica has damage, and returns whether that is news. */
+    /** Notes that the replica has damage, and returns whether this is the first time. */
     boolean noteDamage() {
         boolean isNew = !hadDamage;
         hadDamage = true;
@@ -108,7 +111,7 @@ final class ReplicaRepair {
     }
 
     /**
-     * Replaces a range by the rows of one member, and then tells whether all of it was replaced.
+     * Replaces a range by the rows of one member, and then reports whether all of it was replaced.
      */
     void repairWrongRows(StoreRange range, NodeId member, Consumer<Boolean> then) {
         round = new RepairRound(member, new ArrayDeque<>(List.of(range)), then);
@@ -175,7 +178,7 @@ final class ReplicaRepair {
         }
     }
 
-    /** Notes the batch of an entry that the replica has taken. */
+    /** Notes the batch of a committed entry. */
     void onBatch(StoreBatch batch) {
         if (round != null) {
             round.note(batch);
@@ -204,10 +207,10 @@ final class ReplicaRepair {
         private int attempts;
         private long askAtNanos = shard.nowNanos();
 
-        /** The member's answer, kept until the replica has taken its LSN. */
+        /** The member's answer, kept until the replica has reached its LSN. */
         private @Nullable RowsFound answer;
 
-        /** Is told the outcome of a round that heals; null in a round that repairs damage. */
+        /** Gets the outcome of a round for the scrub; null in a round that repairs damage. */
         private final @Nullable Consumer<Boolean> scrubCallback;
 
         /** Whether the member could not read a part of what it was asked for. */
@@ -291,7 +294,10 @@ final class ReplicaRepair {
             }
         }
 
-        /** There is no tombstone below their level, and an older member answers for none. */
+        /**
+         * Returns whether the range is for tombstones while the feature level allows none. An older
+         * member would not answer for it.
+         */
         private boolean isKnownEmpty(StoreRange range) {
             return shard.port().featureLevel() < FeatureLevel.GLOBAL_TABLES
                     && StoreKey.itemsOf(

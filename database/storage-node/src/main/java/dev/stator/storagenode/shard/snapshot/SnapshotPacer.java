@@ -91,7 +91,7 @@ public final class SnapshotPacer {
 
     /**
      * Returns how many bytes to read for the next chunk. A paced chunk is smaller than one tick's
-     * allowance, because each thread that handles it delays requests meanwhile.
+     * budget, because each thread that handles it delays requests meanwhile.
      */
     int rowBytes(int chunkBytes, long nowNanos) {
         return isPaced(nowNanos) ? Math.ceilDiv(chunkBytes, PACED_PART) : chunkBytes;

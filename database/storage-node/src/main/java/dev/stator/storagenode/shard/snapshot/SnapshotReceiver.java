@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 
-/** The snapshots that a shard receives, and the partial snapshots that remain from its last run. */
+/**
+ * The snapshots that a shard receives, and the partial snapshots that remain from its last
+ * incarnation.
+ */
 public final class SnapshotReceiver {
     /**
      * The most waiting chunks of all snapshots together. Further chunks are dropped, and their
@@ -34,7 +37,7 @@ public final class SnapshotReceiver {
     private final SnapshotPacer pacer;
     private final KeyOwnership ownership;
 
-    /** The snapshots under way, in the order of their turns. */
+    /** The snapshots in flight, in the order of their turns. */
     private final SequencedMap<GroupId, IncomingSnapshot> incoming = new LinkedHashMap<>();
 
     private final Map<GroupId, SnapshotCursor> storedCursors = new TreeMap<>();
@@ -74,7 +77,8 @@ public final class SnapshotReceiver {
 
     /**
      * Removes groups without a replica from the store. A partial snapshot stays for a while: a new
-     * member has no log until its first snapshot is whole, and its leader will invite it again.
+     * member has no log until its first snapshot is complete, and its leader will ask it to join
+     * again.
      */
     public void removeUnlessWanted(List<ReplicaDescriptor> former) {
         former.stream()
@@ -146,7 +150,7 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** Returns whether there is room for a chunk that has arrived out of order. */
+    /** Returns whether there is capacity for a chunk that has arrived out of order. */
     boolean hasCapacity() {
         return waitingChunks() < WAITING_CHUNKS_MAX;
     }

@@ -44,7 +44,9 @@ public final class SnapshotSender {
         return splits;
     }
 
-    /** Offers a snapshot to a follower that lacks its items, or entries that the log has cut. */
+    /**
+     * Offers a snapshot to a follower that lacks its items, or entries that the log has truncated.
+     */
     public void offer(HostedReplica replica, NodeId follower) {
         Target target = new Target(replica.id(), follower);
         if (replica.storage().appliedLsn() >= replica.group().snapshotNotBelow(follower)
@@ -60,7 +62,10 @@ public final class SnapshotSender {
         }
     }
 
-    /** No writer is slowed for a follower that can be spared, so its snapshot ends at the bound. */
+    /**
+     * Returns whether the log that a snapshot retains has reached its bound, and the group can do
+     * without the follower. The snapshot then ends, instead of slowing writers down.
+     */
     boolean keepsTooMuchLog(HostedReplica replica, NodeId follower) {
         return (replica.group().logSizeBytes() >= shard.limits().catchUpBytes()
                         || !shard.logs().hasCapacity())
@@ -91,7 +96,7 @@ public final class SnapshotSender {
         }
     }
 
-    /** Ends all transfers and closes every view. No read may be under way. */
+    /** Ends all transfers and closes every view. No read may be in flight. */
     void close() {
         views.closeAll();
         transfers.clear();

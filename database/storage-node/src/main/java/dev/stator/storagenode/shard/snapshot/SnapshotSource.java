@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reads a leader's replica piece by piece. Rows come from a view of the store, in key order. Once
- * the log has grown enough above that view, a newer view replaces it, and the next pieces carry the
- * changes that the entries in between made to the rows already read. So after each piece all rows
+ * Reads a leader's replica chunk by chunk. Rows come from a view of the store, in key order. Once
+ * the log has grown enough above that view, a newer view replaces it, and the next chunks carry the
+ * changes that the entries in between made to the rows already read. So after each chunk all rows
  * below the cursor are as of one LSN, and a snapshot that takes an hour needs only seconds of log.
  */
 final class SnapshotSource {
@@ -91,8 +91,9 @@ final class SnapshotSource {
     }
 
     /**
-     * A new leader may need this very receiver to commit what its predecessor had sent it. One that
-     * is damaged waits all the same, since the receiver may have rows that it lacks.
+     * Returns whether the receiver's cursor is at an entry that this leader has not committed. A
+     * new leader may need that receiver for the commit, so it starts over. A damaged leader waits
+     * instead, since the receiver may have rows that it lacks.
      */
     private boolean awaitsCommit(SnapshotCursor held) {
         return replica.group().committedLsn() < held.lsn()
@@ -158,7 +159,7 @@ final class SnapshotSource {
             StoreBatch batch =
                     replay.batchOf(replica.group().entry(cursor.lsn() + 1), cursor.state());
             if (!batch.rangeDeletes().isEmpty() && !writes.isEmpty()) {
-                break; // Ranges are deleted before all writes of a piece.
+                break; // Ranges are deleted before all writes of a chunk.
             }
             for (RangeDelete delete : batch.rangeDeletes()) {
                 delete.range().below(from.key()).map(RangeDelete::new).ifPresent(deletes::add);
@@ -177,7 +178,7 @@ final class SnapshotSource {
     /**
      * Reads the next rows. Neither completion runs after {@link #end}.
      *
-     * @param fullBytes the size at which a piece is full
+     * @param fullBytes the size at which a chunk is full
      */
     void readRows(int fullBytes, Consumer<Chunk> then, Runnable damaged) {
         Deque<StoreRange> left = new ArrayDeque<>();
@@ -188,7 +189,7 @@ final class SnapshotSource {
         new ChunkReader(left, fullBytes, then, damaged).readNext();
     }
 
-    /** Collects from one range after the other until the piece is full. */
+    /** Collects from one range after the other until the chunk is full. */
     private final class ChunkReader implements Collector {
         private final Deque<StoreRange> left;
         private final int fullBytes;
@@ -261,7 +262,7 @@ final class SnapshotSource {
         }
     }
 
-    /** Closes the view, at once or when the read under way is done. */
+    /** Closes the view, at once or when the read in flight is done. */
     void end() {
         ended = true;
         if (!reading) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A receiver that gives items up for the snapshot gets no chunk before the sender has read all of
  * its own copy without damage: the receiver's may be the only other one.
  *
- * <p>A few chunks are under way at a time, and unacknowledged ones are sent again. The next
+ * <p>A few chunks are in flight at a time, and unacknowledged ones are sent again. The next
  * transfer, from any leader, continues where this one has ended.
  */
 final class SnapshotTransfer {
@@ -34,7 +34,8 @@ final class SnapshotTransfer {
     static final int WINDOW = 4;
 
     /**
-     * Rows that are only checked count in the shard's pace with their size divided by this number.
+     * Rows that are only checked count in the shard's pacing with their size divided by this
+     * number.
      */
     private static final int CHECKED_PART = 8;
 

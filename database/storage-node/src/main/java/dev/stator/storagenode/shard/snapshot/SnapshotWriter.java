@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Writes the chunks of a snapshot to the store, one at a time. Most rows go into files that the
  * store ingests. The first rows and all changes go as batches.
  *
- * <p>Until the last chunk the group's position in the store is void, so a crash leaves no mixture
- * that looks whole. The void position holds the cursor of what the store has. An ingested file is
- * durable before the batches that precede it, so these are flushed first. It may also be durable
- * without the position that follows it, so a writer begins by deleting everything above its cursor.
+ * <p>Until the last chunk the group has a no-store position, so a crash leaves no mixture that
+ * looks intact. That position holds the cursor of what the store has. An ingested file is durable
+ * before the batches that precede it, so these are flushed first. It may also be durable without
+ * the position that follows it, so a writer begins by deleting everything above its cursor.
  */
 final class SnapshotWriter {
     /**
@@ -139,7 +139,8 @@ final class SnapshotWriter {
     private Optional<StoreRange> rangeOfFile(SnapshotChunk chunk) {
         List<StoreWrite> rows = chunk.writes();
         if (chunk.last()
-                || chunk.span().isEmpty() // Without cursors, a wait would restart it.
+                // Without cursors, a wait for the file would restart the snapshot.
+                || chunk.span().isEmpty()
                 || !chunk.hasRows()
                 || rows.isEmpty()
                 || acceptedBytes < BATCHED_CHUNKS * chunkBytes) {
@@ -163,9 +164,9 @@ final class SnapshotWriter {
     }
 
     /**
-     * Where there may be a stream, the change log's gap is durable before the store is whole. A
-     * start cannot find that gap if the replica's own log reaches the snapshot, as a log replica's
-     * does.
+     * Writes the last chunk. If the table may have a stream, the change log's gap is durable before
+     * the store has the snapshot. A start cannot find that gap if the replica's own log reaches the
+     * snapshot, as a log replica's does.
      */
     private void complete(SnapshotChunk last, Runnable then) {
         Runnable write =

@@ -9,7 +9,7 @@ import dev.stator.storagenode.shard.split.SplitApplier;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshots and repairs that a shard sends and receives, at one shared pace. */
+/** The snapshots and repairs that a shard sends and receives, at one shared rate. */
 public record Snapshots(
         SnapshotSender sender, SnapshotReceiver receiver, SnapshotPacer pacer, Repairs repairs) {
 
@@ -59,7 +59,7 @@ public record Snapshots(
         return sender.isEmpty() && receiver.isIdle() && repairs.isIdle();
     }
 
-    /** Ends all snapshots. No read or write for them may be under way. */
+    /** Ends all snapshots. No read or write for them may be in flight. */
     public void close() {
         sender.close();
         receiver.forgetAll();

@@ -25,7 +25,7 @@ final class StoreViews {
         view.close();
     }
 
-    /** Closes every view. No read may be under way. */
+    /** Closes every view. No read may be in flight. */
     void closeAll() {
         views.forEach(SnapshotView::close);
         views.clear();

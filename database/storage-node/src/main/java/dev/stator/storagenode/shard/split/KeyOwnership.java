@@ -71,7 +71,7 @@ public final class KeyOwnership {
     }
 
     /**
-     * Keeps rows from a replica until {@link #logged}, because a restart would not know their
+     * Withholds rows from a replica until {@link #logged}, because a restart would not know their
      * owner.
      */
     public void awaitsLog(GroupId group) {
@@ -247,11 +247,11 @@ public final class KeyOwnership {
                 .anyMatch(replica -> keys.intersects(keysOf(replica)));
     }
 
-    /** Voids the position of a group, which abandons any partial snapshot. */
+    /** Gives a group the no-store position, which abandons any partial snapshot. */
     public void markNoStore(GroupId group) {
         Invariants.check(
                 host.member(group).filter(replica -> replica.storage().hasItems()).isEmpty(),
-                "the position of a replica with items is never voided");
+                "a replica with items never gets the no-store position");
         port.applyToStore(StorePosition.markingNoStore(group));
     }
 

@@ -26,11 +26,11 @@ import java.util.function.UnaryOperator;
  * <pre>
  *  the entry is committed ──► the child has a replica ──► that is in the WAL ──► one batch for both
  *  (the parent takes no      (it votes, and has no                              positions ──► the store
- *   later entry yet)          items)                                            has it: the child is whole
+ *   later entry yet)          items)                                            has it: the child has items
  * </pre>
  *
- * A child begins as a member without items, whether its parent creates it or another member invites
- * it first. So the promises that it makes meanwhile stay valid. For the child the split is a
+ * A child begins as a member without items, whether its parent creates it or another member asks
+ * for it first. So the promises that it makes meanwhile stay valid. For the child the split is a
  * snapshot that needs no copy. A crash before the store is flushed leaves it without items again,
  * and the parent applies the entry once more. If the parent never applies it, the child gets a
  * snapshot from its leader.
@@ -150,7 +150,10 @@ public final class SplitApplier {
         return true;
     }
 
-    /** Takes the store's progress with a group, and returns whether it has made a child whole. */
+    /**
+     * Takes the store's progress with a group, and returns whether a child has thereby got its
+     * items.
+     */
     public boolean onApplied(HostedReplica child, long lsn) {
         StoreBatch first = ownership.endFilling(child, lsn);
         return first != null && child.storage().install(lsn, first.state());
@@ -159,7 +162,7 @@ public final class SplitApplier {
     /**
      * Returns whether the child of the replica's last split may be in one store only, while the log
      * still has the split. The parent then sends no snapshot: the receiver would count as a second
-     * store of keys that it lacks, and the log that has them would be cut.
+     * store of keys that it lacks, and the log that has them would be truncated.
      */
     public boolean awaitsSecondStore(HostedReplica parent) {
         return untruncatedChild(parent).isPresent();
@@ -167,7 +170,7 @@ public final class SplitApplier {
 
     /**
      * Returns {@link #awaitsSecondStore} for a parent that needs to send a snapshot. It also makes
-     * the child cut the log that it keeps for a member that is down.
+     * the child truncate the log that it keeps for a member that is down.
      */
     public boolean holdsSnapshotBack(HostedReplica parent) {
         Optional<HostedReplica> child = untruncatedChild(parent);

@@ -19,7 +19,10 @@ import java.util.Optional;
  * log has decided.
  */
 public final class SplitRequests {
-    /** The most entries that a member may lack. With more, writes would wait for it in vain. */
+    /**
+     * The most entries that a member may lack. With more, the drain would hold writes back and then
+     * time out.
+     */
     private static final long LAG_ENTRIES_MAX = 2_048;
 
     /** The most bytes of change records that an index may lack, for the same reason. */

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the bases that are ordered of a shard's replicas, one at a time and at a bounded rate. */
+/**
+ * Writes the ordered full copies of a shard's replicas to the spool, one at a time and at a bounded
+ * rate.
+ */
 public final class FullCopies {
     /** The bytes of items that are read in one tick: 25 MiB a second. */
     private static final long BYTES_PER_TICK = 512 << 10;
@@ -19,10 +22,10 @@ public final class FullCopies {
     /** The part of that rate which a shard with busy clients gives up. */
     private static final double YIELDED_PART = 0.75;
 
-    /** Is told once of each order that has ended. */
+    /** Is notified once of each order that has ended. */
     public interface Listener {
         /**
-         * @param isComplete whether the spool was given the base up to its end
+         * @param isComplete whether the spool was given the entire full copy
          */
         void ended(ArchiveOrders.FullCopyOrder order, boolean isComplete);
     }
@@ -48,7 +51,7 @@ public final class FullCopies {
         this.replicas = replicas;
     }
 
-    /** Takes the present orders. A base that they no longer name is given up. */
+    /** Takes the current orders. A full copy that they no longer name is abandoned. */
     public void setOrders(List<ArchiveOrders.FullCopyOrder> present, Listener newListener) {
         waiting.retainAll(present);
         present.stream().filter(order -> !orders.contains(order)).forEach(waiting::add);
@@ -66,7 +69,10 @@ public final class FullCopies {
         advance();
     }
 
-    /** Does what can be done now. The shard calls it between events, once it has started. */
+    /**
+     * Advances the current copy, or begins the next. The shard calls it between events, once it has
+     * started.
+     */
     public void advance() {
         FullCopyReader current = reader;
         if (current != null && !current.isBusy()) {

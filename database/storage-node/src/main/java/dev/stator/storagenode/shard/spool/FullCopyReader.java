@@ -26,19 +26,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one base from a view of the store into the spool. The view stays as it is, so later writes,
- * a split or the end of the replica do not disturb the reading.
+ * Reads one full copy from a view of the store into the spool. The view stays as it is, so later
+ * writes, a split or the end of the replica do not disturb the reading.
  *
  * <pre>
- * OPENING ──► READY ◄──► READING ──► WHOLE
- *    └──────────┴───────────┴──► GIVEN_UP  (damage, a loss in the spool, no room for long)
+ * OPENING ──► READY ◄──► READING ──► COMPLETE
+ *    └──────────┴───────────┴──► ABANDONED  (damage, a loss in the spool, no space for long)
  * </pre>
  */
 final class FullCopyReader {
     /** A page has at most this size, or that of a snapshot's chunk, and one more item. */
     private static final int PAGE_BYTES_MAX = 256 << 10;
 
-    /** How long a base waits for room in the spool. Its view keeps old files of the store. */
+    /** How long a full copy waits for space in the spool. Its view keeps old files of the store. */
     static final long STALLED_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
     private enum CopyPhase {
@@ -130,7 +130,7 @@ final class FullCopyReader {
         return taken;
     }
 
-    /** Reads the next page if the spool has room for it. */
+    /** Reads the next page if the spool has space for it. */
     void advance() {
         if (phase != CopyPhase.READY) {
             return;

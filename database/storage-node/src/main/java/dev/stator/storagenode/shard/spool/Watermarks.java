@@ -11,15 +11,17 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Gives the spool the marks of a shard's leaders. A mark is no entry of the log, so an idle group
- * stays asleep. {@link Partition#closeTimestamp} says why its promise holds.
+ * Gives the spool the watermarks of a shard's leaders. A watermark is not a log entry, so it wakes
+ * no idle group. {@link Partition#closeTimestamp} explains why its promise holds.
  */
 public final class Watermarks {
     /**
-     * @param wantedMicros the wall clock less the settle lag, read before the time of the current
-     *     event. A clock that is read after a pause may lie beyond the lease.
+     * An order to emit watermarks.
+     *
+     * @param wantedMicros the wall clock less the lag of closed timestamps, read before the time of
+     *     the current event. A clock that is read after a pause may lie beyond the lease.
      * @param uploadRequest see {@link Watermark#uploadRequest}
-     * @param tables none stands for all
+     * @param tables empty for all tables
      */
     public record Order(long wantedMicros, long uploadRequest, List<TableId> tables) {}
 
@@ -29,7 +31,7 @@ public final class Watermarks {
         this.shard = shard;
     }
 
-    /** Marks each archived partition among the replicas that this shard serves. */
+    /** Emits a watermark for each archived partition among the replicas that this shard serves. */
     public void emit(Collection<HostedReplica> replicas, Order order) {
         for (HostedReplica replica : replicas) {
             emit(replica, order.wantedMicros(), order.uploadRequest());
@@ -37,8 +39,8 @@ public final class Watermarks {
     }
 
     /**
-     * Marks a partition whose table is deleted. No router sends it writes any more, so the mark
-     * needs no lag, and the table can be restored up to its deletion.
+     * Emits the last watermark of a partition whose table is deleted. No router sends it writes any
+     * more, so the watermark needs no lag, and the table can be restored up to its deletion.
      */
     public void emitLast(HostedReplica replica) {
         emit(replica, shard.wallClockMicros(), Watermark.LAST);
@@ -56,7 +58,8 @@ public final class Watermarks {
         Partition partition = replica.partition();
         OptionalLong closedMicros = partition.closeTimestamp(wantedMicros);
         if (closedMicros.isPresent()) {
-            // An unfinished write or transaction holds the settled time back, and may still follow.
+            // An unfinished write or transaction holds the closed timestamp back, and may still
+            // follow.
             boolean mayGoOn =
                     uploadRequest == Watermark.LAST && closedMicros.getAsLong() < wantedMicros;
             spool.sink()

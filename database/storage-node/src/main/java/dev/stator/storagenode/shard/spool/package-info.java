@@ -1,4 +1,4 @@
-/** What a shard gives the spool besides entries: the marks of its leaders, and bases. */
+/** What a shard gives the spool besides entries: the watermarks of its leaders, and full copies. */
 @NullMarked
 package dev.stator.storagenode.shard.spool;
 

@@ -15,9 +15,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far one replica has got with asking the other nodes. Each node in turn is asked for all gaps:
- * first the members, then the others, which may be former members. The members are asked once more
- * at the end, because they may have got records from a node that is lost by now.
+ * Tracks one replica's search for missing stream records on the other nodes. Each node in turn is
+ * asked for all gaps: first the members, then the others, which may be former members. The members
+ * are asked once more at the end, because they may have got records from a node that is lost by
+ * now.
  */
 final class RecordSearch {
     private final HostedReplica replica;
@@ -31,7 +32,7 @@ final class RecordSearch {
 
     private @Nullable NodeId source;
 
-    /** The last node that has not answered, or could not tell. Others go before it. */
+    /** The last node that gave no answer, or no definite one. The others are asked before it. */
     private @Nullable NodeId postponed;
 
     private boolean readsMetadata;
@@ -55,7 +56,7 @@ final class RecordSearch {
         return hasStream;
     }
 
-    /** Returns false if the catalog is being read already. */
+    /** Returns false if the table metadata is being read already. */
     boolean beginMetadataRead() {
         boolean begins = !readsMetadata;
         readsMetadata = true;
@@ -112,7 +113,10 @@ final class RecordSearch {
         hasWaited = true;
     }
 
-    /** A member may have got records from the awaited node, which this replica never reached. */
+    /**
+     * Schedules another round if the search has waited for a node, and returns whether it did. A
+     * member may have got records from that node, which this replica never reached.
+     */
     boolean beginsRoundAfterWaiting() {
         asksMembersAgain |= hasWaited;
         return hasWaited;

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects the answer to another node from the change log: the first entries without a gap that
- * have not expired. An entry without content ends them where no record follows up to the wanted
- * LSN, so that the other node knows that too.
+ * Builds the answer to another node's request for stream records: the first consecutive entries of
+ * the change log that have not expired. If no record follows up to the requested LSN, a final entry
+ * without content shows that.
  */
 final class RepairPage implements ShardPort.LogCollector {
     private final RecordsWanted wanted;
@@ -65,7 +65,8 @@ final class RepairPage implements ShardPort.LogCollector {
      * Returns the answer, after the reading.
      *
      * @param completeFromLsn the result of {@link ShardPort#readChangeLog}
-     * @param appliedLsn of this node's replica before the reading; negative without a usable one
+     * @param appliedLsn the position of this node's replica before the reading; negative without a
+     *     usable one
      */
     RecordsFound answer(long completeFromLsn, long appliedLsn, long nowMillis) {
         long missingLsn = completeFromLsn == ShardPort.NOT_IN_CHANGE_LOG ? 0 : completeFromLsn;

@@ -43,10 +43,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * Only a LACKING replica makes its partition unhealthy. A gap that no node can fill is not asked
- * for again in this run. The shard has one page under way at a time, from the question to the sync.
+ * for again in this incarnation. The shard has one page in flight at a time, from the request to
+ * the sync.
  */
 public final class StreamRepairer {
-    /** A node that is no member counts as down after this silence. */
+    /** A node that is no member counts as down after this long without contact. */
     static final long DOWN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
@@ -54,10 +55,10 @@ public final class StreamRepairer {
     /** Searches that could not go on are resumed at this interval. */
     private static final long RESUME_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** The pace of a shard: about 32 MiB a second. */
+    /** The rate of a shard: about 32 MiB a second. */
     private static final long NANOS_PER_BYTE = 30;
 
-    /** The most reads for other nodes that are under way. Each one fills one message. */
+    /** The most reads for other nodes that are in flight. Each one fills one message. */
     static final int READS_MAX = 4;
 
     private final ShardContext shard;
@@ -67,7 +68,9 @@ public final class StreamRepairer {
     /** The groups whose searches have a turn before the next pause. */
     private final SequencedSet<GroupId> ready = new LinkedHashSet<>();
 
-    /** When each node was last heard or first needed, while there are searches. Never iterated. */
+    /**
+     * When each node was last reachable or first needed, while there are searches. Never iterated.
+     */
     private final Map<NodeId, Long> lastContactNanos = new HashMap<>();
 
     private @Nullable PendingFetch inFlight;
@@ -212,7 +215,7 @@ public final class StreamRepairer {
         }
     }
 
-    /** Asks the next question, if one is due. Call it after each batch of events. */
+    /** Sends the next request, if one is due. Call it after each batch of events. */
     public void advance() {
         while (inFlight == null
                 && storing == null
@@ -225,7 +228,7 @@ public final class StreamRepairer {
         }
     }
 
-    /** Sends the search's next question. Returns false if it has ended, or has to wait. */
+    /** Sends the search's next request. Returns false if it has ended, or has to wait. */
     private boolean ask(RecordSearch search) {
         GroupId group = search.replica().id();
         if (!search.replica().isUsable()) {
