@@ -23,9 +23,9 @@ VARIABLES
     a,          \* A's epoch, that of its last pass, the term that it last polled, and the write
     record,     \* A's record of B: the last term of a history, and the places
     stalled,    \* a record that one of A's routers is about to store, and the one that it had read
-    stray       \* how far a copy at another place has come: "refused", "admitted" or "written"
+    clone       \* how far a copy at another place has come: "refused", "admitted" or "written"
 
-vars == <<b, term, copy, restores, calls, a, record, stalled, stray>>
+vars == <<b, term, copy, restores, calls, a, record, stalled, clone>>
 
 None == [isNone |-> TRUE]
 Max(x, y) == IF x > y THEN x ELSE y
@@ -35,55 +35,55 @@ Continues(history, seen) ==
     \E i \in DOMAIN history : history[i].id = seen.id /\ history[i].saves >= seen.saves
 
 (* A term introduces a history that it has saved, and that ends with itself.                      *)
-Introduction(history, hasRaised) == [history |-> history, place |-> "home", hasRaised |-> hasRaised]
+Handshake(history, hasRaised) == [history |-> history, site |-> "home", hasRaised |-> hasRaised]
 
-StrayId == 0
-CallsOfStrays ==
-    {[history |-> Append(c.history, [id |-> StrayId, saves |-> 1]), place |-> "elsewhere",
+CloneId == 0
+CallsOfClones ==
+    {[history |-> Append(c.history, [id |-> CloneId, saves |-> 1]), site |-> "elsewhere",
       hasRaised |-> hasRaised] : c \in calls, hasRaised \in BOOLEAN}
 
 (* After a restore, a term is "told" and "raised" between these two.                              *)
-NewTerm == [phase |-> "new", toldEpoch |-> 0]
+NewTerm == [phase |-> "new", remoteEpoch |-> 0]
 AdmittedTerm == [NewTerm EXCEPT !.phase = "admitted"]
 
 Init ==
     /\ b = [history |-> <<[id |-> 1, saves |-> 1]>>, epoch |-> 0, hasWrite |-> FALSE]
     /\ term = AdmittedTerm
     /\ copy = None /\ restores = 0
-    /\ calls = {Introduction(b.history, FALSE)}
-    /\ a = [epoch |-> 0, passed |-> 0, heard |-> Last(b.history), hasWrite |-> FALSE]
-    /\ record = [last |-> Last(b.history), places |-> {"home"}]
-    /\ stalled = None /\ stray = "refused"
+    /\ calls = {Handshake(b.history, FALSE)}
+    /\ a = [epoch |-> 0, passed |-> 0, polled |-> Last(b.history), hasWrite |-> FALSE]
+    /\ record = [last |-> Last(b.history), sites |-> {"home"}]
+    /\ stalled = None /\ clone = "refused"
 
 ------------------------------------------------------------------------------
 (* Region B and its copies.                                                                       *)
 
 Id == Last(b.history).id
 
-Saved(next, hasRaised) == b' = next /\ calls' = calls \cup {Introduction(next.history, hasRaised)}
+Saved(next, hasRaised) == b' = next /\ calls' = calls \cup {Handshake(next.history, hasRaised)}
 OneMoreSave == [b EXCEPT !.history[Len(b.history)].saves = @ + 1]
 
 Begin(stored) ==
     /\ Id < MaxTerms /\ term' = NewTerm
     /\ Saved([stored EXCEPT !.history = Append(@, [id |-> Id + 1, saves |-> 1])], FALSE)
-    /\ UNCHANGED <<a, record, stalled, stray>>
+    /\ UNCHANGED <<a, record, stalled, clone>>
 
 Restart == Begin(b) /\ UNCHANGED <<copy, restores>>
 
 Save ==
     /\ Last(b.history).saves < MaxSaves /\ Saved(OneMoreSave, term.phase = "raised")
-    /\ UNCHANGED <<term, copy, restores, a, record, stalled, stray>>
+    /\ UNCHANGED <<term, copy, restores, a, record, stalled, clone>>
 
 Raise ==
-    /\ term.phase = "told" /\ term' = [NewTerm EXCEPT !.phase = "raised"]
-    /\ Saved([OneMoreSave EXCEPT !.epoch = Max(@, term.toldEpoch) + 1], TRUE)
-    /\ UNCHANGED <<copy, restores, a, record, stalled, stray>>
+    /\ term.phase = "notified" /\ term' = [NewTerm EXCEPT !.phase = "raised"]
+    /\ Saved([OneMoreSave EXCEPT !.epoch = Max(@, term.remoteEpoch) + 1], TRUE)
+    /\ UNCHANGED <<copy, restores, a, record, stalled, clone>>
 
 (* A cold copy is one after which its term does nothing more.                                     *)
 Copy ==
     /\ copy = None /\ restores < MaxRestores /\ Id < MaxTerms
     /\ copy' = [stored |-> b, isExposed |-> FALSE, isOutdated |-> FALSE]
-    /\ UNCHANGED <<b, term, restores, calls, a, record, stalled, stray>>
+    /\ UNCHANGED <<b, term, restores, calls, a, record, stalled, clone>>
 
 (* Assumed: if B has taken a write from A since the copy, or has sent one in the copy's own term, *)
 (* then A has seen a later term or save. Else only a verification finds the loss.                 *)
@@ -105,10 +105,10 @@ Send ==
     /\ MaySend(term.phase = "admitted") /\ ~a.hasWrite
     /\ b' = [b EXCEPT !.hasWrite = TRUE] /\ a' = [a EXCEPT !.hasWrite = TRUE]
     /\ copy' = IF copy # None /\ Last(copy.stored.history).id = Id THEN Exposed ELSE copy
-    /\ UNCHANGED <<term, restores, calls, record, stalled, stray>>
+    /\ UNCHANGED <<term, restores, calls, record, stalled, clone>>
 
-SendAstray ==
-    /\ MaySend(stray = "admitted") /\ stray' = "written"
+SendFromClone ==
+    /\ MaySend(clone = "admitted") /\ clone' = "written"
     /\ UNCHANGED <<b, term, copy, restores, calls, a, record, stalled>>
 
 ------------------------------------------------------------------------------
@@ -116,29 +116,29 @@ SendAstray ==
 
 (* The answer to a call back confirms only the term that runs there. An earlier one is late.      *)
 IsConfirmed(c) == Last(c.history).id = Id
-IsRecordedPlace(c) == c.place \in record.places
+IsRecordedSite(c) == c.site \in record.sites
 IsUnbroken(c) == Continues(c.history, record.last)
 
 IsKnown(c) == Last(c.history).id = record.last.id
 MayAdmit(c) ==
     \/ IsKnown(c)
     \/ IsConfirmed(c) /\ (IsUnbroken(c) \/ c.hasRaised)
-    \/ IsUnbroken(c) /\ IsRecordedPlace(c)      \* if the call back has failed
+    \/ IsUnbroken(c) /\ IsRecordedSite(c)       \* if the call back has failed
 
 SavesAfter(c) == Max(record.last.saves, Last(c.history).saves)
 
 Recorded(c) ==
     IF IsKnown(c) THEN [record EXCEPT !.last.saves = SavesAfter(c)]
-    ELSE [last |-> Last(c.history), places |-> record.places \cup {c.place}]
+    ELSE [last |-> Last(c.history), sites |-> record.sites \cup {c.site}]
 
 (* The record is stored only if it is still the one that was read before the call back.           *)
 MayStore(read, present) == read = present
 
 Admit(c, next) ==
     /\ record' = next /\ copy' = Shown(c.history)
-    /\ \/ UNCHANGED <<term, stray>>             \* the answer is lost
-       \/ Last(c.history).id = Id /\ term' = AdmittedTerm /\ UNCHANGED stray
-       \/ Last(c.history).id = StrayId /\ stray' = "admitted" /\ UNCHANGED term
+    /\ \/ UNCHANGED <<term, clone>>             \* the answer is lost
+       \/ Last(c.history).id = Id /\ term' = AdmittedTerm /\ UNCHANGED clone
+       \/ Last(c.history).id = CloneId /\ clone' = "admitted" /\ UNCHANGED term
     /\ UNCHANGED <<b, restores, calls, a>>
 
 OnIntroduce(c) ==
@@ -148,42 +148,42 @@ OnIntroduce(c) ==
 Stall(c) ==
     /\ stalled = None /\ ~IsKnown(c) /\ MayAdmit(c)
     /\ stalled' = [call |-> c, read |-> record, next |-> Recorded(c)]
-    /\ UNCHANGED <<b, term, copy, restores, calls, a, record, stray>>
+    /\ UNCHANGED <<b, term, copy, restores, calls, a, record, clone>>
 
 Resume == stalled # None /\ Admit(stalled.call, stalled.next) /\ stalled' = None
 
-TellEpoch(c) ==
+ReportEpoch(c) ==
     /\ Last(c.history).id = Id /\ term.phase = "new" /\ ~MayAdmit(c)
-    /\ term' = [phase |-> "told", toldEpoch |-> a.epoch]
-    /\ UNCHANGED <<b, copy, restores, calls, a, record, stalled, stray>>
+    /\ term' = [phase |-> "notified", remoteEpoch |-> a.epoch]
+    /\ UNCHANGED <<b, copy, restores, calls, a, record, stalled, clone>>
 
 Poll ==
-    /\ a' = [a EXCEPT !.heard = Last(b.history),
-                      !.epoch = Max(@, b.epoch) + IF Continues(b.history, a.heard) THEN 0 ELSE 1]
+    /\ a' = [a EXCEPT !.polled = Last(b.history),
+                      !.epoch = Max(@, b.epoch) + IF Continues(b.history, a.polled) THEN 0 ELSE 1]
     /\ copy' = Shown(b.history)
-    /\ UNCHANGED <<b, term, restores, calls, record, stalled, stray>>
+    /\ UNCHANGED <<b, term, restores, calls, record, stalled, clone>>
 
 Pass ==
     /\ a.passed # a.epoch /\ a' = [a EXCEPT !.passed = a.epoch]
     /\ b' = [b EXCEPT !.hasWrite = a.hasWrite]
     /\ copy' = IF b' = b THEN copy ELSE Exposed
-    /\ UNCHANGED <<term, restores, calls, record, stalled, stray>>
+    /\ UNCHANGED <<term, restores, calls, record, stalled, clone>>
 
 Next ==
-    \/ Restart \/ Save \/ Raise \/ Copy \/ Restore \/ Send \/ SendAstray \/ Resume \/ Poll \/ Pass
-    \/ \E c \in calls \cup CallsOfStrays : OnIntroduce(c) \/ Stall(c) \/ TellEpoch(c)
+    \/ Restart \/ Save \/ Raise \/ Copy \/ Restore \/ Send \/ SendFromClone \/ Resume \/ Poll \/ Pass
+    \/ \E c \in calls \cup CallsOfClones : OnIntroduce(c) \/ Stall(c) \/ ReportEpoch(c)
 
 Spec == Init /\ [][Next]_vars
 
 ------------------------------------------------------------------------------
-NoCopyWritesFromElsewhere == stray # "written"
+NoCopyWritesFromElsewhere == clone # "written"
 
 (* B is admitted, and neither a poll nor a pass has anything left to do.                          *)
-IsQuiet ==
-    /\ term.phase = "admitted" /\ Continues(b.history, a.heard)
+IsQuiescent ==
+    /\ term.phase = "admitted" /\ Continues(b.history, a.polled)
     /\ a.passed = a.epoch /\ a.epoch >= b.epoch
 
-LostWritesReturn == IsQuiet /\ a.hasWrite => b.hasWrite
+LostWritesReturn == IsQuiescent /\ a.hasWrite => b.hasWrite
 
 ------------------------------------------------------------------------------
 (* Mistakes, each in the place of one definition; see mutations/.                                 *)
@@ -194,20 +194,20 @@ SendsUnadmitted(isAdmitted) == TRUE
 (* IsUnbroken: only A's polls notice a restore.                                                   *)
 NoticesByPollsAlone(c) == TRUE
 
-(* IsRecordedPlace: while B cannot be reached, the history is enough.                             *)
-AdmitsFromAnyPlace(c) == TRUE
+(* IsRecordedSite: while B cannot be reached, the history is enough.                             *)
+AdmitsFromAnySite(c) == TRUE
 
 (* MayAdmit: a late call of an earlier term is confirmed, and takes the record back.              *)
 RecordsAnEarlierTerm(c) ==
     \/ IsKnown(c)
     \/ Has(b.history, Last(c.history).id) /\ (Continues(b.history, record.last) \/ c.hasRaised)
-    \/ IsUnbroken(c) /\ IsRecordedPlace(c)
+    \/ IsUnbroken(c) /\ IsRecordedSite(c)
 
 (* MayAdmit: a repeated call of an earlier term, which had raised the epoch, does the same.       *)
 TrustsAnEarlierRaise(c) ==
     \/ IsKnown(c)
     \/ Has(b.history, Last(c.history).id) /\ (IsUnbroken(c) \/ c.hasRaised)
-    \/ IsUnbroken(c) /\ IsRecordedPlace(c)
+    \/ IsUnbroken(c) /\ IsRecordedSite(c)
 
 (* SavesAfter: a late call takes the saves back.                                                  *)
 RecordsFewerSaves(c) == Last(c.history).saves

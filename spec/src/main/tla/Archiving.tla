@@ -18,47 +18,47 @@
 EXTENDS Naturals, Sequences
 
 CONSTANTS
-    Moment,        \* 11, 12, ... lie in epoch 1, and 21, 22, ... in epoch 2; 11 exists at first
+    RestorePoint,  \* 11, 12, ... lie in epoch 1, and 21, 22, ... in epoch 2; 11 exists at first
     Fault,         \* a subset of {"COPY", "DAMAGE", "DEPOSED", "LARGE"}
-    MaxTenure,
+    MaxTerm,
     MaxManifests,  \* of both epochs together
     MaxWeek
 
 VARIABLES
     cluster,    \* what the system groups have: the epoch, known tokens, and wanted moments
-    archivist,  \* by token
+    archiver,   \* by token
     manifest,   \* the latest of each epoch
     stored,     \* the layers that were written, and that no archivist has deleted
-    away,       \* those of them that the store has lost
-    silent,     \* the epochs without a manifest for longer than any window
+    missing,    \* those of them that the store has lost
+    idle,       \* the epochs without a manifest for longer than any window
     week        \* the time that retention goes by
 
-vars == <<cluster, archivist, manifest, stored, away, silent, week>>
+vars == <<cluster, archiver, manifest, stored, missing, idle, week>>
 
 Epoch == {1, 2}
-In(e, moments) == {m \in moments : m \div 10 = e}
+In(e, points) == {m \in points : m \div 10 = e}
 
 (* needs: what the publisher's cluster wants, in any epoch.  holds: what another may want.       *)
-NONE == [number |-> 0, token |-> 0, layers |-> {}, bad |-> {}, needs |-> {}, holds |-> {}]
-Named(m) == m.needs \cup {hold.moment : hold \in m.holds}
+NONE == [number |-> 0, token |-> 0, sortedRuns |-> {}, damaged |-> {}, needs |-> {}, holds |-> {}]
+Named(m) == m.needs \cup {hold.point : hold \in m.holds}
 Pins(known) == In(known.epoch, Named(known.draft))
 
 NO_SURVEY == [week |-> 0, named |-> {}]
 Working(c, e, draft) ==
-    [cluster |-> c, epoch |-> e, step |-> "PUBLISH", draft |-> draft, trash |-> {}, survey |-> NO_SURVEY]
+    [cluster |-> c, epoch |-> e, step |-> "PUBLISH", draft |-> draft, deletionQueue |-> {}, survey |-> NO_SURVEY]
 ENDED == [Working("original", 0, NONE) EXCEPT !.step = "ENDED"]
 
 Deposed(known) == IF "DEPOSED" \in Fault THEN known ELSE ENDED
 
 Init ==
-    LET layer == [epoch |-> 1, manifest |-> 0, token |-> 1, moments |-> {11}]
-        first == [NONE EXCEPT !.number = 1, !.token = 1, !.layers = {layer}, !.needs = {11}]
+    LET run == [epoch |-> 1, manifest |-> 0, token |-> 1, points |-> {11}]
+        first == [NONE EXCEPT !.number = 1, !.token = 1, !.sortedRuns = {run}, !.needs = {11}]
     IN  /\ cluster = [c \in {"original"} |-> [epoch |-> 1, tokens |-> {1}, wants |-> {11}]]
-        /\ archivist = <<Deposed([Working("original", 1, first) EXCEPT !.step = "IDLE"])>>
+        /\ archiver = <<Deposed([Working("original", 1, first) EXCEPT !.step = "IDLE"])>>
         /\ manifest = <<first, NONE>>
-        /\ stored = {layer}
-        /\ away = {}
-        /\ silent = {}
+        /\ stored = {run}
+        /\ missing = {}
+        /\ idle = {}
         /\ week = 0
 
 ------------------------------------------------------------------------------
@@ -68,12 +68,12 @@ Copy ==
     /\ "COPY" \in Fault
     /\ "copy" \notin DOMAIN cluster
     /\ cluster' = [c \in {"original", "copy"} |-> cluster["original"]]
-    /\ UNCHANGED <<archivist, manifest, stored, away, silent, week>>
+    /\ UNCHANGED <<archiver, manifest, stored, missing, idle, week>>
 
 (* A backup is deleted, a window is shortened, or an operator accepts a loss.                    *)
-GiveUp(c) ==
+Unpin(c) ==
     /\ \E m \in cluster[c].wants : cluster' = [cluster EXCEPT ![c].wants = @ \ {m}]
-    /\ UNCHANGED <<archivist, manifest, stored, away, silent, week>>
+    /\ UNCHANGED <<archiver, manifest, stored, missing, idle, week>>
 
 Owns(c) == manifest[cluster[c].epoch].token \in cluster[c].tokens
 
@@ -82,35 +82,35 @@ WeekPasses ==
     /\ week < MaxWeek
     /\ Owns("original")
     /\ week' = week + 1
-    /\ silent' = Epoch \ {cluster["original"].epoch}
-    /\ UNCHANGED <<cluster, archivist, manifest, stored, away>>
+    /\ idle' = Epoch \ {cluster["original"].epoch}
+    /\ UNCHANGED <<cluster, archiver, manifest, stored, missing>>
 
 LoseOrReturn ==
     /\ "DAMAGE" \in Fault
-    /\ away' \in {{}} \cup {{layer} : layer \in stored}
-    /\ UNCHANGED <<cluster, archivist, manifest, stored, silent, week>>
+    /\ missing' \in {{}} \cup {{run} : run \in stored}
+    /\ UNCHANGED <<cluster, archiver, manifest, stored, idle, week>>
 
 ------------------------------------------------------------------------------
 (* Tenures and manifests. *)
 
-Found(latest) == latest.holds \cup {[moment |-> m, until |-> week + 1] : m \in latest.needs}
+Found(latest) == latest.holds \cup {[point |-> m, until |-> week + 1] : m \in latest.needs}
 
 NeedsOf(c, e) == cluster[c].wants
 
 (* A tenure commits its token, and reads the latest manifest.  It leaves a foreign epoch.        *)
 Open(c) ==
-    LET token == Len(archivist) + 1
+    LET token == Len(archiver) + 1
         e == IF Owns(c) THEN cluster[c].epoch ELSE 2
         draft == [manifest[e] EXCEPT !.token = token, !.needs = NeedsOf(c, e), !.holds = Found(manifest[e])]
-    IN  /\ token <= MaxTenure
+    IN  /\ token <= MaxTerm
         /\ Owns(c) \/ manifest[2] = NONE
         /\ cluster' = [cluster EXCEPT ![c].epoch = e, ![c].tokens = @ \cup {token}]
-        /\ archivist' = [a \in 1..token |->
+        /\ archiver' = [a \in 1..token |->
                IF a = token THEN Working(c, e, draft)
-               ELSE IF archivist[a].cluster = c THEN Deposed(archivist[a]) ELSE archivist[a]]
-        /\ UNCHANGED <<manifest, stored, away, silent, week>>
+               ELSE IF archiver[a].cluster = c THEN Deposed(archiver[a]) ELSE archiver[a]]
+        /\ UNCHANGED <<manifest, stored, missing, idle, week>>
 
-IsInOffice(a) == \A token \in cluster[archivist[a].cluster].tokens : token <= a
+IsCurrentTerm(a) == \A token \in cluster[archiver[a].cluster].tokens : token <= a
 
 IsLatest(known) == manifest[known.epoch].number = known.draft.number
 
@@ -121,77 +121,77 @@ Begun(known) ==
 
 (* A cluster relies on a new moment once a manifest has it.                                      *)
 Publish(a) ==
-    LET known == archivist[a]
+    LET known == archiver[a]
         next == [Begun(known) EXCEPT !.number = @ + 1]
         before == manifest[known.epoch]
-        new == IF before.token = a /\ IsInOffice(a) THEN next.needs \ before.needs ELSE {}
+        new == IF before.token = a /\ IsCurrentTerm(a) THEN next.needs \ before.needs ELSE {}
     IN  /\ known.step \in {"PUBLISH", "PAUSED"}
         /\ manifest[1].number + manifest[2].number < MaxManifests
         /\ IF IsLatest(known)
            THEN /\ manifest' = [manifest EXCEPT ![known.epoch] = next]
-                /\ archivist' = [archivist EXCEPT ![a].step = "IDLE", ![a].draft = next]
+                /\ archiver' = [archiver EXCEPT ![a].step = "IDLE", ![a].draft = next]
                 /\ cluster' = [cluster EXCEPT ![known.cluster].wants = @ \cup new]
-                /\ silent' = silent \ {known.epoch}
-           ELSE /\ archivist' = [archivist EXCEPT ![a] = ENDED]
-                /\ UNCHANGED <<manifest, cluster, silent>>
-        /\ UNCHANGED <<stored, away, week>>
+                /\ idle' = idle \ {known.epoch}
+           ELSE /\ archiver' = [archiver EXCEPT ![a] = ENDED]
+                /\ UNCHANGED <<manifest, cluster, idle>>
+        /\ UNCHANGED <<stored, missing, week>>
 
 (* After a large manifest, several tasks share the next one.  A tenure's first does not wait.    *)
 AfterChange == IF "LARGE" \in Fault THEN "PAUSED" ELSE "PUBLISH"
 
-Works(known) == known.step \in {"IDLE", "PAUSED"}
+MayRunTask(known) == known.step \in {"IDLE", "PAUSED"}
 
 (* A task writes its layers, and changes the draft.  What it takes out goes to the trash.        *)
 Change(a, draft) ==
-    LET known == archivist[a] IN
-    /\ Works(known)
+    LET known == archiver[a] IN
+    /\ MayRunTask(known)
     /\ draft # known.draft
-    /\ (draft.layers \ known.draft.layers) \cap known.trash = {}  \* a serial keeps names apart
+    /\ (draft.sortedRuns \ known.draft.sortedRuns) \cap known.deletionQueue = {} \* a serial keeps names apart
     /\ manifest[1].number + manifest[2].number < MaxManifests
-    /\ archivist' = [archivist EXCEPT
+    /\ archiver' = [archiver EXCEPT
            ![a].step = AfterChange, ![a].draft = draft, ![a].survey = NO_SURVEY,
-           ![a].trash = @ \cup (known.draft.layers \ draft.layers)]
-    /\ stored' = stored \cup (draft.layers \ known.draft.layers)
-    /\ UNCHANGED <<cluster, manifest, away, silent, week>>
+           ![a].deletionQueue = @ \cup (known.draft.sortedRuns \ draft.sortedRuns)]
+    /\ stored' = stored \cup (draft.sortedRuns \ known.draft.sortedRuns)
+    /\ UNCHANGED <<cluster, manifest, missing, idle, week>>
 
-Follow(a) ==
-    LET known == archivist[a] IN
-    IsInOffice(a) /\ Change(a, [known.draft EXCEPT !.needs = NeedsOf(known.cluster, known.epoch)])
+ApplyAssignment(a) ==
+    LET known == archiver[a] IN
+    IsCurrentTerm(a) /\ Change(a, [known.draft EXCEPT !.needs = NeedsOf(known.cluster, known.epoch)])
 
 ------------------------------------------------------------------------------
 (* Layers. *)
 
-Written(known, moments) ==
-    IF moments = {} THEN {}
-    ELSE {[epoch |-> known.epoch, manifest |-> known.draft.number, token |-> known.draft.token, moments |-> moments]}
+Written(known, points) ==
+    IF points = {} THEN {}
+    ELSE {[epoch |-> known.epoch, manifest |-> known.draft.number, token |-> known.draft.token, points |-> points]}
 
-Fold(a) ==
-    LET known == archivist[a] IN
-    \E m \in In(known.epoch, Moment \ {11}) \ Pins(known) :
-        Change(a, [known.draft EXCEPT !.layers = @ \cup Written(known, {m}), !.needs = @ \cup {m}])
+Compact(a) ==
+    LET known == archiver[a] IN
+    \E m \in In(known.epoch, RestorePoint \ {11}) \ Pins(known) :
+        Change(a, [known.draft EXCEPT !.sortedRuns = @ \cup Written(known, {m}), !.needs = @ \cup {m}])
 
-ReadsWell(layer) == layer \in stored \ away
+IsReadable(run) == run \in stored \ missing
 
-IsSetAside(known, layer) == layer \in known.draft.bad /\ layer.moments \cap Pins(known) # {}
+IsSetAside(known, run) == run \in known.draft.damaged /\ run.points \cap Pins(known) # {}
 
 (* A merge passes over the bad layers among its inputs.                                          *)
 Merge(a) ==
-    LET known == archivist[a]
-        inputs == {layer \in known.draft.layers : ~IsSetAside(known, layer)}
-        read == inputs \ known.draft.bad
-        kept == Pins(known) \cap UNION {layer.moments : layer \in read}
-    IN  /\ \A layer \in read : ReadsWell(layer)
-        /\ Change(a, [known.draft EXCEPT !.layers = (@ \ inputs) \cup Written(known, kept), !.bad = @ \ inputs])
+    LET known == archiver[a]
+        inputs == {run \in known.draft.sortedRuns : ~IsSetAside(known, run)}
+        read == inputs \ known.draft.damaged
+        kept == Pins(known) \cap UNION {run.points : run \in read}
+    IN  /\ \A run \in read : IsReadable(run)
+        /\ Change(a, [known.draft EXCEPT !.sortedRuns = (@ \ inputs) \cup Written(known, kept), !.damaged = @ \ inputs])
 
-Doubted(draft, layer) == [draft EXCEPT !.bad = @ \cup {layer}]
+MarkedDamaged(draft, run) == [draft EXCEPT !.damaged = @ \cup {run}]
 
 (* Any answer may be bad, however often the layer is read.                                       *)
 Check(a) ==
-    LET draft == archivist[a].draft IN
+    LET draft == archiver[a].draft IN
     /\ "DAMAGE" \in Fault
-    /\ \E layer \in draft.layers :
-           \/ Change(a, Doubted(draft, layer))
-           \/ ReadsWell(layer) /\ Change(a, [draft EXCEPT !.bad = @ \ {layer}])
+    /\ \E run \in draft.sortedRuns :
+           \/ Change(a, MarkedDamaged(draft, run))
+           \/ IsReadable(run) /\ Change(a, [draft EXCEPT !.damaged = @ \ {run}])
 
 ------------------------------------------------------------------------------
 (* Holds. *)
@@ -201,59 +201,59 @@ Other(known) == 3 - known.epoch
 Unreadable == NO_SURVEY
 
 Survey(a) ==
-    LET known == archivist[a] IN
-    /\ Works(known)
+    LET known == archiver[a] IN
+    /\ MayRunTask(known)
     /\ known.draft.holds # {}
     /\ \E survey \in {[week |-> week, named |-> In(known.epoch, Named(manifest[Other(known)]))], Unreadable} :
-           archivist' = [archivist EXCEPT ![a].survey = survey]
-    /\ UNCHANGED <<cluster, manifest, stored, away, silent, week>>
+           archiver' = [archiver EXCEPT ![a].survey = survey]
+    /\ UNCHANGED <<cluster, manifest, stored, missing, idle, week>>
 
-IsOver(hold, survey) == hold.until <= survey.week /\ hold.moment \notin survey.named
+IsOver(hold, survey) == hold.until <= survey.week /\ hold.point \notin survey.named
 
 Release(a) ==
-    LET known == archivist[a] IN
+    LET known == archiver[a] IN
     Change(a, [known.draft EXCEPT !.holds = {hold \in @ : ~IsOver(hold, known.survey)}])
 
 ------------------------------------------------------------------------------
 (* Deleting. *)
 
-IsOrphan(known, layer) == layer.manifest <= known.draft.number /\ layer \notin known.draft.layers
+IsOrphan(known, run) == run.manifest <= known.draft.number /\ run \notin known.draft.sortedRuns
 
-SweepLayers(a) ==
-    LET known == archivist[a]
-        orphans == {layer \in stored : layer.epoch = known.epoch /\ IsOrphan(known, layer)}
-    IN  /\ Works(known)
-        /\ archivist' = [archivist EXCEPT ![a].trash = @ \cup orphans]
-        /\ UNCHANGED <<cluster, manifest, stored, away, silent, week>>
+CollectSortedRuns(a) ==
+    LET known == archiver[a]
+        orphans == {run \in stored : run.epoch = known.epoch /\ IsOrphan(known, run)}
+    IN  /\ MayRunTask(known)
+        /\ archiver' = [archiver EXCEPT ![a].deletionQueue = @ \cup orphans]
+        /\ UNCHANGED <<cluster, manifest, stored, missing, idle, week>>
 
-HasExpired(e) == e \in silent /\ Named(manifest[e]) = {}
+HasExpired(e) == e \in idle /\ Named(manifest[e]) = {}
 
 (* The number stays, so that the model counts on.  An archivist of that epoch has lost.          *)
-SweepEpoch(a) ==
-    LET e == Other(archivist[a]) IN
-    /\ archivist[a].step = "IDLE"
+CollectEpoch(a) ==
+    LET e == Other(archiver[a]) IN
+    /\ archiver[a].step = "IDLE"
     /\ manifest[e].token # 0
     /\ HasExpired(e)
     /\ manifest' = [manifest EXCEPT ![e] = [NONE EXCEPT !.number = manifest[e].number + 1]]
-    /\ stored' = {layer \in stored : layer.epoch # e}
-    /\ away' = away \cap stored'
-    /\ UNCHANGED <<cluster, archivist, silent, week>>
+    /\ stored' = {run \in stored : run.epoch # e}
+    /\ missing' = missing \cap stored'
+    /\ UNCHANGED <<cluster, archiver, idle, week>>
 
 MayDelete(known) == known.step = "IDLE"
 
 Delete(a) ==
-    /\ MayDelete(archivist[a])
-    /\ stored' = stored \ archivist[a].trash
-    /\ away' = away \cap stored'
-    /\ archivist' = [archivist EXCEPT ![a].trash = {}]
-    /\ UNCHANGED <<cluster, manifest, silent, week>>
+    /\ MayDelete(archiver[a])
+    /\ stored' = stored \ archiver[a].deletionQueue
+    /\ missing' = missing \cap stored'
+    /\ archiver' = [archiver EXCEPT ![a].deletionQueue = {}]
+    /\ UNCHANGED <<cluster, manifest, idle, week>>
 
 Next ==
     \/ Copy \/ WeekPasses \/ LoseOrReturn
-    \/ \E c \in DOMAIN cluster : GiveUp(c) \/ Open(c)
-    \/ \E a \in DOMAIN archivist :
-           \/ Publish(a) \/ Follow(a) \/ Fold(a) \/ Merge(a) \/ Check(a)
-           \/ Survey(a) \/ Release(a) \/ SweepLayers(a) \/ SweepEpoch(a) \/ Delete(a)
+    \/ \E c \in DOMAIN cluster : Unpin(c) \/ Open(c)
+    \/ \E a \in DOMAIN archiver :
+           \/ Publish(a) \/ ApplyAssignment(a) \/ Compact(a) \/ Merge(a) \/ Check(a)
+           \/ Survey(a) \/ Release(a) \/ CollectSortedRuns(a) \/ CollectEpoch(a) \/ Delete(a)
 
 Spec == Init /\ [][Next]_vars
 
@@ -262,23 +262,23 @@ Spec == Init /\ [][Next]_vars
 NothingNeededIsDeleted ==
     \A e \in Epoch : \A m \in In(e, cluster["original"].wants) :
         /\ m \in Named(manifest[e])
-        /\ \E layer \in manifest[e].layers \cap stored : m \in layer.moments
+        /\ \E run \in manifest[e].sortedRuns \cap stored : m \in run.points
 
-NamedLayersAreStored == \A e \in Epoch : manifest[e].layers \subseteq stored
+NamedSortedRunsAreStored == \A e \in Epoch : manifest[e].sortedRuns \subseteq stored
 
 TheOriginalsEpochStays == LET own == manifest[cluster["original"].epoch] IN own = NONE \/ own.token # 0
 
 ------------------------------------------------------------------------------
 (* Mistakes, each in the place of one definition; see mutations/.                                *)
 
-(* Doubted: a bad answer takes the layer out of the manifest.                                    *)
-DropsWhatReadsBadly(draft, layer) == [draft EXCEPT !.layers = @ \ {layer}]
+(* MarkedDamaged: a bad answer takes the layer out of the manifest.                                    *)
+DropsUnreadableSortedRuns(draft, run) == [draft EXCEPT !.sortedRuns = @ \ {run}]
 
 (* IsSetAside: a merge replaces a bad layer by what it could read.                               *)
-MergesBadLayers(known, layer) == FALSE
+MergesDamagedSortedRuns(known, run) == FALSE
 
 (* IsSetAside: a loss that one cluster accepts is accepted for all.                              *)
-AcceptsLossesOfOthers(known, layer) == layer \in known.draft.bad /\ layer.moments \cap known.draft.needs # {}
+AcceptsLossesOfOthers(known, run) == run \in known.draft.damaged /\ run.points \cap known.draft.needs # {}
 
 (* MayDelete: the trash does not wait for the manifest.                                          *)
 DeletesBeforeItPublishes(known) == TRUE
@@ -287,29 +287,29 @@ DeletesBeforeItPublishes(known) == TRUE
 OverwritesManifests(known) == TRUE
 
 (* IsOrphan: a deposed archivist judges the layers of its successor.                             *)
-SweepsLayersOfSuccessors(known, layer) == layer \notin known.draft.layers
+CollectsSortedRunsOfSuccessors(known, run) == run \notin known.draft.sortedRuns
 
 (* Found: a tenure keeps only what its own cluster wants.                                        *)
 HoldsNothingThatItFinds(latest) == {}
 
 (* Found: the copy's second tenure forgets what its first has found.                             *)
-ForgetsEarlierHolds(latest) == {[moment |-> m, until |-> week + 1] : m \in latest.needs}
+ForgetsEarlierHolds(latest) == {[point |-> m, until |-> week + 1] : m \in latest.needs}
 
 (* NeedsOf: a cluster does not say what it needs of the epoch that it has left.                  *)
 LeavesWithoutAHold(c, e) == In(e, cluster[c].wants)
 
 (* IsOver: the other manifest was read before the week was over.                                 *)
-ReleasesByAnOldSurvey(hold, survey) == hold.until <= week /\ hold.moment \notin survey.named
+ReleasesByAnOldSurvey(hold, survey) == hold.until <= week /\ hold.point \notin survey.named
 
 (* IsOver: a clock that is ahead ends the week.                                                  *)
-ReleasesByTheWallClock(hold, survey) == hold.moment \notin survey.named
+ReleasesByTheWallClock(hold, survey) == hold.point \notin survey.named
 
 (* Unreadable: a manifest that cannot be read holds nothing.                                     *)
 TakesUnreadableForEmpty == [week |-> week, named |-> {}]
 
 (* HasExpired: an old epoch goes with its backups.                                               *)
-SweepsEpochsWithPins(e) == e \in silent
+CollectsEpochsWithPins(e) == e \in idle
 
 (* HasExpired: a clock that is ahead makes an epoch old.                                         *)
-SweepsEpochsByTheWallClock(e) == Named(manifest[e]) = {}
+CollectsEpochsByTheWallClock(e) == Named(manifest[e]) = {}
 =============================================================================

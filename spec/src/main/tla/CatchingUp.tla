@@ -17,7 +17,7 @@ CONSTANTS
 VARIABLES
     held,       \* the writes that A has
     unsent,     \* its own beyond its cursors
-    mark,       \* its last mark: the saves before it, and the writes that the cursors must pass
+    watermark,  \* its last mark: the saves before it, and the writes that the cursors must pass
     pass,       \* its pass: "none", "ordered" or "pushed"
     progress,   \* what it would save
     published,  \* what it has saved, which polls read
@@ -27,8 +27,8 @@ VARIABLES
     sample,     \* an earlier poll of that term: the saves, and for history what A had at its start
     copy        \* of b
 
-vars == <<held, unsent, mark, pass, progress, published, recorded, b, isAdmitted, sample, copy>>
-ofA == <<held, unsent, mark, pass, progress, published>>
+vars == <<held, unsent, watermark, pass, progress, published, recorded, b, isAdmitted, sample, copy>>
+ofA == <<held, unsent, watermark, pass, progress, published>>
 ofB == <<b, isAdmitted, sample, copy>>
 
 None == [isNone |-> TRUE]
@@ -36,7 +36,7 @@ Max(x, y) == IF x > y THEN x ELSE y
 Term == CHOOSE t \in b.terms : \A u \in b.terms : u <= t
 
 Init ==
-    /\ held = {} /\ unsent = {} /\ mark = [saves |-> 0, awaited |-> {}] /\ pass = "none"
+    /\ held = {} /\ unsent = {} /\ watermark = [saves |-> 0, awaited |-> {}] /\ pass = "none"
     /\ progress = [saves |-> 0, arrivedUpToSaves |-> 0, seenTerm |-> 1, epoch |-> 0, passed |-> 0]
     /\ published = progress /\ recorded = 1
     /\ b = [terms |-> {1}, epoch |-> 0, writes |-> {}, claimed |-> {}]
@@ -47,12 +47,12 @@ Init ==
 
 Write(w) ==
     /\ w \in OfA \ held /\ held' = held \cup {w} /\ unsent' = unsent \cup {w}
-    /\ UNCHANGED <<mark, pass, progress, published, recorded, ofB>>
+    /\ UNCHANGED <<watermark, pass, progress, published, recorded, ofB>>
 
 Deliver(writes) ==
     b' = [b EXCEPT !.writes = @ \cup writes] /\ UNCHANGED <<isAdmitted, sample, copy>>
 
-MoveCursors(writes) == unsent' = unsent \ writes /\ mark' = [mark EXCEPT !.awaited = @ \ writes]
+MoveCursors(writes) == unsent' = unsent \ writes /\ watermark' = [watermark EXCEPT !.awaited = @ \ writes]
 
 Send(w) ==
     /\ w \in unsent /\ Deliver({w}) /\ MoveCursors({w})
@@ -64,28 +64,28 @@ Trim ==
 
 Push ==
     /\ pass = "ordered" /\ pass' = "pushed" /\ Deliver(held)
-    /\ UNCHANGED <<held, unsent, mark, progress, published, recorded>>
+    /\ UNCHANGED <<held, unsent, watermark, progress, published, recorded>>
 
 EndPass ==
     /\ pass = "pushed" /\ pass' = "none" /\ progress' = [progress EXCEPT !.passed = progress.epoch]
-    /\ UNCHANGED <<held, unsent, mark, published, recorded, ofB>>
+    /\ UNCHANGED <<held, unsent, watermark, published, recorded, ofB>>
 
-SetMark ==
-    /\ mark.saves < progress.saves /\ progress.saves < MaxSaves
-    /\ mark' = [saves |-> progress.saves, awaited |-> unsent]
+SetWatermark ==
+    /\ watermark.saves < progress.saves /\ progress.saves < MaxSaves
+    /\ watermark' = [saves |-> progress.saves, awaited |-> unsent]
     /\ UNCHANGED <<held, unsent, pass, progress, published, recorded, ofB>>
 
 MayAdvance == pass = "none"
 
 NoteArrival ==
-    /\ mark.awaited = {} /\ MayAdvance
-    /\ progress' = [progress EXCEPT !.arrivedUpToSaves = mark.saves]
-    /\ UNCHANGED <<held, unsent, mark, pass, published, recorded, ofB>>
+    /\ watermark.awaited = {} /\ MayAdvance
+    /\ progress' = [progress EXCEPT !.arrivedUpToSaves = watermark.saves]
+    /\ UNCHANGED <<held, unsent, watermark, pass, published, recorded, ofB>>
 
 Save ==
     /\ progress.saves < MaxSaves /\ progress' = [progress EXCEPT !.saves = @ + 1]
     /\ published' = progress'
-    /\ UNCHANGED <<held, unsent, mark, pass, recorded, ofB>>
+    /\ UNCHANGED <<held, unsent, watermark, pass, recorded, ofB>>
 
 PollOfA ==
     LET isRestored == progress.seenTerm \notin b.terms
@@ -93,7 +93,7 @@ PollOfA ==
     IN  /\ progress' = [progress EXCEPT !.seenTerm = Term, !.epoch = epoch,
                                         !.arrivedUpToSaves = IF isRestored THEN 0 ELSE @]
         /\ pass' = IF epoch = progress.epoch THEN pass ELSE "ordered"
-        /\ UNCHANGED <<held, unsent, mark, published, recorded, ofB>>
+        /\ UNCHANGED <<held, unsent, watermark, published, recorded, ofB>>
 
 ------------------------------------------------------------------------------
 (* Region B.                                                                                      *)
@@ -106,7 +106,7 @@ Admit ==
 (* A client writes in B, and the write reaches A.                                                 *)
 WriteInB(w) ==
     /\ w \in OfB \ held /\ isAdmitted /\ held' = held \cup {w} /\ Deliver({w})
-    /\ UNCHANGED <<unsent, mark, pass, progress, published, recorded>>
+    /\ UNCHANGED <<unsent, watermark, pass, progress, published, recorded>>
 
 Begin(stored) ==
     /\ Term < MaxTerms /\ b' = [stored EXCEPT !.terms = @ \cup {Term + 1}]
@@ -140,7 +140,7 @@ Claim ==
 
 Next ==
     \/ \E w \in OfA \cup OfB : Write(w) \/ Send(w) \/ WriteInB(w)
-    \/ Trim \/ Push \/ EndPass \/ SetMark \/ NoteArrival \/ Save \/ PollOfA
+    \/ Trim \/ Push \/ EndPass \/ SetWatermark \/ NoteArrival \/ Save \/ PollOfA
     \/ Admit \/ Copy \/ Restore \/ Sample \/ Claim
 
 Spec == Init /\ [][Next]_vars
@@ -156,13 +156,13 @@ ClaimsAreTrue == b.claimed \subseteq b.writes
 TrustsAnsweredPolls == published.saves > sample.saves
 
 (* HasArrived: a mark with as many saves as the poll showed is taken for a later one.             *)
-TrustsAMarkOfTheSameSave == published.arrivedUpToSaves >= sample.saves
+TrustsAWatermarkOfTheSameSave == published.arrivedUpToSaves >= sample.saves
 
 (* IsSeen: what A says of an earlier term counts.                                                 *)
 ClaimsForAnUnseenTerm == TRUE
 
 (* HasPassed: the present epoch is the one that A shows.                                          *)
-ClaimsInThePeersEpoch == published.passed = published.epoch
+ClaimsInTheRemoteEpoch == published.passed = published.epoch
 
 (* MayClaim: only A's polls notice a restore.                                                     *)
 ClaimsUnadmitted == TRUE

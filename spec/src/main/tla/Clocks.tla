@@ -11,15 +11,15 @@ CONSTANTS
 
 VARIABLES
     now, error, jumps,
-    heard,      \* each node's last knowledge of the others' errors
+    observed,   \* each node's last knowledge of the others' errors
     last,       \* the error of each node's time when it last led
     interval,   \* each node's uncertain times
     writes,     \* when each was made, and from when it counts
-    settled,
+    closed,
     refused,
     isOpen      \* whether a gap without an end follows the settled time
 
-vars == <<now, error, jumps, heard, last, interval, writes, settled, refused, isOpen>>
+vars == <<now, error, jumps, observed, last, interval, writes, closed, refused, isOpen>>
 
 Min(S) == CHOOSE x \in S : \A y \in S : x <= y
 Max(S) == CHOOSE x \in S : \A y \in S : x >= y
@@ -31,38 +31,38 @@ Median(errors) ==
         /\ 2 * Cardinality({n \in Node : errors[n] <= e}) > Cardinality(Node)
         /\ 2 * Cardinality({n \in Node : errors[n] >= e}) > Cardinality(Node)
 
-Agreed(n) == Median([m \in Node |-> IF m = n THEN error[n] ELSE heard[n][m]])
+Agreed(n) == Median([m \in Node |-> IF m = n THEN error[n] ELSE observed[n][m]])
 Used(n) == IF Follows THEN Agreed(n) ELSE error[n]
-Archivers == now + Median(error)
+ArchiverTime == now + Median(error)
 
 Init ==
     /\ now = Size
     /\ error \in {e \in [Node -> {-Size, 0, Size}] :
                       Cardinality({n \in Node : e[n] # 0}) <= IF Together THEN 0 ELSE 1}
     /\ jumps = 0
-    /\ heard = [n \in Node |-> error]
+    /\ observed = [n \in Node |-> error]
     /\ last = [n \in Node |-> Used(n)]
     /\ interval = [n \in Node |-> {}]
-    /\ writes = {} /\ settled = now - 1 /\ refused = {} /\ isOpen = FALSE
+    /\ writes = {} /\ closed = now - 1 /\ refused = {} /\ isOpen = FALSE
 
 Tick ==
     /\ now < MaxTime
     /\ now' = now + 1
-    /\ UNCHANGED <<error, jumps, heard, last, interval, writes, settled, refused, isOpen>>
+    /\ UNCHANGED <<error, jumps, observed, last, interval, writes, closed, refused, isOpen>>
 
 (* Clocks change less often than nodes compare them. *)
 Jump(n, e) ==
     /\ jumps < MaxJumps /\ e # error[n]
-    /\ \A m \in Node : heard[m] = error
+    /\ \A m \in Node : observed[m] = error
     /\ IF Together THEN error' = [m \in Node |-> e] /\ 0 \in {e, error[n]}
                    ELSE error' = [error EXCEPT ![n] = e] /\ \A m \in Node \ {n} : error[m] = 0
     /\ jumps' = jumps + 1
-    /\ UNCHANGED <<now, heard, last, interval, writes, settled, refused, isOpen>>
+    /\ UNCHANGED <<now, observed, last, interval, writes, closed, refused, isOpen>>
 
 Compare(n) ==
-    /\ heard[n] # error
-    /\ heard' = [heard EXCEPT ![n] = error]
-    /\ UNCHANGED <<now, error, jumps, last, interval, writes, settled, refused, isOpen>>
+    /\ observed[n] # error
+    /\ observed' = [observed EXCEPT ![n] = error]
+    /\ UNCHANGED <<now, error, jumps, last, interval, writes, closed, refused, isOpen>>
 
 (* A clock that goes back may have been ahead for ever, unless it undoes a jump. *)
 OfJumps(n) ==
@@ -77,68 +77,68 @@ Recorded(n) == OfJumps(n) \cup OfDispute(n)
 
 Leads(n) == last' = [last EXCEPT ![n] = Used(n)] /\ interval' = [interval EXCEPT ![n] = OfJumps(n)]
 
-Late(stamp) == stamp .. settled
+Late(stamp) == stamp .. closed
 
 Write(n) ==
     LET stamp == now + Used(n)
     IN /\ Cardinality(writes) < MaxWrites
        /\ Leads(n)
-       /\ writes' = writes \cup {[made |-> now, counts |-> Max({stamp, settled + 1})]}
+       /\ writes' = writes \cup {[writtenAt |-> now, effectiveAt |-> Max({stamp, closed + 1})]}
        /\ refused' = refused \cup Recorded(n) \cup Late(stamp)
-       /\ isOpen' = (isOpen \/ stamp <= settled)
-       /\ UNCHANGED <<now, error, jumps, heard, settled>>
+       /\ isOpen' = (isOpen \/ stamp <= closed)
+       /\ UNCHANGED <<now, error, jumps, observed, closed>>
 
-IsTaken(clock) == clock <= Archivers
-Corrected(clock) == {[w EXCEPT !.counts = Min({@, clock})] : w \in writes}
+IsAccepted(clock) == clock <= ArchiverTime
+Corrected(clock) == {[w EXCEPT !.effectiveAt = Min({@, clock})] : w \in writes}
 
 (* With the promise of a mark at or above the settled time, or of a confirmed one, the gaps end. *)
-Settles(n) ==
+Closes(n) ==
     LET clock == now + Used(n)
-        open == IF isOpen THEN settled + 1 .. clock - 1 ELSE {}
-    IN /\ settled' = clock - 1
+        open == IF isOpen THEN closed + 1 .. clock - 1 ELSE {}
+    IN /\ closed' = clock - 1
        /\ writes' = Corrected(clock)
        /\ refused' = {t \in refused \cup Recorded(n) \cup open : t < clock}
        /\ isOpen' = FALSE
 
-Mark(n) ==
+Watermark(n) ==
     LET clock == now + Used(n)
-    IN /\ IsTaken(clock)
+    IN /\ IsAccepted(clock)
        /\ Leads(n)
-       /\ IF clock > settled
-          THEN Settles(n)
-          ELSE refused' = refused \cup Recorded(n) /\ UNCHANGED <<writes, settled, isOpen>>
-       /\ UNCHANGED <<now, error, jumps, heard>>
+       /\ IF clock > closed
+          THEN Closes(n)
+          ELSE refused' = refused \cup Recorded(n) /\ UNCHANGED <<writes, closed, isOpen>>
+       /\ UNCHANGED <<now, error, jumps, observed>>
 
 Confirm(n) ==
-    /\ settled >= Archivers /\ \A m \in Node : error[m] = 0 /\ Used(m) = 0
+    /\ closed >= ArchiverTime /\ \A m \in Node : error[m] = 0 /\ Used(m) = 0
     /\ Leads(n)
-    /\ Settles(n)
-    /\ UNCHANGED <<now, error, jumps, heard>>
+    /\ Closes(n)
+    /\ UNCHANGED <<now, error, jumps, observed>>
 
 Next ==
     \/ Tick
     \/ \E n \in Node : Compare(n) \/ \E e \in {-Size, 0, Size} : Jump(n, e)
-    \/ \E n \in Leader : Write(n) \/ Mark(n) \/ Confirm(n)
+    \/ \E n \in Leader : Write(n) \/ Watermark(n) \/ Confirm(n)
 
 Spec == Init /\ [][Next]_vars
 
 -----------------------------------------------------------------------------
-Offered == {t \in 0 .. Min({settled, Archivers - 1}) : t \notin refused}
+Restorable == {t \in 0 .. Min({closed, ArchiverTime - 1}) : t \notin refused}
 
 (* If all clocks have jumped, this holds again once they are right and their leaders have told. *)
 RestoresHaveEarlierWrites ==
     (Together => \A n \in Node : error[n] = 0 /\ last[n] = 0) =>
-        \A t \in Offered : \A w \in writes : w.made <= t => w.counts <= t
+        \A t \in Restorable : \A w \in writes : w.writtenAt <= t => w.effectiveAt <= t
 
-OneWrongClockCostsNothing == Follows /\ ~Together => refused = {} /\ \A w \in writes : w.counts = w.made
+OneWrongClockCostsNothing == Follows /\ ~Together => refused = {} /\ \A w \in writes : w.effectiveAt = w.writtenAt
 
-OneWrongClockNeedsNoCommand == ~Together => settled < now
+OneWrongClockNeedsNoCommand == ~Together => closed < now
 
 -----------------------------------------------------------------------------
 (* Mutations *)
 RecordsNoJump(n) == {}
 RecordsNoDispute(n) == {}
-TakesMarksThatAreAhead(clock) == TRUE
+AcceptsFutureWatermarks(clock) == TRUE
 CorrectsNoTimestamp(clock) == writes
-FollowsTheLatestClock(n) == Max({error[n]} \cup {heard[n][m] : m \in Node \ {n}})
+FollowsTheLatestClock(n) == Max({error[n]} \cup {observed[n][m] : m \in Node \ {n}})
 =============================================================================

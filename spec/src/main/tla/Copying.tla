@@ -38,7 +38,7 @@ RowAt(k, n) ==
 (* The rows below a key are those of an LSN.  Above all keys it is whole.  *)
 Position(k, n) == [key |-> k, lsn |-> n]
 Start == Position(1, 0)
-IsVoid(store) == store.at.key <= Keys
+IsNoStore(store) == store.at.key <= Keys
 
 Init ==
     /\ log \in [1..MaxLsn -> [key : Key, deletes : BOOLEAN]]
@@ -51,7 +51,7 @@ Init ==
 ClearedFrom(from) == [k \in Key |-> IF k < from.key THEN memory.rows[k] ELSE Absent]
 
 Begin ==
-    \E from \in {Start} \cup (IF IsVoid(memory) THEN {memory.at} ELSE {}) :
+    \E from \in {Start} \cup (IF IsNoStore(memory) THEN {memory.at} ELSE {}) :
         /\ memory' = [rows |-> ClearedFrom(from), at |-> from]
         /\ writer' = "on"
         /\ needsFlush' = TRUE
@@ -66,7 +66,7 @@ Read(k, n) == RowAt(k, n)
 With(rows, k, n) == IF Read(k, n) = Absent THEN rows ELSE [rows EXCEPT ![k] = Read(k, n)]
 
 WriteRow ==
-    /\ writer = "on" /\ IsVoid(memory)
+    /\ writer = "on" /\ IsNoStore(memory)
     /\ \E n \in Views :
           memory' = [rows |-> With(memory.rows, memory.at.key, n),
                      at |-> Position(memory.at.key + 1, n)]
@@ -75,7 +75,7 @@ WriteRow ==
 MayIngest == ~needsFlush
 
 Ingest ==
-    /\ writer = "on" /\ IsVoid(memory) /\ memory.at # Start /\ MayIngest
+    /\ writer = "on" /\ IsNoStore(memory) /\ memory.at # Start /\ MayIngest
     /\ memory' = [memory EXCEPT !.rows = With(@, memory.at.key, memory.at.lsn)]
     /\ disk' = [disk EXCEPT !.rows = With(@, memory.at.key, memory.at.lsn)]
     /\ writer' = "ingested"
@@ -93,7 +93,7 @@ Replayed(entry, n) ==
     ELSE memory.rows
 
 WriteChange ==
-    /\ writer = "on" /\ IsVoid(memory) /\ memory.at # Start /\ memory.at.lsn < MaxLsn
+    /\ writer = "on" /\ IsNoStore(memory) /\ memory.at # Start /\ memory.at.lsn < MaxLsn
     /\ LET n == memory.at.lsn + 1
        IN  memory' = [rows |-> Replayed(log[n], n), at |-> Position(memory.at.key, n)]
     /\ UNCHANGED <<log, disk, writer, needsFlush>>

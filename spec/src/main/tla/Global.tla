@@ -52,15 +52,15 @@ Empty(round, replicas) == [
     floor |-> 0,                            \* history: the highest time of a purged tombstone
     seen |-> None,                          \* history: the highest version that it has held
     round |-> round, replicas |-> replicas, \* as the table's record has them
-    catalog |-> [round |-> round, replicas |-> replicas],   \* as the partition knows them
+    metadata |-> [round |-> round, replicas |-> replicas],  \* as the partition knows them
     unsent |-> [p \in Region |-> {}],       \* its own writes beyond the saved cursor of a peer
     due |-> [p \in Region |-> {}],          \* those of them that were there when the round began
     pass |-> [p \in Region |-> None],       \* what a pass has read, and the peer still lacks
-    owes |-> {}]                            \* the peers that a pass is seeding or catching up
+    pending |-> {}]                         \* the peers that a pass is seeding or catching up
 
 Absent == TLCEval(Empty(0, {}))
 Present == {r \in Region : state[r].replicas # {}}
-Peers(r) == state[r].replicas \ {r}
+Remotes(r) == state[r].replicas \ {r}
 
 Init ==
     /\ members = Region \ Joining
@@ -76,7 +76,7 @@ Init ==
 (* possible allows all that doing so later would, with far fewer states.                          *)
 
 IsPurgeable(w, round) == w.isDelete /\ w.round + TombstoneRounds <= round
-IsSeeding(s, p) == p \in s.owes \cap Joining
+IsSeeding(s, p) == p \in s.pending \cap Joining
 IsWithheld(s, p, w) == IsPurgeable(w, s.round) /\ ~IsSeeding(s, p)
 
 (* A pass pushes only what is higher than the peer's version.                                     *)
@@ -84,13 +84,13 @@ Compared(all, r) ==
     LET s == all[r]
         Lacks(p, w) == IsAbove(w, all[p].held) /\ ~(all[p].held = None /\ IsWithheld(s, p, w))
         pass == TLCEval([p \in Region |-> IF Lacks(p, s.pass[p]) THEN s.pass[p] ELSE None])
-    IN IF s.owes = {} /\ s.pass = Absent.pass THEN s
-       ELSE [s EXCEPT !.pass = pass, !.owes = {p \in @ : pass[p] # None}]
+    IN IF s.pending = {} /\ s.pass = Absent.pass THEN s
+       ELSE [s EXCEPT !.pass = pass, !.pending = {p \in @ : pass[p] # None}]
 
 HasPassed(s, p) == s.pass[p] = None
 HasSent(s, p) == s.due[p] = {}
 HasCompleted(s) ==
-    /\ s.catalog = [round |-> s.round, replicas |-> s.replicas]
+    /\ s.metadata = [round |-> s.round, replicas |-> s.replicas]
     /\ \A p \in s.replicas : HasPassed(s, p) /\ HasSent(s, p)
 
 (* A call has the round that its sender had before it read the write. Of the sender it keeps only *)
@@ -100,14 +100,14 @@ Readable(s, p) == s.unsent[p] \cup {w \in {s.held} \ {None} : ~IsWithheld(s, p, 
 CallsTo(p, r, s) == [from : {Sender(r)}, to : {p}, write : Readable(s, p), round : {s.round}]
 Read(all) == UNION {UNION {CallsTo(p, r, all[r]) : p \in all[r].replicas \ {r}} : r \in Region}
 
-IsFenced(round, catalog) == round + 1 < catalog.round
-Admits(s, from, round) == from \subseteq s.catalog.replicas /\ ~IsFenced(round, s.catalog)
+IsFenced(round, metadata) == round + 1 < metadata.round
+Admits(s, from, round) == from \subseteq s.metadata.replicas /\ ~IsFenced(round, s.metadata)
 
 (* A removed region is forgotten once nobody can take it for a replica. So is a call that cannot  *)
 (* be admitted any more, or that is there with a later round, and a claim that nobody needs.      *)
 IsGone(all, r) ==
     /\ r \in Leaving \ members'
-    /\ \A s \in {all[p] : p \in members'} \cup {copy'} : r \notin s.catalog.replicas
+    /\ \A s \in {all[p] : p \in members'} \cup {copy'} : r \notin s.metadata.replicas
 
 MayArrive(c) ==
     \/ state'[c.to].replicas # {} /\ Admits(state'[c.to], c.from, c.round)
@@ -128,7 +128,7 @@ Change(r, s) ==
     /\ UNCHANGED <<members, copy, restores, unnoticed>>
     /\ Become([state EXCEPT ![r] = s])
 
-Quietly == UNCHANGED <<left, written, outdated>>
+NoClientWrite == UNCHANGED <<left, written, outdated>>
 
 ------------------------------------------------------------------------------
 (* A region's partition.                                                                          *)
@@ -151,7 +151,7 @@ Applied(r, w) ==
         ELSE IF r \in Keeps /\ IsItem(s.held) /\ IsExpiryOf(w, s.held) THEN AfterKeeping(r, w)
         ELSE Stored(s, w)
 
-IsSeeded(r) == \A p \in Peers(r) : r \in state[p].replicas \ state[p].owes
+IsSeeded(r) == \A p \in Remotes(r) : r \in state[p].replicas \ state[p].pending
 
 (* Assumed of the clock, since no region stores a floor: it is past the tombstones that its       *)
 (* region has purged, or that were purged before it joined. A purge waits until the clock has     *)
@@ -162,7 +162,7 @@ IsPastPurges(r, time) ==
 
 Times(r) == {time \in 1..MaxTime : time > state[r].held.time /\ IsPastPurges(r, time)}
 
-Stamp(r) == state[r].catalog.round
+Stamp(r) == state[r].metadata.round
 AfterWrite(r, w) == Logged(r, w)
 
 Write(r) ==
@@ -189,56 +189,56 @@ Expire(r) ==
 Apply(r) ==
     \E c \in calls :
         /\ c.to = r /\ Admits(state[r], c.from, c.round) /\ IsAbove(c.write, state[r].held)
-        /\ Quietly /\ Change(r, Applied(r, c.write))
+        /\ NoClientWrite /\ Change(r, Applied(r, c.write))
 
 Purge(r) ==
-    /\ IsPurgeable(state[r].held, state[r].catalog.round)
-    /\ Quietly
+    /\ IsPurgeable(state[r].held, state[r].metadata.round)
+    /\ NoClientWrite
     /\ Change(r, [state[r] EXCEPT !.held = None, !.floor = Max(@, state[r].held.time)])
 
 ------------------------------------------------------------------------------
 (* A region's replicator.                                                                         *)
 
-Passing(s, peers) == [s EXCEPT !.pass = [p \in Region |-> IF p \in peers THEN s.held ELSE @[p]]]
+Passing(s, remotes) == [s EXCEPT !.pass = [p \in Region |-> IF p \in remotes THEN s.held ELSE @[p]]]
 
 Deliver(r, s, p, w) ==
     /\ p \in Present /\ Admits(state[p], Sender(r), s.round)
-    /\ Quietly /\ UNCHANGED <<members, copy, restores, unnoticed>>
+    /\ NoClientWrite /\ UNCHANGED <<members, copy, restores, unnoticed>>
     /\ Become([state EXCEPT ![r] = s, ![p] = Applied(p, w)])
 
 (* The peer acknowledges a write of the stream, and the cursor is saved.                          *)
 Send(r) ==
-    \E p \in Peers(r) : \E w \in state[r].unsent[p] :
+    \E p \in Remotes(r) : \E w \in state[r].unsent[p] :
         Deliver(r, [state[r] EXCEPT !.unsent[p] = @ \ {w}, !.due[p] = @ \ {w}], p, w)
 
 (* The peer applies what a pass has read.                                                         *)
-Push(r) == \E p \in Peers(r) : state[r].pass[p] # None /\ Deliver(r, state[r], p, state[r].pass[p])
+Push(r) == \E p \in Remotes(r) : state[r].pass[p] # None /\ Deliver(r, state[r], p, state[r].pass[p])
 
 AfterTrim(s, p) == Passing(s, {p})
 
 Trim(r) ==
-    \E p \in Peers(r) :
+    \E p \in Remotes(r) :
         /\ r \in Trims /\ state[r].unsent[p] # {}
-        /\ Quietly /\ Change(r, AfterTrim([state[r] EXCEPT !.unsent[p] = {}, !.due[p] = {}], p))
+        /\ NoClientWrite /\ Change(r, AfterTrim([state[r] EXCEPT !.unsent[p] = {}, !.due[p] = {}], p))
 
-Restarted(r, s) == [Passing(s, Peers(r)) EXCEPT !.due = s.unsent]
+Restarted(r, s) == [Passing(s, Remotes(r)) EXCEPT !.due = s.unsent]
 
 (* The partition learns the round and the replicas. Then the work of the round begins.            *)
 BeginRound(r) ==
-    LET catalog == [round |-> state[r].round, replicas |-> state[r].replicas]
-    IN  /\ state[r].catalog # catalog
-        /\ Quietly /\ Change(r, Restarted(r, [state[r] EXCEPT !.catalog = catalog]))
+    LET metadata == [round |-> state[r].round, replicas |-> state[r].replicas]
+    IN  /\ state[r].metadata # metadata
+        /\ NoClientWrite /\ Change(r, Restarted(r, [state[r] EXCEPT !.metadata = metadata]))
 
 AllHaveCompleted(r) == \A p \in state[r].replicas : Claim(p, state[r]) \in claims
 IsAhead(p, r) == state[p].round = state[r].round + 1
-IsCaughtUp(r) == r \in Restorable => unnoticed = {} /\ \A p \in Peers(r) : r \notin state[p].owes
+IsCaughtUp(r) == r \in Restorable => unnoticed = {} /\ \A p \in Remotes(r) : r \notin state[p].pending
 MayLeave(r) == HasCompleted(state[r])
 
 (* Only a restored region can find a peer ahead before it has done its own part.                  *)
 NextRound(r) ==
     /\ state[r].round < MaxRound /\ MayLeave(r) /\ IsCaughtUp(r)
-    /\ AllHaveCompleted(r) \/ \E p \in Peers(r) : IsAhead(p, r)
-    /\ Quietly /\ Change(r, [state[r] EXCEPT !.round = @ + 1])
+    /\ AllHaveCompleted(r) \/ \E p \in Remotes(r) : IsAhead(p, r)
+    /\ NoClientWrite /\ Change(r, [state[r] EXCEPT !.round = @ + 1])
 
 ------------------------------------------------------------------------------
 (* Replicas come and go. A removed region does not learn of it: it goes on writing and sending.   *)
@@ -248,7 +248,7 @@ Adopted(r, replicas) ==
     LET s == state[r]
         Only(f, nothing) == [p \in Region |-> IF p \in replicas THEN f[p] ELSE nothing]
         new == replicas \ s.replicas
-    IN Passing([s EXCEPT !.replicas = replicas, !.owes = (@ \cap replicas) \cup new,
+    IN Passing([s EXCEPT !.replicas = replicas, !.pending = (@ \cap replicas) \cup new,
                          !.unsent = Only(@, {}), !.due = Only(@, {}), !.pass = Only(@, None)], new)
 
 First(regions) == CHOOSE r \in regions : \A p \in regions : r <= p
@@ -256,7 +256,7 @@ First(regions) == CHOOSE r \in regions : \A p \in regions : r <= p
 Add(r) ==
     /\ r = First(members) /\ ~(Joining \subseteq members) /\ Joining \cap Leaving = {}
     /\ members' = members \cup Joining
-    /\ Quietly /\ UNCHANGED <<copy, restores, unnoticed>>
+    /\ NoClientWrite /\ UNCHANGED <<copy, restores, unnoticed>>
     /\ Become([p \in Region |-> CASE p = r -> Adopted(r, members')
                                   [] p \in Joining -> Empty(state[r].round, members')
                                   [] OTHER -> state[p]])
@@ -264,32 +264,32 @@ Add(r) ==
 Remove(r) ==
     /\ r \in members \ Leaving /\ Leaving \cap members # {}
     /\ members' = members \ Leaving
-    /\ Quietly /\ UNCHANGED <<copy, restores, unnoticed>>
+    /\ NoClientWrite /\ UNCHANGED <<copy, restores, unnoticed>>
     /\ Become([state EXCEPT ![r] = Adopted(r, members')])
 
 Adopt(r) ==
     /\ r \in members /\ state[r].replicas # members
-    /\ Quietly /\ Change(r, Adopted(r, members))
+    /\ NoClientWrite /\ Change(r, Adopted(r, members))
 
 Copy(r) ==
     /\ r \in Restorable /\ state[r].round \in CopyRounds /\ restores < MaxRestores /\ copy = Absent
     /\ copy' = state[r]
-    /\ Quietly /\ UNCHANGED <<members, restores, unnoticed>>
+    /\ NoClientWrite /\ UNCHANGED <<members, restores, unnoticed>>
     /\ Become(state)
 
 (* The peers keep the claims that the region has made since the copy.                             *)
 Restore(r) ==
     /\ r \in Restorable /\ copy # Absent
     /\ copy' = Absent /\ restores' = restores + 1 /\ unnoticed' = members \ {r}
-    /\ Quietly /\ UNCHANGED members
+    /\ NoClientWrite /\ UNCHANGED members
     /\ Become([state EXCEPT ![r] = copy])
 
 (* A peer misses the term that it saw last in the restored region's history. Both order passes.   *)
 Notice(r) ==
     \E p \in Restorable :
         /\ r \in unnoticed /\ unnoticed' = unnoticed \ {r}
-        /\ Quietly /\ UNCHANGED <<members, copy, restores>>
-        /\ Become([state EXCEPT ![r] = [Passing(@, Peers(r)) EXCEPT !.owes = @ \cup {p}],
+        /\ NoClientWrite /\ UNCHANGED <<members, copy, restores>>
+        /\ Become([state EXCEPT ![r] = [Passing(@, Remotes(r)) EXCEPT !.pending = @ \cup {p}],
                                 ![p] = Passing(@, {r})])
 
 Next ==
@@ -312,10 +312,10 @@ NoResurrection == \A r \in members : IsItem(state[r].held) => state[r].held = st
 WritesBeatWhatWasSeen == ~outdated
 
 (* No stream and no pass has anything left to send. No further round is needed for that.          *)
-IsQuiet ==
+IsQuiescent ==
     /\ unnoticed = {}
     /\ \A r \in members :
-        /\ state[r].replicas = members /\ state[r].catalog.replicas = members
+        /\ state[r].replicas = members /\ state[r].metadata.replicas = members
         /\ \A p \in members : state[r].unsent[p] = {} /\ state[r].pass[p] = None
 
 MayBePurged(w) == w.isDelete /\ \E p \in members : state[p].round >= TombstoneRounds
@@ -327,10 +327,10 @@ Highest == CHOOSE v \in Seen : \A w \in Seen : ~IsAbove(w, v)
 
 (* Not where a restored region has writes of its own: a call from the history that it has lost    *)
 (* may reach one peer after all passes, and then the next round brings it to the others.          *)
-Convergence == IsQuiet => AllHave(Highest)
+Convergence == IsQuiescent => AllHave(Highest)
 
 (* Only where no region is removed or restored, which loses the writes that it has not sent.      *)
-LastWriterWins == IsQuiet => AllHave(written) \/ (Keeps # {} /\ AllHave(Kept(written)))
+LastWriterWins == IsQuiescent => AllHave(written) \/ (Keeps # {} /\ AllHave(Kept(written)))
 
 (* No other region's expiry takes an item from a region that has written it and would keep it.    *)
 OwnItemsAreKept == \A r \in Keeps \ Deletes : state[r].held.region = r => IsItem(state[r].held)
@@ -347,7 +347,7 @@ NeedsNoTerms(r) == TRUE
 PurgesARoundEarlier(w, round) == w.isDelete /\ w.round + TombstoneRounds - 1 <= round
 
 (* IsFenced: a call of any age is admitted.                                                       *)
-AdmitsCallsOfAnyRound(round, catalog) == FALSE
+AdmitsCallsOfAnyRound(round, metadata) == FALSE
 
 (* HasSent, HasPassed: one of the two completes a round.                                          *)
 EndsRoundsWithoutCursors(s, p) == TRUE
@@ -355,8 +355,8 @@ EndsRoundsWithoutPass(s, p) == TRUE
 
 (* Restarted: the work of a round is done once, whoever is removed meanwhile.                     *)
 KeepsTheRoundAfterRemoval(r, s) ==
-    IF s.catalog.round = state[r].catalog.round THEN s
-    ELSE [Passing(s, Peers(r)) EXCEPT !.due = s.unsent]
+    IF s.metadata.round = state[r].metadata.round THEN s
+    ELSE [Passing(s, Remotes(r)) EXCEPT !.due = s.unsent]
 
 (* Expired: expiry is a delete like any other.                                                    *)
 ExpiresWithANewVersion(r) ==
@@ -377,7 +377,7 @@ LeavesNoTombstoneForMissingItems(r, w) ==
 WritesBelowAPurge(r, time) == TRUE
 
 (* Follows: the cursor begins when the peer is seeded.                                            *)
-StartsCursorsAfterThePass(s, p) == p \in s.replicas \ s.owes
+StartsCursorsAfterThePass(s, p) == p \in s.replicas \ s.pending
 
 (* AfterTrim: a trimmed cursor just moves on.                                                     *)
 SkipsWhatWasTrimmed(s, p) == s

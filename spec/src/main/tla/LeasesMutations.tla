@@ -6,7 +6,7 @@
 EXTENDS LeasesModel
 
 (* LeaderLeaseTicks: the leader relies on its lease for as long as the granter keeps it.         *)
-LeavesNoRoomForDrift == LeaseTicks
+IgnoresClockDrift == LeaseTicks
 
 (* ReliesFor: the leader counts from the moment when the answer arrives.                         *)
 CountsFromTheAnswer(ticksAgo) == LeaderLeaseTicks
@@ -14,7 +14,7 @@ CountsFromTheAnswer(ticksAgo) == LeaderLeaseTicks
 (* Renews: the leader relies on an answer that grants nothing.                                   *)
 ReliesOnEveryAnswer(answer) == TRUE
 
-(* SilenceAfterRestart: a node that restarted promises at once.                                  *)
+(* RestartWaitTicks: a node that restarted promises at once.                                  *)
 ForgetsWhatItGranted == 0
 
 (* Named: an answer renews what it should not, since it names nothing.                           *)
@@ -22,18 +22,18 @@ NamesNothingWithdrawn(still) == {}
 
 (* StillWithdrawn: what was named once is not named again, seen or not.                          *)
 NamesWithdrawnOnce(link, seen) == [b \in Ballot |->
-    IF withdrawn[link][b] > NOT_TOLD THEN NOT_WITHDRAWN ELSE withdrawn[link][b]]
+    IF withdrawn[link][b] > NOT_SENT THEN NOT_WITHDRAWN ELSE withdrawn[link][b]]
 
 (* KeptFor: the first heartbeat of a run clears what was withdrawn, from that very run, too.     *)
-ForgetsWithANewRun(link, heartbeat) ==
-    IF heartbeat.run > peerRun[link[2]][link[1]]
+ForgetsWithANewIncarnation(link, heartbeat) ==
+    IF heartbeat.inc > peerIncarnation[link[2]][link[1]]
     THEN [b \in Ballot |-> NOT_WITHDRAWN]
     ELSE StillWithdrawn(link, heartbeat.lastAnswerSeen)
 
 (* FirstAnswer: every run numbers its answers from one, so that a late heartbeat acknowledges    *)
 (* what its sender has never seen.                                                               *)
-NumbersAnswersAnew(run) == NOT_TOLD + 1
+ReusesAnswerNumbers(inc) == NOT_SENT + 1
 
 (* Grants: a grant of an earlier moment binds nobody.                                            *)
-EndsGrantsAtOnce(m, holder, run) == FALSE
+EndsLeasesAtOnce(m, holder, inc) == FALSE
 =============================================================================

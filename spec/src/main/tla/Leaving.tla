@@ -17,15 +17,15 @@ CONSTANTS
     MaxRequests
 
 VARIABLES
-    status,     \* for each region: "active", "deleting", or "regional" after its removal
-    intent,     \* for each region, its last one
-    requests,   \* how many ReplicaUpdates there have been
-    calls,      \* the DeleteReplica that may yet arrive, any number of times
-    confirmed,  \* the calls whose receivers have called back, each with the number that it read
-    succeeded,  \* history: the calls that have deleted a replica
-    isMeant     \* history: whether a DeleteTable has hit what was, or was becoming, the last one
+    status,      \* for each region: "active", "deleting", or "regional" after its removal
+    intent,      \* for each region, its last one
+    requests,    \* how many ReplicaUpdates there have been
+    calls,       \* the DeleteReplica that may yet arrive, any number of times
+    confirmed,   \* the calls whose receivers have called back, each with the number that it read
+    succeeded,   \* history: the calls that have deleted a replica
+    isDeliberate \* history: whether a DeleteTable has hit what was, or was becoming, the last one
 
-vars == <<status, intent, requests, calls, confirmed, succeeded, isMeant>>
+vars == <<status, intent, requests, calls, confirmed, succeeded, isDeliberate>>
 
 (* A token is random. Here a region's tokens are its numbers, and a copy has another.             *)
 NoIntent == [number |-> 0, deletes |-> 0, token |-> 0]
@@ -35,19 +35,19 @@ CallsOfCopies == {c \in [from : Region, to : Region, token : {OfACopy}] : c.from
 Init ==
     /\ status = [r \in Region |-> "active"]
     /\ intent = [r \in Region |-> NoIntent]
-    /\ requests = 0 /\ calls = {} /\ confirmed = {} /\ succeeded = {} /\ isMeant = FALSE
+    /\ requests = 0 /\ calls = {} /\ confirmed = {} /\ succeeded = {} /\ isDeliberate = FALSE
 
 IsActive(r) == status[r] = "active"
 
 (* The peers were described at any earlier time.                                                  *)
 Numbers(r) == UNION {(intent[r].number + 1)..(intent[p].number + 1) : p \in Region}
 
-Intend(r) ==
+StoreIntent(r) ==
     \E x \in Region \ {r}, n \in Numbers(r) :
         /\ IsActive(r) /\ IsActive(x) /\ requests < MaxRequests /\ requests' = requests + 1
         /\ intent' = [intent EXCEPT ![r] = [number |-> n, deletes |-> x, token |-> n]]
         /\ calls' = calls \cup {[from |-> r, to |-> x, token |-> n]}
-        /\ UNCHANGED <<status, confirmed, succeeded, isMeant>>
+        /\ UNCHANGED <<status, confirmed, succeeded, isDeliberate>>
 
 (* The receiver asks at its own endpoint for the caller, where no copy answers.                   *)
 Stays(r) == IsActive(r)
@@ -57,7 +57,7 @@ CallBack(x) ==
     \E c \in calls \cup CallsOfCopies :
         /\ c.to = x /\ IsActive(x) /\ Stays(c.from) /\ IsIntended(c)
         /\ confirmed' = confirmed \cup {[call |-> c, number |-> intent[c.from].number]}
-        /\ UNCHANGED <<status, intent, requests, calls, succeeded, isMeant>>
+        /\ UNCHANGED <<status, intent, requests, calls, succeeded, isDeliberate>>
 
 (* What is on its way to a replica that has left can have no effect.                              *)
 Become(x, next) ==
@@ -66,15 +66,15 @@ Become(x, next) ==
     /\ confirmed' = {a \in confirmed : a.call.to # x}
     /\ UNCHANGED <<intent, requests>>
 
-GivesWay(x, number, r) == number > intent[x].number \/ (number = intent[x].number /\ r > x)
+Yields(x, number, r) == number > intent[x].number \/ (number = intent[x].number /\ r > x)
 Agreed(x) ==
-    {a.call : a \in {a \in confirmed : a.call.to = x /\ GivesWay(x, a.number, a.call.from)}}
+    {a.call : a \in {a \in confirmed : a.call.to = x /\ Yields(x, a.number, a.call.from)}}
 
 DeleteReplica(x) ==
     \E c \in Agreed(x) :
         /\ IsActive(x) /\ Become(x, "deleting")
         /\ succeeded' = succeeded \cup {[from |-> c.from, to |-> x, byCopy |-> c.token = OfACopy]}
-        /\ UNCHANGED isMeant
+        /\ UNCHANGED isDeliberate
 
 IsLast(r) == \A p \in Region \ {r} : status[p] = "deleting"
 IsOvertaking(r) ==
@@ -82,24 +82,24 @@ IsOvertaking(r) ==
 
 DeleteTable(r) ==
     /\ r \in ByName /\ status[r] # "deleting" /\ Become(r, "deleting")
-    /\ isMeant' = (IsLast(r) \/ IsOvertaking(r))
+    /\ isDeliberate' = (IsLast(r) \/ IsOvertaking(r))
     /\ UNCHANGED succeeded
 
 (* A region learns that it was removed. Before that, a removal only makes its calls fail. One     *)
 (* that is deleting its replica keeps it, if it has not handed all its writes over yet.           *)
 RemoveRegion(r) ==
     /\ r \in Removable /\ status[r] # "regional" /\ Become(r, "regional")
-    /\ UNCHANGED <<succeeded, isMeant>>
+    /\ UNCHANGED <<succeeded, isDeliberate>>
 
 Next ==
     \E r \in Region :
-        Intend(r) \/ CallBack(r) \/ DeleteReplica(r) \/ DeleteTable(r) \/ RemoveRegion(r)
+        StoreIntent(r) \/ CallBack(r) \/ DeleteReplica(r) \/ DeleteTable(r) \/ RemoveRegion(r)
 
 Spec == Init /\ [][Next]_vars
 
 ------------------------------------------------------------------------------
 (* Unless the last DeleteTable hit the last table, or overtook a deletion after its call back.    *)
-SomeRegionKeepsTheTable == isMeant \/ \E r \in Region : status[r] # "deleting"
+SomeRegionKeepsTheTable == isDeliberate \/ \E r \in Region : status[r] # "deleting"
 
 OneOfCrossingDeletesFails == \A c, d \in succeeded : ~(c.from = d.to /\ c.to = d.from)
 
@@ -111,11 +111,11 @@ NoCopyDeletesAReplica == \A c \in succeeded : ~c.byCopy
 (* Agreed: a call is enough.                                                                      *)
 LeavesWhenCalled(x) == {c \in calls : c.to = x}
 
-(* GivesWay: the call back is enough.                                                             *)
-GivesWayToAnyNumber(x, number, r) == TRUE
+(* Yields: the call back is enough.                                                             *)
+YieldsToAnyNumber(x, number, r) == TRUE
 
 (* Stays: an intent counts although its region is leaving.                                        *)
-GivesWayToWhoLeaves(r) == TRUE
+YieldsToALeavingRegion(r) == TRUE
 
 (* IsIntended: an intent confirms any call, also if its own has failed long ago.                  *)
 ConfirmsWithoutAToken(c) == intent[c.from].deletes = c.to

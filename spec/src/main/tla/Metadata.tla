@@ -6,7 +6,7 @@
 (* a new table ACTIVE when all of them know it.  One that cannot be        *)
 (* reached must not hold that up for ever; and it must not go on denying   *)
 (* the table to whoever asks it, beside an auto-admin that was deposed and *)
-(* does not know it.  So a node may deny a table for DenialTicks from an   *)
+(* does not know it.  So a node may deny a table for LeaseTicks from an   *)
 (* answer to a push after which it knew everything, and only once          *)
 (* auto-admin has proved after that answer that it still leads, by a read  *)
 (* of the system group.  Auto-admin waits as long after the last such      *)
@@ -26,9 +26,9 @@ CONSTANTS
     Term,        \* 1..n: auto-admins, in the order in which they lead
     MaxPushes,   \* of one term
     MaxTime,
-    DenialTicks  \* for which an answer lets the MemDS node deny tables
+    LeaseTicks   \* for which an answer lets the MemDS node deny tables
 
-NEVER == MaxTime + DenialTicks + 1 \* a time that does not come
+NEVER == MaxTime + LeaseTicks + 1  \* a time that does not come
 
 VARIABLES
     now,
@@ -45,7 +45,7 @@ vars == <<now, leading, created, active, admin, memDs, pushes, answers>>
 (* sent: the last push; awaited: its answer. proof: a read that is to prove that it leads.       *)
 NewAdmin(knows) ==
     [knows |-> knows, confirmed |-> FALSE, sent |-> 0, awaited |-> FALSE,
-     complete |-> 0, answeredAt |-> now, proving |-> 0, proof |-> "NONE", proven |-> 0]
+     complete |-> 0, answeredAt |-> now, confirmingPush |-> 0, readIndex |-> "NONE", confirmedPush |-> 0]
 
 NewMemDs ==
     [term |-> 0, last |-> 0, ready |-> FALSE, knows |-> FALSE, currentAt |-> NEVER,
@@ -70,14 +70,14 @@ Create ==
     /\ admin' = [admin EXCEPT ![leading].knows = TRUE]
     /\ UNCHANGED <<now, leading, active, memDs, pushes, answers>>
 
-MayStillDeny(a) == now < a.answeredAt + DenialTicks
+MayStillDeny(a) == now < a.answeredAt + LeaseTicks
 
-IsTold(a) == a.confirmed \/ ~MayStillDeny(a)
+IsConfirmed(a) == a.confirmed \/ ~MayStillDeny(a)
 
 Activate ==
     /\ admin[leading].knows
     /\ ~active
-    /\ IsTold(admin[leading])
+    /\ IsConfirmed(admin[leading])
     /\ active' = TRUE
     /\ UNCHANGED <<now, leading, created, admin, memDs, pushes, answers>>
 
@@ -92,10 +92,10 @@ Lead ==
 
 (* A push that is not whole has no room for the table among many others.                         *)
 Push(t) ==
-    \E whole \in BOOLEAN :
+    \E full \in BOOLEAN :
         LET a == admin[t]
-            push == [term |-> t, number |-> a.sent + 1, whole |-> whole,
-                     names |-> whole /\ a.knows, proven |-> a.proven]
+            push == [term |-> t, number |-> a.sent + 1, full |-> full,
+                     names |-> full /\ a.knows, confirmedPush |-> a.confirmedPush]
         IN
         /\ t <= leading
         /\ a.sent < MaxPushes
@@ -106,7 +106,7 @@ Push(t) ==
 (* Nothing is left that the MemDS node was not told.                                             *)
 IsComplete(a, answer) == answer.ready /\ (a.knows => a.confirmed \/ answer.names)
 
-OnTaken(t) ==
+OnAck(t) ==
     \E answer \in answers :
         LET a == admin[t]
             complete == IsComplete(a, answer)
@@ -120,43 +120,43 @@ OnTaken(t) ==
                    ![t].answeredAt = now]
             /\ UNCHANGED <<now, leading, created, active, memDs, pushes, answers>>
 
-BeginProof(t) ==
+BeginReadIndex(t) ==
     /\ t <= leading
-    /\ admin[t].complete # admin[t].proven
-    /\ admin' = [admin EXCEPT ![t].proving = admin[t].complete, ![t].proof = "ASKED"]
+    /\ admin[t].complete # admin[t].confirmedPush
+    /\ admin' = [admin EXCEPT ![t].confirmingPush = admin[t].complete, ![t].readIndex = "ASKED"]
     /\ UNCHANGED <<now, leading, created, active, memDs, pushes, answers>>
 
-MayProve(t) == t = leading
+MayServeReadIndex(t) == t = leading
 
-Prove(t) ==
-    /\ admin[t].proof = "ASKED"
-    /\ MayProve(t)
-    /\ admin' = [admin EXCEPT ![t].proof = "SERVED"]
+ServeReadIndex(t) ==
+    /\ admin[t].readIndex = "ASKED"
+    /\ MayServeReadIndex(t)
+    /\ admin' = [admin EXCEPT ![t].readIndex = "SERVED"]
     /\ UNCHANGED <<now, leading, created, active, memDs, pushes, answers>>
 
-Proved(t) ==
-    /\ admin[t].proof = "SERVED"
-    /\ admin' = [admin EXCEPT ![t].proof = "NONE", ![t].proven = admin[t].proving]
+ReadIndexConfirmed(t) ==
+    /\ admin[t].readIndex = "SERVED"
+    /\ admin' = [admin EXCEPT ![t].readIndex = "NONE", ![t].confirmedPush = admin[t].confirmingPush]
     /\ UNCHANGED <<now, leading, created, active, memDs, pushes, answers>>
 
 ------------------------------------------------------------------------------
 (* MemDS. *)
 
 CurrentAt(m, push) ==
-    IF push.term = m.term /\ push.proven # 0 /\ m.answeredAt[push.proven] # NEVER
-    THEN m.answeredAt[push.proven]
+    IF push.term = m.term /\ push.confirmedPush # 0 /\ m.answeredAt[push.confirmedPush] # NEVER
+    THEN m.answeredAt[push.confirmedPush]
     ELSE m.currentAt
 
 (* What another auto-admin has told may have been out of date.                                   *)
 IsReady(m, push) == m.ready /\ push.term = m.term
 
-Take(push) ==
+Apply(push) ==
     /\ \/ push.term > memDs.term
        \/ push.term = memDs.term /\ push.number > memDs.last
     /\ memDs' =
            [term |-> push.term,
             last |-> push.number,
-            ready |-> push.whole \/ IsReady(memDs, push),
+            ready |-> push.full \/ IsReady(memDs, push),
             knows |-> memDs.knows \/ push.names,
             currentAt |-> CurrentAt(memDs, push),
             answeredAt |->
@@ -184,15 +184,15 @@ Next ==
     \/ Create
     \/ Activate
     \/ Lead
-    \/ \E t \in Term : Push(t) \/ OnTaken(t) \/ BeginProof(t) \/ Prove(t) \/ Proved(t)
-    \/ \E push \in pushes : Take(push)
+    \/ \E t \in Term : Push(t) \/ OnAck(t) \/ BeginReadIndex(t) \/ ServeReadIndex(t) \/ ReadIndexConfirmed(t)
+    \/ \E push \in pushes : Apply(push)
     \/ Restart
     \/ Tick
 
 Spec == Init /\ [][Next]_vars
 
 ------------------------------------------------------------------------------
-MayDeny == memDs.ready /\ memDs.currentAt # NEVER /\ now < memDs.currentAt + DenialTicks
+MayDeny == memDs.ready /\ memDs.currentAt # NEVER /\ now < memDs.currentAt + LeaseTicks
 
 Denies == MayDeny /\ ~memDs.knows
 

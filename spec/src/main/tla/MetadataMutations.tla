@@ -6,21 +6,21 @@
 (***************************************************************************)
 EXTENDS Metadata
 
-(* MayProve: who was deposed lets MemDS nodes go on.                                             *)
-ProvesWithoutReading(t) == TRUE
+(* MayServeReadIndex: who was deposed lets MemDS nodes go on.                                             *)
+ConfirmsWithoutReading(t) == TRUE
 
 (* IsComplete: an answer counts although there is more to tell.                                  *)
-CountsWhatLacksSomething(a, answer) == TRUE
+CountsIncompletePushes(a, answer) == TRUE
 
 (* IsReady: what a deposed auto-admin has told a MemDS node stays good under the next one.        *)
 StaysReady(m, push) == m.ready
 
 (* MayStillDeny: a node that does not answer holds nothing up.                                   *)
-WaitsForNoSilentNode(a) == FALSE
+WaitsForNoUnresponsiveNode(a) == FALSE
 
 (* CurrentAt: from the arrival of the proof on, in the place of the answer that it is of.        *)
-CountsFromTheProof(m, push) ==
-    IF push.term = m.term /\ push.proven # 0 THEN now ELSE m.currentAt
+CountsFromTheReadIndex(m, push) ==
+    IF push.term = m.term /\ push.confirmedPush # 0 THEN now ELSE m.currentAt
 
 (* ActiveIsNotDenied: nothing is wrong with that, but then it would have nothing to say.         *)
 DeniesNothing == ~Denies

@@ -19,9 +19,9 @@ First == Owner(LastBallot)
 FaultsAreOver == LastBallot \in prepared /\ promised[First] = LastBallot
 
 (* The log of an earlier leader leaves room for the last one's.                                  *)
-RoomForTheLast(b) == IF b = LastBallot THEN MaxLsn ELSE MaxLsn - 2
+ReserveForLastBallot(b) == IF b = LastBallot THEN MaxLsn ELSE MaxLsn - 2
 
-Calm(r) ==
+FaultFreeStep(r) ==
     \/ \E records \in 1..Len(unsynced[r]) : OnPersisted(r, records)
     \/ ConfirmToLeader(r)
     \/ OnPrepare(r, First, LastBallot)
@@ -31,33 +31,33 @@ Calm(r) ==
     \/ AdvanceCommit(r)
 
 (* Time passes for everybody: the grants to leaders of earlier ballots end.                      *)
-GrantsEnd == \E l, r \in Replica : leads[l] # LastBallot /\ LeaseEnds(l, r)
+OldLeasesEnd == \E l, r \in Replica : leads[l] # LastBallot /\ LeaseEnds(l, r)
 
-(* A mutation, in the place of GrantsEnd: a member that granted a lease waits for its leader.    *)
+(* A mutation, in the place of OldLeasesEnd: a member that granted a lease waits for its leader.    *)
 LeasesNeverEnd == FALSE
 
-CalmNext ==
+FaultFreeNext ==
     IF FaultsAreOver
     THEN \/ \E r \in Alive :
-              \/ Calm(r)
+              \/ FaultFreeStep(r)
               \/ \E previous \in 0..MaxLsn, count \in 0..1 :
                      OnAccept(r, LastBallot, previous, count)
               \/ \E l \in Replica : Renew(l, r)
          \/ \E l, r \in Replica : LeaseEnds(l, r)
     ELSE Next
 
-CalmSpec ==
+FaultFreeSpec ==
     /\ Init
-    /\ [][CalmNext]_vars
-    /\ WF_vars(FaultsAreOver /\ GrantsEnd)
+    /\ [][FaultFreeNext]_vars
+    /\ WF_vars(FaultsAreOver /\ OldLeasesEnd)
     /\ \A r \in Alive :
-         /\ WF_vars(FaultsAreOver /\ Calm(r))
+         /\ WF_vars(FaultsAreOver /\ FaultFreeStep(r))
          /\ WF_vars(FaultsAreOver /\ \E l \in Replica : Renew(l, r))
          /\ \A previous \in 0..MaxLsn :
                 WF_vars(FaultsAreOver /\ OnAccept(r, LastBallot, previous, 1))
 
 (* Its BALLOT_START and a command after it are committed, and it holds the lease.                *)
-SomebodyServes == \E l \in Alive : MayServe(l) /\ committed[l] > BallotStart(leads[l])
+SomeLeaderServes == \E l \in Alive : MayServe(l) /\ committed[l] > BallotStart(leads[l])
 
-Progress == FaultsAreOver ~> SomebodyServes
+Progress == FaultsAreOver ~> SomeLeaderServes
 =============================================================================

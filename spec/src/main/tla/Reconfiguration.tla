@@ -19,7 +19,7 @@
 (* removal goes on with what it knows, and may campaign.                   *)
 (*                                                                         *)
 (* A promise is forgotten only with the disk.  Then the node is admitted   *)
-(* as in module Refilling, after all members have confirmed the leader's   *)
+(* as in module Rebuilding, after all members have confirmed the leader's   *)
 (* ballot, even if it is no member itself yet.  A candidate that was       *)
 (* removed is not asked, and may still have a promise from before the      *)
 (* loss.  Therefore it is named again only after it has confirmed the      *)
@@ -60,8 +60,8 @@ IsMajority(Q, members) == 2 * Cardinality(Q \cap members) > Cardinality(members)
 
 (* A configuration is <<members>>, or a joint one: <<members, successors>>.                      *)
 IsQuorum(Q, configuration) ==
-    \A half \in DOMAIN configuration : IsMajority(Q, configuration[half])
-All(configuration) == UNION {configuration[half] : half \in DOMAIN configuration}
+    \A voterSet \in DOMAIN configuration : IsMajority(Q, configuration[voterSet])
+All(configuration) == UNION {configuration[voterSet] : voterSet \in DOMAIN configuration}
 
 (* Entries are [ballot, configuration]; a ballot's first entry has none.                         *)
 Entry(b, configuration) == [ballot |-> b, configuration |-> configuration]
@@ -79,40 +79,40 @@ Configuration(entries) == ConfigurationAt(entries, ConfigurationLsn(entries))
 Members(entries) == All(Configuration(entries))
 
 VARIABLES
-    run,       \* the present run of each node: another one after it has lost its disk
-    votes,     \* whether its replica takes part
-    joins,     \* whether it takes part with the next snapshot, and needs no admission
-    needed,    \* the LSN that this snapshot must reach
+    incarnation, \* the present run of each node: another one after it has lost its disk
+    votes,       \* whether its replica takes part
+    joins,       \* whether it takes part with the next snapshot, and needs no admission
+    needed,      \* the LSN that this snapshot must reach
     promised,
     log,
-    countedIn, \* the ballot in which it grants a lease, or NONE
-    leads,     \* the ballot in which it leads, or NONE
-    committed, \* at a leader
-    holds,     \* the followers on whose grants a leader relies
+    leaseBallot, \* the ballot in which it grants a lease, or NONE
+    leads,       \* the ballot in which it leads, or NONE
+    committed,   \* at a leader
+    holds,       \* the followers on whose grants a leader relies
     \* ---- messages
-    prepared,  \* ballots for which a Prepare was sent
-    promises,  \* <<from, ballot, its log>>, while the ballot has no leader
-    proposed,  \* by ballot: the log of its leader, empty before there was one
-    accepted,  \* by node and ballot: the highest LSN confirmed, by whatever replica
-    granted,   \* likewise: the highest that came with a grant; 0 where that was withdrawn
-    confirmed, \* <<from, ballot, who asks>>: answers to the present question
-    admits,    \* <<ballot, who asked, in which run, the end of the leader's log>>
+    prepared,    \* ballots for which a Prepare was sent
+    promises,    \* <<from, ballot, its log>>, while the ballot has no leader
+    proposed,    \* by ballot: the log of its leader, empty before there was one
+    accepted,    \* by node and ballot: the highest LSN confirmed, by whatever replica
+    granted,     \* likewise: the highest that came with a grant; 0 where that was withdrawn
+    confirmed,   \* <<from, ballot, who asks>>: answers to the present question
+    admits,      \* <<ballot, who asked, in which run, the end of the leader's log>>
     \* ----
-    chosen     \* the longest log that any leader has committed
+    chosen       \* the longest log that any leader has committed
 
-replica == <<run, votes, joins, needed, log>>
+replica == <<incarnation, votes, joins, needed, log>>
 leadership == <<leads, committed, holds>>
 phases == <<prepared, promises, proposed, accepted, granted>>
-vars == <<replica, promised, countedIn, leadership, phases, confirmed, admits, chosen>>
+vars == <<replica, promised, leaseBallot, leadership, phases, confirmed, admits, chosen>>
 
 Init ==
-    /\ run = [r \in Replica |-> 1]
+    /\ incarnation = [r \in Replica |-> 1]
     /\ votes = [r \in Replica |-> r \in First]
     /\ joins = [r \in Replica |-> r \notin First]
     /\ needed = [r \in Replica |-> 0]
     /\ promised = [r \in Replica |-> NONE]
     /\ log = [r \in Replica |-> <<>>]
-    /\ countedIn = [r \in Replica |-> NONE]
+    /\ leaseBallot = [r \in Replica |-> NONE]
     /\ leads = [r \in Replica |-> NONE]
     /\ committed = [r \in Replica |-> 0]
     /\ holds = [r \in Replica |-> {}]
@@ -136,8 +136,8 @@ EndLeadership(r) ==
 (* What the node has granted binds it all the same: the silence after a restart, module Leases.  *)
 LoseDisk(r) ==
     /\ r \in Losing
-    /\ run[r] = 1
-    /\ run' = [run EXCEPT ![r] = 2]
+    /\ incarnation[r] = 1
+    /\ incarnation' = [incarnation EXCEPT ![r] = 2]
     /\ votes' = [votes EXCEPT ![r] = FALSE]
     /\ joins' = [joins EXCEPT ![r] = FALSE]
     /\ needed' = [needed EXCEPT ![r] = 0]
@@ -145,7 +145,7 @@ LoseDisk(r) ==
     /\ log' = [log EXCEPT ![r] = <<>>]
     /\ EndLeadership(r)
     /\ granted' = [granted EXCEPT ![r] = [b \in Ballot |-> 0]]
-    /\ UNCHANGED <<countedIn, prepared, promises, proposed, accepted, confirmed, admits, chosen>>
+    /\ UNCHANGED <<leaseBallot, prepared, promises, proposed, accepted, confirmed, admits, chosen>>
 
 (* Whether a member that hears of its removal was taken in again since, as far as it knows.      *)
 IsLate(r, lsn) ==
@@ -173,9 +173,9 @@ Forget(r) ==
     /\ joins' = [joins EXCEPT ![r] = JoinsAgain(r)]
     /\ promised' = [promised EXCEPT ![r] = KeptPromise(r)]
     /\ log' = [log EXCEPT ![r] = <<>>]
-    /\ countedIn' = [countedIn EXCEPT ![r] = NONE]
+    /\ leaseBallot' = [leaseBallot EXCEPT ![r] = NONE]
     /\ EndLeadership(r)
-    /\ UNCHANGED <<run, phases, confirmed, admits, chosen>>
+    /\ UNCHANGED <<incarnation, phases, confirmed, admits, chosen>>
 
 (***************************************************************************)
 (* Leases, without clocks, as in Replication.  Here a follower is bound    *)
@@ -189,7 +189,7 @@ HoldsLease(l) ==
     /\ IsQuorum({l} \cup holds[l], LeaseConfiguration(l))
 
 BoundByLease(r, candidate) ==
-    \E l \in Replica \ {candidate} : r \in holds[l] /\ countedIn[r] = leads[l]
+    \E l \in Replica \ {candidate} : r \in holds[l] /\ leaseBallot[r] = leads[l]
 
 (* The entry that made a member one; 0 where it always was.                                      *)
 MemberFrom(entries, r) ==
@@ -199,27 +199,27 @@ MemberFrom(entries, r) ==
     IN  CHOOSE lsn \in since : \A other \in since : lsn <= other
 
 (* A grant counts from this confirmation on.                                                     *)
-GrantsFrom(l, r) == MemberFrom(log[l], r)
+LeaseFromLsn(l, r) == MemberFrom(log[l], r)
 
 Renew(l, r) ==
     /\ Leasing
     /\ leads[l] # NONE
     /\ r \in Members(log[l]) \ holds[l]
     /\ granted[r][leads[l]] # 0
-    /\ granted[r][leads[l]] >= GrantsFrom(l, r)
+    /\ granted[r][leads[l]] >= LeaseFromLsn(l, r)
     /\ holds' = [holds EXCEPT ![l] = @ \cup {r}]
-    /\ UNCHANGED <<replica, promised, countedIn, leads, committed, phases, confirmed, admits,
+    /\ UNCHANGED <<replica, promised, leaseBallot, leads, committed, phases, confirmed, admits,
                    chosen>>
 
 LeaseEnds(l, r) ==
     /\ r \in holds[l]
     /\ holds' = [holds EXCEPT ![l] = @ \ {r}]
-    /\ UNCHANGED <<replica, promised, countedIn, leads, committed, phases, confirmed, admits,
+    /\ UNCHANGED <<replica, promised, leaseBallot, leads, committed, phases, confirmed, admits,
                    chosen>>
 
 (* What a replica does not remember it does not withdraw.                                        *)
 Withdrawn(r) ==
-    IF countedIn[r] = NONE THEN granted ELSE [granted EXCEPT ![r][countedIn[r]] = 0]
+    IF leaseBallot[r] = NONE THEN granted ELSE [granted EXCEPT ![r][leaseBallot[r]] = 0]
 
 (***************************************************************************)
 (* Phase 1.                                                                *)
@@ -228,8 +228,8 @@ Promise(r, b) ==
     /\ promised' = [promised EXCEPT ![r] = b]
     /\ EndLeadership(r)
 
-CountOut(r) ==
-    /\ countedIn' = [countedIn EXCEPT ![r] = NONE]
+WithdrawLease(r) ==
+    /\ leaseBallot' = [leaseBallot EXCEPT ![r] = NONE]
     /\ granted' = Withdrawn(r)
 
 (* No two runs of a node use the same ballot.                                                    *)
@@ -241,7 +241,7 @@ Prepare(c, b) ==
     /\ b \notin prepared
     /\ ~BoundByLease(c, c)
     /\ Promise(c, b)
-    /\ CountOut(c)
+    /\ WithdrawLease(c)
     /\ prepared' = prepared \cup {b}
     /\ promises' = promises \cup {<<c, b, log[c]>>}
     /\ UNCHANGED <<replica, proposed, accepted, confirmed, admits, chosen>>
@@ -258,7 +258,7 @@ OnPrepare(r, b) ==
         /\ ~BoundByLease(r, c)
         /\ ~HoldsLease(r)
         /\ Promise(r, b)
-        /\ CountOut(r)
+        /\ WithdrawLease(r)
         /\ promises' = IF proposed[b] = <<>> THEN promises \cup {<<r, b, log[r]>>} ELSE promises
         /\ UNCHANGED <<replica, prepared, proposed, accepted, confirmed, admits, chosen>>
 
@@ -291,7 +291,7 @@ Lead(c) ==
                          /\ accepted' = [accepted EXCEPT ![c][b] = Len(own)]
         /\ leads' = [leads EXCEPT ![c] = b]
         /\ promises' = promises \ given
-        /\ UNCHANGED <<run, votes, joins, needed, promised, countedIn, committed, holds, prepared,
+        /\ UNCHANGED <<incarnation, votes, joins, needed, promised, leaseBallot, committed, holds, prepared,
                        granted, confirmed, admits, chosen>>
 
 (***************************************************************************)
@@ -320,7 +320,7 @@ ProposeConfiguration(l, configuration) ==
         /\ proposed' = [proposed EXCEPT ![leads[l]] = own]
         /\ accepted' = [accepted EXCEPT ![l][leads[l]] = Len(own)]
         /\ holds' = [holds EXCEPT ![l] = @ \cap All(configuration)]
-        /\ UNCHANGED <<run, votes, joins, needed, promised, countedIn, leads, committed, prepared,
+        /\ UNCHANGED <<incarnation, votes, joins, needed, promised, leaseBallot, leads, committed, prepared,
                        promises, granted, confirmed, admits, chosen>>
 
 (* An Accept brings the log up to some entry of the leader's, whoever the follower is.           *)
@@ -338,9 +338,9 @@ OnAccept(r, b) ==
              /\ granted' =
                     IF Leasing THEN [Withdrawn(r) EXCEPT ![r][b] = Max(granted[r][b], lsn)]
                     ELSE granted
-    /\ countedIn' = IF Leasing THEN [countedIn EXCEPT ![r] = b] ELSE countedIn
+    /\ leaseBallot' = IF Leasing THEN [leaseBallot EXCEPT ![r] = b] ELSE leaseBallot
     /\ IF b > promised[r] THEN Promise(r, b) ELSE UNCHANGED <<promised, leadership>>
-    /\ UNCHANGED <<run, votes, joins, needed, prepared, promises, proposed, confirmed, admits,
+    /\ UNCHANGED <<incarnation, votes, joins, needed, prepared, promises, proposed, confirmed, admits,
                    chosen>>
 
 (* Copies are counted in the last configuration of the leader's log, those of earlier replicas   *)
@@ -353,14 +353,14 @@ AdvanceCommit(l) ==
              /\ IsQuorum({r \in Replica : accepted[r][b] >= lsn}, Configuration(log[l]))
              /\ committed' = [committed EXCEPT ![l] = lsn]
              /\ chosen' = IF lsn > Len(chosen) THEN Prefix(log[l], lsn) ELSE chosen
-        /\ UNCHANGED <<replica, promised, countedIn, leads, holds, phases, confirmed, admits>>
+        /\ UNCHANGED <<replica, promised, leaseBallot, leads, holds, phases, confirmed, admits>>
 
 (***************************************************************************)
 (* Replicas without a log.                                                 *)
 (***************************************************************************)
 IsLost(c) == ~votes[c] /\ ~joins[c]
 
-WasAdmitted(b, c) == \E sent \in admits : sent[1] = b /\ sent[2] = c /\ sent[3] = run[c]
+WasAdmitted(b, c) == \E sent \in admits : sent[1] = b /\ sent[2] = c /\ sent[3] = incarnation[c]
 
 (* A member answers the leader of b, who asks it on behalf of c, that b is what it has promised. *)
 Confirm(r, b, c) ==
@@ -372,7 +372,7 @@ Confirm(r, b, c) ==
     /\ votes[r]
     /\ promised[r] = b
     /\ confirmed' = confirmed \cup {<<r, b, c>>}
-    /\ UNCHANGED <<replica, promised, countedIn, leadership, phases, admits, chosen>>
+    /\ UNCHANGED <<replica, promised, leaseBallot, leadership, phases, admits, chosen>>
 
 HaveConfirmed(l, c) == {l} \cup {r \in Replica : <<r, leads[l], c>> \in confirmed}
 MayAdmit(l, c) == Members(log[l]) \ {c} \subseteq HaveConfirmed(l, c)
@@ -382,13 +382,13 @@ Admit(l, c) ==
     /\ leads[l] # NONE
     /\ ~WasAdmitted(leads[l], c)
     /\ MayAdmit(l, c)
-    /\ admits' = admits \cup {<<leads[l], c, run[c], Len(log[l])>>}
+    /\ admits' = admits \cup {<<leads[l], c, incarnation[c], Len(log[l])>>}
     /\ confirmed' = {answer \in confirmed : answer[2] # leads[l] \/ answer[3] # c}
-    /\ UNCHANGED <<replica, promised, countedIn, leadership, phases, chosen>>
+    /\ UNCHANGED <<replica, promised, leaseBallot, leadership, phases, chosen>>
 
-IsMadeWholeBy(c, b, lsn) ==
+IsRebuiltBy(c, b, lsn) ==
     IF joins[c] THEN lsn >= needed[c]
-    ELSE \E sent \in admits : sent[1] = b /\ sent[2] = c /\ sent[3] = run[c] /\ lsn >= sent[4]
+    ELSE \E sent \in admits : sent[1] = b /\ sent[2] = c /\ sent[3] = incarnation[c] /\ lsn >= sent[4]
 
 (* A snapshot has only what is committed.                                                        *)
 OnSnapshotInstalled(c, b) ==
@@ -397,7 +397,7 @@ OnSnapshotInstalled(c, b) ==
     /\ b >= promised[c]
     /\ \E lsn \in 0..Len(chosen) :
          /\ IsPrefix(Prefix(chosen, lsn), proposed[b])
-         /\ IsMadeWholeBy(c, b, lsn)
+         /\ IsRebuiltBy(c, b, lsn)
          /\ log' = [log EXCEPT ![c] = Prefix(chosen, lsn)]
          /\ accepted' = [accepted EXCEPT ![c][b] = Max(@, lsn)]
     /\ promised' = [promised EXCEPT ![c] = b]
@@ -405,7 +405,7 @@ OnSnapshotInstalled(c, b) ==
     /\ joins' = [joins EXCEPT ![c] = FALSE]
     /\ needed' = [needed EXCEPT ![c] = 0]
     /\ confirmed' = {answer \in confirmed : answer[3] # c}
-    /\ UNCHANGED <<run, countedIn, leadership, prepared, promises, proposed, granted, admits, chosen>>
+    /\ UNCHANGED <<incarnation, leaseBallot, leadership, prepared, promises, proposed, granted, admits, chosen>>
 
 Next ==
     \/ \E r \in Replica : LoseDisk(r) \/ Forget(r)
@@ -441,8 +441,8 @@ NextLeaderIsComplete ==
 (* configuration ends it may be one of the set that stays.                                       *)
 NoAcknowledgedWriteLost ==
     LET configuration == Configuration(chosen)
-    IN  \E half \in DOMAIN configuration :
-            IsMajority({r \in Replica : votes[r] /\ IsPrefix(chosen, log[r])}, configuration[half])
+    IN  \E voterSet \in DOMAIN configuration :
+            IsMajority({r \in Replica : votes[r] /\ IsPrefix(chosen, log[r])}, configuration[voterSet])
 
 OneLeaseHolder == \A l, k \in Replica : HoldsLease(l) /\ HoldsLease(k) => l = k
 =============================================================================

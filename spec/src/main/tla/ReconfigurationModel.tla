@@ -7,16 +7,16 @@ EXTENDS Reconfiguration, Owners
 (* ballot, and has replaced the members by others, which is committed.  Of its three entries     *)
 (* each node has had so many; some have lost them with their disks.  What was promised to 2 in   *)
 (* the second ballot, before that, is on its way.                                                *)
-UnderWay(members, had, lost, promisedToSecond) ==
+AfterChange(members, had, lost, promisedToSecond) ==
     LET entries == <<Entry(1, <<>>), Entry(1, <<First, members>>), Entry(1, <<members>>)>>
-    IN  /\ run = [r \in Replica |-> IF r \in lost THEN 2 ELSE 1]
+    IN  /\ incarnation = [r \in Replica |-> IF r \in lost THEN 2 ELSE 1]
         /\ votes = [r \in Replica |-> r \notin lost]
         /\ joins = [r \in Replica |-> FALSE]
         /\ needed = [r \in Replica |-> 0]
         /\ promised = [r \in Replica |->
                IF r \in lost THEN NONE ELSE IF r \in promisedToSecond THEN 2 ELSE 1]
         /\ log = [r \in Replica |-> IF r \in lost THEN <<>> ELSE Prefix(entries, had[r])]
-        /\ countedIn = [r \in Replica |-> NONE]
+        /\ leaseBallot = [r \in Replica |-> NONE]
         /\ leads = [r \in Replica |-> IF r = 1 THEN 1 ELSE NONE]
         /\ committed = [r \in Replica |-> IF r = 1 THEN 3 ELSE 0]
         /\ holds = [r \in Replica |-> {}]
@@ -43,27 +43,27 @@ ElectsByKnownMembers(c, voters, adopted) == IsQuorum(voters, Configuration(log[c
 
 (* 4 has taken the place of 2, which has not heard of it and campaigns.  3 has promised it the   *)
 (* ballot, and lost its disk.                                                                    *)
-RemovedMemberCampaigns == UnderWay({1, 3, 4}, <<3, 2, 1, 3>>, {3}, {2, 3})
+RemovedMemberIsCandidate == AfterChange({1, 3, 4}, <<3, 2, 1, 3>>, {3}, {2, 3})
 
 (* MayLead: a candidate that was removed leads if a quorum of the others has promised.           *)
 LeadsThoughRemoved(c, adopted) == TRUE
 
 (* CatchesUp: a new member is named without having confirmed anything.                           *)
-NamesWhoLagsBehind(l, r) == TRUE
+AddsALaggingMember(l, r) == TRUE
 
 (* 1 is left of the members, and the others know it.                                             *)
-OneMemberIsLeft == UnderWay({1}, <<3, 3, 3>>, {}, {})
+OneMemberIsLeft == AfterChange({1}, <<3, 3, 3>>, {}, {})
 
 (* KeptPromise: who is removed forgets what it has promised.                                     *)
 ForgetsItsPromise(r) == NONE
 
 (* KeptLsn: an empty replica needs what it was told last.                                        *)
-NeedsWhatItHeardLast(r, lsn) == lsn
+NeedsTheLastReportedLsn(r, lsn) == lsn
 
 (* MayPromise: a replica promises before it has its snapshot.                                    *)
 PromisesWithoutItsLog(r) == votes[r] \/ joins[r]
 
-(* IsMadeWholeBy: any snapshot does.                                                             *)
+(* IsRebuiltBy: any snapshot does.                                                             *)
 TakesAnySnapshot(c, b, lsn) == joins[c]
 
 (* IsLate: a member forgets whenever it hears that it is removed.                                *)
@@ -71,23 +71,23 @@ BelievesLateRemovals(r, lsn) == FALSE
 
 (* JoinsAgain: who has once lost its disk asks for admission whenever it comes back, in the same *)
 (* run, and takes the first answer.                                                              *)
-AsksOnceMore(r) == run[r] = 1
+AsksOnceMore(r) == incarnation[r] = 1
 
 (* MayAdmit: nobody is asked on behalf of who is no member yet.                                  *)
-AdmitsNewcomersUnasked(l, c) ==
+AdmitsJoiningNodesUnconfirmed(l, c) ==
     c \in Members(log[l]) => Members(log[l]) \ {c} \subseteq HaveConfirmed(l, c)
 
 (* 4 has taken the place of 3, which has promised 2 a ballot before that, and lost its disk.     *)
-CandidateIsMember == UnderWay({1, 2, 4}, <<3, 1, 2, 3>>, {3}, {2, 3})
+CandidateIsMember == AfterChange({1, 2, 4}, <<3, 1, 2, 3>>, {3}, {2, 3})
 
 (* LeaseConfiguration: in a joint configuration only the successors are asked.                   *)
 AsksNewMembersForLeases(l) ==
     LET configuration == Configuration(log[l])
     IN  <<configuration[Len(configuration)]>>
 
-(* GrantsFrom: a grant counts with whatever confirmation it comes.                               *)
-CountsEarlierGrants(l, r) == 0
+(* LeaseFromLsn: a grant counts with whatever confirmation it comes.                               *)
+CountsEarlierLeases(l, r) == 0
 
 (* 3 has joined 1 and 2, and does not know it yet.                                               *)
-NewMemberLagsBehind == UnderWay({1, 2, 3}, <<3, 3, 1>>, {}, {})
+NewMemberLagsBehind == AfterChange({1, 2, 3}, <<3, 3, 1>>, {}, {})
 =============================================================================

@@ -29,7 +29,7 @@ vars == <<rows, applied, round, faults>>
 
 Key == 1..Keys
 Lost == MaxLsn + 1
-Void == MaxLsn + 1
+NoStore == MaxLsn + 1
 None == MaxLsn + 1
 
 (* The entries write the keys in turn.                                     *)
@@ -40,7 +40,7 @@ RowAt(k, n) ==
 
 NoRound == [member |-> 0, key |-> 0, began |-> 0, noted |-> None, lsn |-> None, row |-> None]
 NoRows == [k \in Key |-> Lost]
-IsWhole(m) == \A k \in Key : rows[m][k] # Lost
+IsIntact(m) == \A k \in Key : rows[m][k] # Lost
 IsElsewhere(m, k) == \E other \in Members \ {m} : rows[other][k] # Lost
 
 Init ==
@@ -61,7 +61,7 @@ Apply(m) ==
 
 Empty(m) ==
     /\ rows' = [rows EXCEPT ![m] = NoRows]
-    /\ applied' = [applied EXCEPT ![m] = Void]
+    /\ applied' = [applied EXCEPT ![m] = NoStore]
     /\ round' = IF round.member = m THEN NoRound ELSE round
 
 Damage(m, k) ==
@@ -73,18 +73,18 @@ Damage(m, k) ==
 OnDamage(m) == UNCHANGED <<rows, applied, round>>
 
 (* A read finds the damage at any later time.                              *)
-MeetDamage(m) ==
-    /\ applied[m] # Void /\ ~IsWhole(m)
+DetectDamage(m) ==
+    /\ applied[m] # NoStore /\ ~IsIntact(m)
     /\ OnDamage(m)
     /\ UNCHANGED faults
 
 LoseDisk(m) ==
-    /\ faults < MaxFaults /\ applied[m] # Void /\ \A k \in Key : IsElsewhere(m, k)
+    /\ faults < MaxFaults /\ applied[m] # NoStore /\ \A k \in Key : IsElsewhere(m, k)
     /\ Empty(m)
     /\ faults' = faults + 1
 
 BeginRound(m, k) ==
-    /\ round = NoRound /\ applied[m] # Void /\ rows[m][k] = Lost
+    /\ round = NoRound /\ applied[m] # NoStore /\ rows[m][k] = Lost
     /\ round' = [NoRound EXCEPT !.member = m, !.key = k, !.began = applied[m]]
     /\ UNCHANGED <<rows, applied, faults>>
 
@@ -104,17 +104,17 @@ Replace ==
     /\ round' = NoRound
     /\ UNCHANGED <<applied, faults>>
 
-MayGiveUpFor(sender) == IsWhole(sender)
+MayGiveUpFor(sender) == IsIntact(sender)
 
 GiveUp(m, sender) ==
-    /\ applied[sender] # Void /\ applied[m] < applied[sender] /\ MayGiveUpFor(sender)
+    /\ applied[sender] # NoStore /\ applied[m] < applied[sender] /\ MayGiveUpFor(sender)
     /\ Empty(m)
     /\ UNCHANGED faults
 
-MayLead(m) == \A other \in Members : applied[other] = Void \/ applied[other] <= applied[m]
+MayLead(m) == \A other \in Members : applied[other] = NoStore \/ applied[other] <= applied[m]
 
 Install(m, sender) ==
-    /\ applied[m] = Void /\ IsWhole(sender) /\ MayLead(sender)
+    /\ applied[m] = NoStore /\ IsIntact(sender) /\ MayLead(sender)
     /\ rows' = [rows EXCEPT ![m] = rows[sender]]
     /\ applied' = [applied EXCEPT ![m] = applied[sender]]
     /\ UNCHANGED <<round, faults>>
@@ -122,18 +122,18 @@ Install(m, sender) ==
 Next ==
     \/ Replace
     \/ \E m \in Members :
-          \/ Apply(m) \/ LoseDisk(m) \/ MeetDamage(m) \/ Answer(m)
+          \/ Apply(m) \/ LoseDisk(m) \/ DetectDamage(m) \/ Answer(m)
           \/ \E k \in Key : Damage(m, k) \/ BeginRound(m, k)
           \/ \E sender \in Members : GiveUp(m, sender) \/ Install(m, sender)
 
 Spec == Init /\ [][Next]_vars /\ WF_vars(Next)
 
-SoundRowsAreTrue ==
+IntactRowsAreCorrect ==
     \A m \in Members, k \in Key : rows[m][k] # Lost => rows[m][k] = RowAt(k, applied[m])
 
 LastCopyIsKept == \A k \in Key : \E m \in Members : rows[m][k] # Lost
 
-EveryReplicaHeals == <>[](\A m \in Members : IsWhole(m))
+EveryReplicaIsRepaired == <>[](\A m \in Members : IsIntact(m))
 
 (* Mutations.                                                              *)
 GivesUpWhenDamaged(m) == Empty(m)

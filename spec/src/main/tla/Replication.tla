@@ -72,27 +72,27 @@ VARIABLES
                   \* leader's log is held then
     flushed,      \* up to where the store is on disk; stays 0 at a log replica
     \* ---- candidates and leaders (Campaign, Leadership), in memory
-    campaign,     \* [stage, source, from]
+    election,     \* [stage, source, from]
     leads,        \* the ballot in which a replica leads, or NONE
     holds,        \* the followers on whose grants the leader relies
     \* ---- messages
     prepared,     \* ballots for which a Prepare was sent
-    promises,     \* Promise messages: [from, ballot, lastLsn, lastBallot, trimmedLsn]
+    promises,     \* Promise messages: [from, ballot, lastLsn, lastBallot, truncatedLsn]
     proposed,     \* by ballot: the log of its leader, empty before there was one
     announced,    \* by ballot: the highest committed LSN its leader has sent
-    trims,        \* by ballot: the highest trim LSN its leader has sent
+    truncateLsns, \* by ballot: the highest trim LSN its leader has sent
     accepted,     \* by replica and ballot: the highest LSN confirmed (Accepted)
     \* ---- what clients know
     acknowledged  \* entries <<lsn, ballot>> that were committed by a leader: their writes may be answered
 
 acceptors == <<promised, log, base, committed, held>>
 disks     == <<disk, unsynced>>
-leaderships == <<campaign, leads, holds>>
-sending   == <<proposed, announced, trims>>
+leaderships == <<election, leads, holds>>
+sending   == <<proposed, announced, truncateLsns>>
 messages  == <<prepared, promises, accepted, sending>>
 vars == <<acceptors, disks, flushed, leaderships, messages, acknowledged>>
 
-NoCampaign == [stage |-> "NONE", source |-> NONE, from |-> 0]
+NoElection == [stage |-> "NONE", source |-> NONE, from |-> 0]
 
 Init ==
     /\ promised = [r \in Replica |-> NONE]
@@ -103,14 +103,14 @@ Init ==
     /\ disk = [r \in Replica |-> [promised |-> NONE, log |-> <<>>, base |-> 0]]
     /\ unsynced = [r \in Replica |-> <<>>]
     /\ flushed = [r \in Replica |-> 0]
-    /\ campaign = [r \in Replica |-> NoCampaign]
+    /\ election = [r \in Replica |-> NoElection]
     /\ leads = [r \in Replica |-> NONE]
     /\ holds = [r \in Replica |-> {}]
     /\ prepared = {}
     /\ promises = {}
     /\ proposed = [b \in Ballot |-> <<>>]
     /\ announced = [b \in Ballot |-> 0]
-    /\ trims = [b \in Ballot |-> 0]
+    /\ truncateLsns = [b \in Ballot |-> 0]
     /\ accepted = [r \in Replica |-> [b \in Ballot |-> 0]]
     /\ acknowledged = {}
 
@@ -118,7 +118,7 @@ Init ==
 (* The disk.  A record brings the durable state to what it names; those of *)
 (* one replica become durable in order.                                    *)
 (***************************************************************************)
-Room(b) == MaxLsn \* how long the log of a ballot's leader may grow
+MaxLsnOf(b) == MaxLsn \* how long the log of a ballot's leader may grow
 
 MayWrite(r) == Len(unsynced[r]) < Max(1, MaxUnsynced)
 
@@ -131,7 +131,7 @@ DurableBase(r) == IF unsynced[r] = <<>> THEN disk[r].base ELSE LastWritten(r).st
 PromiseMessages(r, state) ==
     IF state.promised # NONE /\ proposed'[state.promised] = <<>>
     THEN {[from |-> r, ballot |-> state.promised, lastLsn |-> Len(state.log),
-           lastBallot |-> Last(state.log), trimmedLsn |-> base[r]]}
+           lastBallot |-> Last(state.log), truncatedLsn |-> base[r]]}
     ELSE {}
 
 (* What waits for the disk leaves when the records before it are durable: the promise, and the   *)
@@ -180,13 +180,13 @@ PromiseAtLeast(b, entries) == IF entries = <<>> THEN b ELSE Max(b, entries[Len(e
 (* replay that lacks memory cuts the log below the last entry in the store (ReplayBound).        *)
 Restart(r) ==
     \E kept \in {disk[r]} \cup {unsynced[r][i].state : i \in 1..Len(unsynced[r])} :
-    \E cut \in IF LogReplica = {} THEN {0, flushed[r] - 1} ELSE {0} :
+    \E truncatedTo \in IF LogReplica = {} THEN {0, flushed[r] - 1} ELSE {0} :
         LET applied == Max(kept.base, flushed[r])
             storeLog == Prefix(log[r], flushed[r])
             logLacks == \/ flushed[r] > Len(kept.log)
                         \/ flushed[r] > 0 /\ kept.log[flushed[r]] # storeLog[flushed[r]]
             newLog == IF logLacks THEN storeLog ELSE kept.log
-            newBase == IF logLacks THEN flushed[r] ELSE Max(kept.base, cut)
+            newBase == IF logLacks THEN flushed[r] ELSE Max(kept.base, truncatedTo)
             b == PromiseAtLeast(kept.promised, storeLog)
             confirmed == Confirmed(r, b)
         IN  /\ promised' = [promised EXCEPT ![r] = b]
@@ -200,7 +200,7 @@ Restart(r) ==
                            held |-> confirmed]>>
                    ELSE <<>>]
             /\ held' = [held EXCEPT ![r] = confirmed]
-            /\ campaign' = [campaign EXCEPT ![r] = NoCampaign]
+            /\ election' = [election EXCEPT ![r] = NoElection]
             /\ leads' = [leads EXCEPT ![r] = NONE]
             /\ holds' = [holds EXCEPT ![r] = {}]
             /\ UNCHANGED <<flushed, messages, acknowledged>>
@@ -221,13 +221,13 @@ Renew(l, r) ==
     /\ r \notin holds[l]
     /\ promised[r] = leads[l]
     /\ holds' = [holds EXCEPT ![l] = @ \cup {r}]
-    /\ UNCHANGED <<acceptors, disks, flushed, campaign, leads, messages, acknowledged>>
+    /\ UNCHANGED <<acceptors, disks, flushed, election, leads, messages, acknowledged>>
 
 (* The grant has run out on the leader's clock, and so, later, on the granter's.                 *)
 LeaseEnds(l, r) ==
     /\ r \in holds[l]
     /\ holds' = [holds EXCEPT ![l] = @ \ {r}]
-    /\ UNCHANGED <<acceptors, disks, flushed, campaign, leads, messages, acknowledged>>
+    /\ UNCHANGED <<acceptors, disks, flushed, election, leads, messages, acknowledged>>
 
 (***************************************************************************)
 (* Phase 1.                                                                *)
@@ -249,7 +249,7 @@ Prepare(c, b) ==
     /\ MayWrite(c)
     /\ Promise(c, b)
     /\ held' = [held EXCEPT ![c] = 0]
-    /\ campaign' = [campaign EXCEPT ![c] = [NoCampaign EXCEPT !.stage = "PREPARING"]]
+    /\ election' = [election EXCEPT ![c] = [NoElection EXCEPT !.stage = "PREPARING"]]
     /\ prepared' = prepared \cup {b}
     /\ UNCHANGED <<log, base, committed, flushed, sending, acknowledged>>
     /\ Persist(c, [promised |-> b, log |-> log[c], base |-> DurableBase(c)], 0)
@@ -265,7 +265,7 @@ OnPrepare(r, c, b) ==
     /\ MayWrite(r)
     /\ Promise(r, b)
     /\ held' = [held EXCEPT ![r] = 0]
-    /\ campaign' = [campaign EXCEPT ![r] = NoCampaign]
+    /\ election' = [election EXCEPT ![r] = NoElection]
     /\ UNCHANGED <<log, base, committed, flushed, prepared, sending, acknowledged>>
     /\ Persist(r, [promised |-> b, log |-> log[r], base |-> DurableBase(r)], 0)
 
@@ -280,14 +280,14 @@ IsBetter(p, q) ==
 Lead(c, adopted) ==
     LET b == promised[c]
         own == Append(adopted, b)
-    IN  /\ Len(own) <= Room(b)
+    IN  /\ Len(own) <= MaxLsnOf(b)
         /\ log' = [log EXCEPT ![c] = own]
         /\ held' = [held EXCEPT ![c] = Len(own)]
         /\ leads' = [leads EXCEPT ![c] = b]
-        /\ campaign' = [campaign EXCEPT ![c] = NoCampaign]
+        /\ election' = [election EXCEPT ![c] = NoElection]
         /\ proposed' = [proposed EXCEPT ![b] = own]
         /\ announced' = [announced EXCEPT ![b] = committed[c]]
-        /\ trims' = [trims EXCEPT ![b] = base[c]]
+        /\ truncateLsns' = [truncateLsns EXCEPT ![b] = base[c]]
         /\ UNCHANGED <<promised, base, committed, holds>>
         /\ Persist(c, [promised |-> b, log |-> own, base |-> DurableBase(c)], Len(own))
 
@@ -304,17 +304,17 @@ BestPromises(c, Q) ==
 SharedLsn(c, best) == IF best.lastBallot = Last(log[c]) THEN Len(log[c]) ELSE committed[c]
 
 OnPromise(c, Q) ==
-    /\ campaign[c].stage = "PREPARING"
+    /\ election[c].stage = "PREPARING"
     /\ c \in Q
     /\ Q \subseteq {p.from : p \in PromisesFor(promised[c])}
     /\ MayWrite(c)
     /\ IF BestPromises(c, Q) = {}
        THEN Lead(c, log[c])
        ELSE \E best \in BestPromises(c, Q) :
-              /\ best.trimmedLsn <= SharedLsn(c, best) \* else it needs a snapshot, and loses
-              /\ campaign' = [campaign EXCEPT ![c] =
+              /\ best.truncatedLsn <= SharedLsn(c, best) \* else it needs a snapshot, and loses
+              /\ election' = [election EXCEPT ![c] =
                      [stage |-> "ADOPTING", source |-> best.from,
-                      from |-> Max(committed[c], best.trimmedLsn) + 1]]
+                      from |-> Max(committed[c], best.truncatedLsn) + 1]]
               /\ UNCHANGED <<acceptors, disks, leads, holds, promises, accepted, sending>>
     /\ UNCHANGED <<flushed, prepared, acknowledged>>
 
@@ -331,9 +331,9 @@ Merged(r, previous, entries) ==
 (* Some of the best log's entries arrive; once it has the last of them the candidate begins      *)
 (* to lead, with them or after them.                                                             *)
 OnFetched(c) ==
-    LET source == campaign[c].source
-        from == campaign[c].from
-    IN  /\ campaign[c].stage = "ADOPTING"
+    LET source == election[c].source
+        from == election[c].from
+    IN  /\ election[c].stage = "ADOPTING"
         /\ promised[source] = promised[c]
         /\ from > base[source]
         /\ MayWrite(c)
@@ -343,7 +343,7 @@ OnFetched(c) ==
                     /\ Lead(c, merged)
                  \/ /\ to >= from
                     /\ log' = [log EXCEPT ![c] = merged]
-                    /\ campaign' = [campaign EXCEPT ![c].from = to + 1]
+                    /\ election' = [election EXCEPT ![c].from = to + 1]
                     /\ UNCHANGED <<promised, base, committed, held, leads, holds, sending>>
                     /\ IF merged = log[c]
                        THEN UNCHANGED <<disks, promises, accepted>>
@@ -359,13 +359,13 @@ Propose(l) ==
     LET b == leads[l]
         own == Append(log[l], b)
     IN  /\ b # NONE
-        /\ Len(own) <= Room(b)
+        /\ Len(own) <= MaxLsnOf(b)
         /\ MayWrite(l)
         /\ log' = [log EXCEPT ![l] = own]
         /\ held' = [held EXCEPT ![l] = Len(own)]
         /\ proposed' = [proposed EXCEPT ![b] = own]
         /\ UNCHANGED <<promised, base, committed, flushed, leaderships, prepared, announced,
-                       trims, acknowledged>>
+                       truncateLsns, acknowledged>>
         /\ Persist(l, [promised |-> b, log |-> own, base |-> DurableBase(l)], Len(own))
 
 (* Whether the entry that precedes the leader's is the one held here (Acceptor.holdsPrevious).   *)
@@ -379,13 +379,13 @@ MayAccept(r, b) == b >= promised[r]
 
 (* A replica cuts its log where the leader says so, but never above what its own store has on    *)
 (* disk; a log replica has no store, and relies on those of two others.                          *)
-TrimTo(r, lsn, committedLsn) ==
+TruncateTo(r, lsn, committedLsn) ==
     Max(base[r], Min(lsn, IF r \in LogReplica THEN committedLsn ELSE Min(committedLsn, flushed[r])))
 
 (* An Accept of the leader of b arrives: so many entries, their predecessor, and what was        *)
 (* committed and may be cut when it was sent.  What is held is confirmed; the code leaves that   *)
 (* out where there was no entry and only news of what is committed, as if the answer were lost.  *)
-OnAcceptSaying(r, b, previous, count, committedLsn, trimLsn) ==
+OnAcceptWith(r, b, previous, count, committedLsn, truncateLsn) ==
     LET entries == SubSeq(proposed[b], previous + 1, previous + count)
         takes == HoldsPrevious(r, b, previous)
         heldLsn == previous + count
@@ -395,18 +395,18 @@ OnAcceptSaying(r, b, previous, count, committedLsn, trimLsn) ==
         /\ proposed[b] # <<>>
         /\ heldLsn <= Len(proposed[b])
         /\ committedLsn <= announced[b]
-        /\ trimLsn <= trims[b]
+        /\ truncateLsn <= truncateLsns[b]
         /\ MayWrite(r)
         /\ IF b > promised[r]
            THEN Promise(r, b)
            ELSE UNCHANGED <<promised, leads, holds>>
-        /\ campaign' = [campaign EXCEPT ![r] = NoCampaign]
+        /\ election' = [election EXCEPT ![r] = NoElection]
         /\ log' = [log EXCEPT ![r] = newLog]
         /\ held' = [held EXCEPT ![r] =
                Max(IF b > promised[r] THEN 0 ELSE @, IF takes THEN heldLsn ELSE 0)]
         /\ LET lsn == IF takes THEN Max(committed[r], Min(committedLsn, heldLsn)) ELSE committed[r]
            IN  /\ committed' = [committed EXCEPT ![r] = lsn]
-               /\ base' = [base EXCEPT ![r] = IF takes THEN TrimTo(r, trimLsn, lsn) ELSE @]
+               /\ base' = [base EXCEPT ![r] = IF takes THEN TruncateTo(r, truncateLsn, lsn) ELSE @]
         /\ UNCHANGED <<flushed, prepared, sending, acknowledged>>
         /\ IF b > promised[r] \/ newLog # log[r]
            THEN Persist(r, [promised |-> b, log |-> newLog, base |-> DurableBase(r)], held'[r])
@@ -415,7 +415,7 @@ OnAcceptSaying(r, b, previous, count, committedLsn, trimLsn) ==
 (* In the models one entry comes at a time, or none (several are as one after the other), and an *)
 (* Accept says the latest: an older word does what it did when it was the latest.                *)
 OnAccept(r, b, previous, count) ==
-    OnAcceptSaying(r, b, previous, count, announced[b], trims[b])
+    OnAcceptWith(r, b, previous, count, announced[b], truncateLsns[b])
 
 (* Somebody inquires, the store was flushed, or a snapshot is installed: the follower tells its  *)
 (* leader once more what it holds, at least what is committed, which is the same in every log.   *)
@@ -449,7 +449,7 @@ AdvanceCommit(l) ==
              /\ announced' = [announced EXCEPT ![b] = lsn]
              /\ acknowledged' = acknowledged \cup {<<i, log[l][i]>> : i \in 1..lsn}
         /\ UNCHANGED <<promised, log, base, held, disks, flushed, leaderships, prepared,
-                       promises, proposed, trims, accepted>>
+                       promises, proposed, truncateLsns, accepted>>
 
 (* The leader resigns: from now on it relies on no grant.  Without leases there is               *)
 (* nothing to give up, and the models leave it out.                                              *)
@@ -458,14 +458,14 @@ Resign(l) ==
     /\ leads[l] # NONE
     /\ leads' = [leads EXCEPT ![l] = NONE]
     /\ holds' = [holds EXCEPT ![l] = {}]
-    /\ UNCHANGED <<promised, log, base, committed, held, disks, flushed, campaign, messages,
+    /\ UNCHANGED <<promised, log, base, committed, held, disks, flushed, election, messages,
                    acknowledged>>
 
 (***************************************************************************)
 (* Stores, truncation, snapshots.                                          *)
 (***************************************************************************)
 (* The store writes what was applied to the disk; what is applied is committed.  What the code   *)
-(* does then besides are steps of their own: to cut the log (see UpdateTrim) and ConfirmToLeader.*)
+(* does then besides are steps of their own: to cut the log (see Truncate) and ConfirmToLeader.*)
 OnFlushed(r, lsn) ==
     /\ Stores
     /\ r \in Storage
@@ -483,14 +483,14 @@ FlushedByTwo ==
 (* The leader lets the log be cut, members that lag notwithstanding. Where its own store lags,   *)
 (* it cuts the rest of its own log later: the same step once more. So does a follower, for which *)
 (* that is an Accept that comes again.                                                           *)
-UpdateTrim(l, lsn) ==
+Truncate(l, lsn) ==
     LET b == leads[l]
     IN  /\ Stores
         /\ b # NONE
-        /\ lsn >= trims[b]
+        /\ lsn >= truncateLsns[b]
         /\ lsn <= Min(FlushedByTwo, committed[l])
-        /\ trims' = [trims EXCEPT ![b] = lsn]
-        /\ base' = [base EXCEPT ![l] = TrimTo(l, lsn, committed[l])]
+        /\ truncateLsns' = [truncateLsns EXCEPT ![b] = lsn]
+        /\ base' = [base EXCEPT ![l] = TruncateTo(l, lsn, committed[l])]
         /\ UNCHANGED <<promised, log, committed, held, disks, flushed, leaderships,
                        prepared, promises, proposed, announced, accepted, acknowledged>>
 
@@ -515,14 +515,14 @@ OnSnapshotInstalled(r, b, lsn) ==
     IN  /\ Stores
         /\ r \in Storage
         /\ lsn \in 1..announced[b]
-        /\ trims[b] > 0 \* else the log reaches back to everybody
+        /\ truncateLsns[b] > 0 \* else the log reaches back to everybody
         /\ Helps(r, lsn)
         /\ MayWrite(r)
         /\ log' = [log EXCEPT ![r] = newLog]
         /\ base' = [base EXCEPT ![r] = lsn]
         /\ committed' = [committed EXCEPT ![r] = lsn]
         /\ flushed' = [flushed EXCEPT ![r] = lsn]
-        /\ campaign' = [campaign EXCEPT ![r] = NoCampaign]
+        /\ election' = [election EXCEPT ![r] = NoElection]
         /\ IF p > promised[r] THEN Promise(r, p) ELSE UNCHANGED <<promised, leads, holds>>
         /\ held' = [held EXCEPT ![r] = IF p > promised[r] THEN 0 ELSE Min(@, Len(newLog))]
         /\ UNCHANGED <<prepared, sending, acknowledged>>
@@ -548,7 +548,7 @@ Next ==
          \/ AdvanceCommit(r)
          \/ Resign(r)
          \/ OnFlushed(r, committed[r])
-         \/ UpdateTrim(r, Min(FlushedByTwo, committed[r]))
+         \/ Truncate(r, Min(FlushedByTwo, committed[r]))
          \/ Checkpoint(r)
     \/ \E c \in Replica, b \in Ballot : Prepare(c, b)
     \/ \E r, c \in Replica, b \in Ballot : OnPrepare(r, c, b)

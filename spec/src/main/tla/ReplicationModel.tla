@@ -7,25 +7,25 @@ Never(r) == FALSE
 
 (* In the place of Init.  1 has proposed two entries, and it and 3 have flushed and cut the      *)
 (* first.  2 holds that one, and does not know that it is committed.                             *)
-SecondIsNotTold ==
+SecondMissedTheCommit ==
     LET logs == <<<<1, 1>>, <<1>>, <<1, 1>>>>
-        cut == <<1, 0, 1>>
+        truncatedTo == <<1, 0, 1>>
     IN  /\ promised = [r \in Replica |-> 1]
         /\ log = logs
-        /\ base = cut
-        /\ committed = cut
+        /\ base = truncatedTo
+        /\ committed = truncatedTo
         /\ held = [r \in Replica |-> Len(logs[r])]
-        /\ disk = [r \in Replica |-> [promised |-> 1, log |-> logs[r], base |-> cut[r]]]
+        /\ disk = [r \in Replica |-> [promised |-> 1, log |-> logs[r], base |-> truncatedTo[r]]]
         /\ unsynced = [r \in Replica |-> <<>>]
-        /\ flushed = cut
-        /\ campaign = [r \in Replica |-> NoCampaign]
+        /\ flushed = truncatedTo
+        /\ election = [r \in Replica |-> NoElection]
         /\ leads = <<1, NONE, NONE>>
         /\ holds = [r \in Replica |-> {}]
         /\ prepared = {1}
         /\ promises = {}
         /\ proposed = <<logs[1], <<>>>>
         /\ announced = <<1, 0>>
-        /\ trims = <<1, 0>>
+        /\ truncateLsns = <<1, 0>>
         /\ accepted = [r \in Replica |-> <<Len(logs[r]), 0>>]
         /\ acknowledged = {<<1, 1>>}
 =============================================================================

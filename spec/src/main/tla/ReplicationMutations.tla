@@ -12,7 +12,7 @@ TwoHaveLed(firstLog, secondLog) ==
     LET logs == <<firstLog, secondLog, <<>>>>
         promisedTo == IF secondLog = <<>> THEN <<1, 1, NONE>> ELSE <<1, 2, 2>>
         promise(r, b) == [from |-> r, ballot |-> b, lastLsn |-> 0, lastBallot |-> NONE,
-                          trimmedLsn |-> 0]
+                          truncatedLsn |-> 0]
     IN  /\ promised = promisedTo
         /\ log = logs
         /\ base = [r \in Replica |-> 0]
@@ -21,7 +21,7 @@ TwoHaveLed(firstLog, secondLog) ==
         /\ disk = [r \in Replica |-> [promised |-> promisedTo[r], log |-> logs[r], base |-> 0]]
         /\ unsynced = [r \in Replica |-> <<>>]
         /\ flushed = [r \in Replica |-> 0]
-        /\ campaign = [r \in Replica |-> NoCampaign]
+        /\ election = [r \in Replica |-> NoElection]
         /\ leads = [r \in Replica |-> NONE]
         /\ holds = [r \in Replica |-> {}]
         /\ prepared = {1} \cup {b \in {2} : secondLog # <<>>}
@@ -29,7 +29,7 @@ TwoHaveLed(firstLog, secondLog) ==
                       \cup {promise(r, 2) : r \in {x \in {2, 3} : secondLog # <<>>}}
         /\ proposed = [b \in Ballot |-> IF b <= 2 THEN logs[b] ELSE <<>>]
         /\ announced = [b \in Ballot |-> 0]
-        /\ trims = [b \in Ballot |-> 0]
+        /\ truncateLsns = [b \in Ballot |-> 0]
         /\ accepted = [r \in Replica |-> [b \in Ballot |-> IF r = b THEN Len(logs[r]) ELSE 0]]
         /\ acknowledged = {}
 
@@ -71,13 +71,13 @@ AnswersBeforeTheDisk(r, state, lsn) ==
 ServesBeforeItsBallotStart(l) == leads[l] # NONE /\ HoldsLease(l)
 
 (* BoundByLease: a member promises whomever asks.                                                *)
-PromisesInSpiteOfItsGrant(r, candidate) == FALSE
+PromisesDespiteItsLease(r, candidate) == FALSE
 
-(* TrimTo: the log is cut up to what was applied, flushed or not.                                *)
-CutsWhatIsNotFlushed(r, lsn, committedLsn) == Max(base[r], Min(lsn, committedLsn))
+(* TruncateTo: the log is cut up to what was applied, flushed or not.                                *)
+TruncatesWhatIsNotFlushed(r, lsn, committedLsn) == Max(base[r], Min(lsn, committedLsn))
 
 (* FlushedByTwo: one flushed store is enough to cut all logs.                                    *)
-CutsWhatOneHasFlushed == CHOOSE lsn \in {flushed[r] : r \in Storage} :
+TruncatesWhatOneHasFlushed == CHOOSE lsn \in {flushed[r] : r \in Storage} :
     \A r \in Storage : flushed[r] <= lsn
 
 (* PromiseAtLeast: a store or a snapshot leaves the promise as it is.                            *)

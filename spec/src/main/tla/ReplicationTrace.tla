@@ -62,7 +62,7 @@ Unwritten(r) == {i \in 1..Len(number[r]) : number[r][i] = 0}
 WrittenBy(e) == {i \in Unwritten(e.r) : IsWrittenBy(unsynced[e.r][i].state, e)}
 
 (* A record that brings nothing new: all that is known, once more.                               *)
-SaysAgain(e) ==
+IsRedundant(e) ==
     /\ Unwritten(e.r) = {}
     /\ IsWrittenBy(IF unsynced[e.r] = <<>> THEN disk[e.r] ELSE LastWritten(e.r).state, e)
 
@@ -74,9 +74,9 @@ Wrote(e) ==
                       IF i <= first /\ @[i] = 0 THEN e.number ELSE @[i]]]
            /\ UNCHANGED vars
            /\ Explained
-        \/ SaysAgain(e) /\ Shows
+        \/ IsRedundant(e) /\ Shows
         \/ /\ WrittenBy(e) = {}
-           /\ ~SaysAgain(e)
+           /\ ~IsRedundant(e)
            /\ \/ /\ e.promised > promised[r]
                  /\ \/ CatchUp(r, Prepare(r, e.promised))
                     \/ CatchUp(r, OnPrepare(r, Owner(e.promised), e.promised))
@@ -119,11 +119,11 @@ Flushed(e) == IF e.lsn <= flushed[e.r] THEN Shows ELSE OnFlushed(e.r, e.lsn) /\ 
 (* leader, late promises are of no interest.                                                     *)
 IsPromised(e) ==
     \/ [from |-> e.r, ballot |-> e.ballot, lastLsn |-> e.lastLsn, lastBallot |-> e.lastBallot,
-        trimmedLsn |-> e.trimmed] \in promises
+        truncatedLsn |-> e.truncated] \in promises
     \/ /\ disk[e.r].promised = e.ballot
        /\ Len(disk[e.r].log) = e.lastLsn
        /\ Last(disk[e.r].log) = e.lastBallot
-       /\ base[e.r] = e.trimmed
+       /\ base[e.r] = e.truncated
     \/ proposed[e.ballot] # <<>>
 
 SentPrepare(e) == Owner(e.ballot) = e.r /\ e.ballot \in prepared /\ Shows
@@ -152,16 +152,16 @@ SentAccept(e) ==
            ELSE /\ e.previous > 0 => proposed[b][e.previous] = e.previousBallot
                 /\ SubSeq(proposed[b], e.previous + 1, end) = e.entries
                 /\ IF e.committed > announced[b] THEN Commits(r, e.committed)
-                   ELSE IF e.trim > trims[b] THEN CatchUp(r, UpdateTrim(r, e.trim))
+                   ELSE IF e.truncate > truncateLsns[b] THEN CatchUp(r, Truncate(r, e.truncate))
                    ELSE Shows
 
 Received(e) ==
     LET r == e.r
         b == e.ballot
-        said(count) == OnAcceptSaying(r, b, e.previous, count, e.committed, e.trim)
+        accept(count) == OnAcceptWith(r, b, e.previous, count, e.committed, e.truncate)
     IN  IF b < promised[r] THEN Shows
-        ELSE IF b > promised[r] THEN CatchUp(r, said(0)) \* the promise is a record of its own
-        ELSE said(e.count) /\ Follow(r) /\ Explained
+        ELSE IF b > promised[r] THEN CatchUp(r, accept(0)) \* the promise is a record of its own
+        ELSE accept(e.count) /\ Follow(r) /\ Explained
 
 (***************************************************************************)
 (* Where a replica stands after an event.                                  *)

@@ -58,15 +58,15 @@ Last(s) == s[Len(s)]
 Voters(members) == {r \in Replica : members[r] \in {"STORAGE", "LOG"}}
 
 IsQuorum(Q, configuration) ==
-    \A half \in DOMAIN configuration :
-        LET voters == Voters(configuration[half])
+    \A voterSet \in DOMAIN configuration :
+        LET voters == Voters(configuration[voterSet])
         IN  2 * Cardinality(Q \cap voters) > Cardinality(voters)
 
 (* Of a member that changes its role, the one that it will have.                                 *)
 RoleOf(r, configuration) ==
     IF Last(configuration)[r] = "NONE" THEN configuration[1][r] ELSE Last(configuration)[r]
 
-MayLead(r, configuration) == \E half \in DOMAIN configuration : configuration[half][r] = "STORAGE"
+MayLead(r, configuration) == \E voterSet \in DOMAIN configuration : configuration[voterSet][r] = "STORAGE"
 
 (* Commands and the first entry of a ballot have no configuration.  Logs are written whole, as   *)
 (* in module Replication; only what lies above `base' is held.                                   *)
@@ -84,31 +84,31 @@ Reaches(entries, others, lsn) ==
 
 VARIABLES
     \* ---- replicas
-    votes,     \* whether a node has a replica with a log
-    needed,    \* where it has none: the LSN that its next log must reach
-    promised,  \* the highest ballot promised
-    log, base, \* entries above base are held
-    hasItems,  \* whether it has a store
-    flushed,   \* up to where that is on disk
+    votes,        \* whether a node has a replica with a log
+    needed,       \* where it has none: the LSN that its next log must reach
+    promised,     \* the highest ballot promised
+    log, base,    \* entries above base are held
+    hasItems,     \* whether it has a store
+    flushed,      \* up to where that is on disk
     \* ---- leaders
-    leads,     \* the ballot in which a replica leads, or NONE
-    wanted,    \* the members that it is to bring about
-    reported,  \* by follower: what the leader takes for flushed there
-    startedAt, \* by follower: the highest LSN of a LogStart that the leader has sent to it
+    leads,        \* the ballot in which a replica leads, or NONE
+    wanted,       \* the members that it is to bring about
+    reported,     \* by follower: what the leader takes for flushed there
+    startedAt,    \* by follower: the highest LSN of a LogStart that the leader has sent to it
     \* ---- messages
-    proposed,  \* by ballot: the log of its leader, empty before there was one
-    announced, \* by ballot: up to where its leader has committed
-    trims,     \* by ballot: up to where its leader lets logs be cut
-    accepted,  \* by node and ballot: the highest LSN confirmed
-    starts,    \* LogStart messages: <<to, ballot, lsn>>
+    proposed,     \* by ballot: the log of its leader, empty before there was one
+    announced,    \* by ballot: up to where its leader has committed
+    truncateLsns, \* by ballot: up to where its leader lets logs be cut
+    accepted,     \* by node and ballot: the highest LSN confirmed
+    starts,       \* LogStart messages: <<to, ballot, lsn>>
     \* ----
-    chosen     \* the longest log that any leader has committed
+    chosen        \* the longest log that any leader has committed
 
 membership == <<votes, needed>>
 store == <<hasItems, flushed>>
 progress == <<reported, startedAt>>
 leadership == <<leads, wanted, progress>>
-sending == <<proposed, announced, trims, starts>>
+sending == <<proposed, announced, truncateLsns, starts>>
 vars == <<membership, promised, log, base, store, leadership, sending, accepted, chosen>>
 
 Zeros == [r \in Replica |-> 0]
@@ -127,7 +127,7 @@ Init ==
     /\ startedAt = [r \in Replica |-> Zeros]
     /\ proposed = [b \in Ballot |-> <<>>]
     /\ announced = [b \in Ballot |-> 0]
-    /\ trims = [b \in Ballot |-> 0]
+    /\ truncateLsns = [b \in Ballot |-> 0]
     /\ accepted = [r \in Replica |-> [b \in Ballot |-> 0]]
     /\ starts = {}
     /\ chosen = <<>>
@@ -183,7 +183,7 @@ Lead(c, b, Q) ==
     /\ leads' = [Reset(leads, Q, NONE) EXCEPT ![c] = b]
     /\ ForgetProgress(Q)
     /\ announced' = [announced EXCEPT ![b] = CommittedAt(c)]
-    /\ trims' = [trims EXCEPT ![b] = base[c]]
+    /\ truncateLsns' = [truncateLsns EXCEPT ![b] = base[c]]
     /\ UNCHANGED <<membership, base, store, starts, chosen>>
 
 (***************************************************************************)
@@ -194,7 +194,7 @@ Followers(l, configuration, members) ==
 FollowersOf(l) == Followers(l, Configuration(log[l]), wanted[l])
 
 (* It forgets all others.                                                                        *)
-Dismiss(l, configuration, members) ==
+RemoveFormerMembers(l, configuration, members) ==
     LET others == Replica \ Followers(l, configuration, members)
     IN  /\ reported' = [reported EXCEPT ![l] = Reset(@, others, 0)]
         /\ startedAt' = [startedAt EXCEPT ![l] = Reset(@, others, 0)]
@@ -207,9 +207,9 @@ StoresItems(l, r) ==
     \/ (IF wanted[l][r] = "NONE" THEN RoleOf(r, Configuration(log[l])) ELSE wanted[l][r]) # "LOG"
 
 (* A LogStart that is still on its way takes the items that end below it.                        *)
-KeptOf(l, r) == IF flushed[r] < startedAt[l][r] THEN 0 ELSE flushed[r]
+ValidFlushedLsn(l, r) == IF flushed[r] < startedAt[l][r] THEN 0 ELSE flushed[r]
 
-Reported(l, r) == Max(IF StoresItems(l, r) THEN reported[l][r] ELSE 0, KeptOf(l, r))
+Reported(l, r) == Max(IF StoresItems(l, r) THEN reported[l][r] ELSE 0, ValidFlushedLsn(l, r))
 
 (* A follower says what its store has flushed; 0 where it has no items.                          *)
 Report(l, r) ==
@@ -233,7 +233,7 @@ Appends(l, configuration) ==
         /\ log' = [log EXCEPT ![l] = own]
         /\ proposed' = [proposed EXCEPT ![leads[l]] = own]
         /\ accepted' = [accepted EXCEPT ![l][leads[l]] = Len(own)]
-        /\ UNCHANGED <<membership, promised, base, store, leads, wanted, announced, trims, starts,
+        /\ UNCHANGED <<membership, promised, base, store, leads, wanted, announced, truncateLsns, starts,
                        chosen>>
 
 Commands(entries) ==
@@ -252,7 +252,7 @@ ChangeMembers(l, members) ==
     /\ leads[l] # NONE
     /\ HasStorageMember(members)
     /\ wanted' = [wanted EXCEPT ![l] = members]
-    /\ Dismiss(l, Configuration(log[l]), members)
+    /\ RemoveFormerMembers(l, Configuration(log[l]), members)
     /\ UNCHANGED <<membership, promised, log, base, store, leads, sending, accepted, chosen>>
 
 HasReportedItems(l, r) == reported[l][r] > 0
@@ -266,7 +266,7 @@ CatchesUp(l, r) ==
 (* A storage member knows that it is one.  Its log ends in this ballot, and not below the cut.   *)
 MayTakeOver(l, r) ==
     LET b == leads[l]
-    IN  accepted[r][b] >= Highest({ConfigurationLsn(log[l]), BallotStart(b), trims[b]})
+    IN  accepted[r][b] >= Highest({ConfigurationLsn(log[l]), BallotStart(b), truncateLsns[b]})
 
 HasNextLeader(l) ==
     \E r \in Replica : Last(Configuration(log[l]))[r] = "STORAGE" /\ (r = l \/ MayTakeOver(l, r))
@@ -281,7 +281,7 @@ ProposeConfiguration(l) ==
         /\ IF Len(present) = 2 THEN MayEndJoint(l)
            ELSE wanted[l] # present[1] /\ \A r \in Replica \ {l} : CatchesUp(l, r)
         /\ Appends(l, next)
-        /\ Dismiss(l, next, wanted[l])
+        /\ RemoveFormerMembers(l, next, wanted[l])
 
 Follows(r, b) ==
     /\ Owner(b) # r
@@ -312,7 +312,7 @@ AdvanceCommit(l, lsn) ==
         /\ MayCommit(l)
         /\ announced' = [announced EXCEPT ![b] = lsn]
         /\ chosen' = IF lsn > Len(chosen) THEN Prefix(log[l], lsn) ELSE chosen
-        /\ UNCHANGED <<membership, promised, log, base, store, leadership, proposed, trims, starts,
+        /\ UNCHANGED <<membership, promised, log, base, store, leadership, proposed, truncateLsns, starts,
                        accepted>>
 
 (* A node hears that it is no member at some place of the committed log, and knows no later      *)
@@ -355,22 +355,22 @@ FlushedByTwo(l) ==
     IN  Highest({0} \cup {lsn \in {at(r) : r \in stores} : isEnough({r \in stores : at(r) >= lsn})})
 
 (* The leader lets logs be cut, members that lag notwithstanding.                                *)
-UpdateTrim(l, lsn) ==
+Truncate(l, lsn) ==
     /\ leads[l] # NONE
-    /\ lsn > trims[leads[l]]
+    /\ lsn > truncateLsns[leads[l]]
     /\ lsn <= Min(FlushedByTwo(l), announced[leads[l]])
     /\ MayLead(l, Configuration(log[l]))
-    /\ trims' = [trims EXCEPT ![leads[l]] = lsn]
+    /\ truncateLsns' = [truncateLsns EXCEPT ![leads[l]] = lsn]
     /\ UNCHANGED <<membership, promised, log, base, store, leadership, proposed, announced, starts,
                    accepted, chosen>>
 
 (* A replica with items cuts no more than it has flushed; one without relies on those of others. *)
-Cuttable(r) ==
-    Min(Highest({trims[b] : b \in Ballot}), IF hasItems[r] THEN flushed[r] ELSE CommittedAt(r))
+TruncatableLsn(r) ==
+    Min(Highest({truncateLsns[b] : b \in Ballot}), IF hasItems[r] THEN flushed[r] ELSE CommittedAt(r))
 
-TrimTo(r, lsn) ==
+TruncateTo(r, lsn) ==
     /\ lsn > base[r]
-    /\ lsn <= Cuttable(r)
+    /\ lsn <= TruncatableLsn(r)
     /\ base' = [base EXCEPT ![r] = lsn]
     /\ UNCHANGED <<membership, promised, log, store, leadership, sending, accepted, chosen>>
 
@@ -386,11 +386,11 @@ StartLog(l, r, lsn) ==
     /\ starts' = starts \cup {<<r, leads[l], lsn>>}
     /\ reported' = [reported EXCEPT ![l][r] = 0]
     /\ startedAt' = [startedAt EXCEPT ![l][r] = Max(@, lsn)]
-    /\ UNCHANGED <<membership, promised, log, base, store, leads, wanted, proposed, announced, trims,
+    /\ UNCHANGED <<membership, promised, log, base, store, leads, wanted, proposed, announced, truncateLsns,
                    accepted, chosen>>
 
 (* The log goes on above a committed entry; what it holds above that entry stays.                *)
-GoOnAbove(r, b, lsn) ==
+ContinueAbove(r, b, lsn) ==
     /\ lsn >= Max(base[r], needed[r])
     /\ hasItems[r] => lsn > flushed[r]
     /\ Follows(r, b)
@@ -404,7 +404,7 @@ GoOnAbove(r, b, lsn) ==
 (* Items that the log cannot bring up to date any more are given up.                             *)
 OnLogStart(r, b, lsn) ==
     /\ <<r, b, lsn>> \in starts
-    /\ GoOnAbove(r, b, lsn)
+    /\ ContinueAbove(r, b, lsn)
     /\ hasItems' = [hasItems EXCEPT ![r] = FALSE]
     /\ flushed' = [flushed EXCEPT ![r] = 0]
 
@@ -414,7 +414,7 @@ OnSnapshotInstalled(r, b, lsn) ==
     /\ r \in FollowersOf(Owner(b))
     /\ StoresItems(Owner(b), r)
     /\ lsn \in 1..announced[b]
-    /\ GoOnAbove(r, b, lsn)
+    /\ ContinueAbove(r, b, lsn)
     /\ hasItems' = [hasItems EXCEPT ![r] = TRUE]
     /\ flushed' = [flushed EXCEPT ![r] = lsn]
 
@@ -429,17 +429,17 @@ Lags(l, r) == ~votes[r] \/ ~Reaches(log[r], log[l], base[l])
 Leaders == {r \in Replica : leads[r] # NONE}
 IsFollower(r) == \E l \in Leaders : r \in FollowersOf(l)
 
-Cutting == {r \in Replica : Cuttable(r) > base[r]}
+Truncating == {r \in Replica : TruncatableLsn(r) > base[r]}
 
 Next ==
-    IF Cutting # {} THEN TrimTo(Highest(Cutting), Cuttable(Highest(Cutting))) ELSE
+    IF Truncating # {} THEN TruncateTo(Highest(Truncating), TruncatableLsn(Highest(Truncating))) ELSE
     \/ \E b \in Ballot : proposed[b] = <<>> /\ \E Q \in SUBSET Replica : Lead(Owner(b), b, Q)
     \/ \E l \in Leaders :
          \/ Propose(l)
          \/ \E members \in Wanted \ {wanted[l]} : ChangeMembers(l, members)
          \/ ProposeConfiguration(l)
          \/ \E lsn \in 1..Len(log[l]) : AdvanceCommit(l, lsn)
-         \/ UpdateTrim(l, Min(FlushedByTwo(l), announced[leads[l]]))
+         \/ Truncate(l, Min(FlushedByTwo(l), announced[leads[l]]))
          \/ \E r \in Replica \ {l} :
               \/ reported[l][r] # flushed[r] /\ Report(l, r)
               \/ Lags(l, r) /\ StartLog(l, r, Max(base[l], needed[r]))
@@ -468,10 +468,10 @@ CanRebuild(nodes) ==
 Recoverable == CanRebuild(Replica)
 
 (* Of a group that has two storage members at all times, and loses no store by a change.         *)
-OutlastsOneDisk == \A lost \in Replica : CanRebuild(Replica \ {lost})
+SurvivesOneDiskLoss == \A lost \in Replica : CanRebuild(Replica \ {lost})
 
 (* If all nodes restart and hear each other, one that has the items can be elected.              *)
-SomebodyCanLead ==
+SomeMemberCanLead ==
     \E c \in Replica : \E others \in SUBSET (Replica \ {c}) : \E best \in others \cup {c} :
         IsElected(c, others \cup {c}, best, flushed[c])
 

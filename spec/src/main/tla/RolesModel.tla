@@ -7,14 +7,14 @@ EXTENDS Roles, Owners
 TwoStore == <<"STORAGE", "STORAGE", "NONE">>
 ThreeStore == <<"STORAGE", "STORAGE", "STORAGE">>
 ThirdLogs == <<"STORAGE", "STORAGE", "LOG">>
-ThirdStandsIn == <<"STORAGE", "ABSENT", "LOG">>
+ThirdLogsForSecond == <<"STORAGE", "ABSENT", "LOG">>
 FirstStores == <<"STORAGE", "LOG", "LOG">>
 ThirdStores == <<"LOG", "LOG", "STORAGE">>
 FirstAlone == <<"STORAGE", "ABSENT", "ABSENT", "ABSENT">>
 FirstIsGone == <<"NONE", "LOG", "LOG", "STORAGE">>
 
-ToThirdStandsIn == {ThirdStandsIn}
-StandInAndBack == {TwoStore, ThirdStandsIn}
+ToThirdLogsForSecond == {ThirdLogsForSecond}
+LogReplicaAndBack == {TwoStore, ThirdLogsForSecond}
 ThirdEitherWay == {ThreeStore, ThirdLogs}
 ToThreeStore == {ThreeStore}
 ToThirdLogs == {ThirdLogs}
@@ -39,7 +39,7 @@ ThirdLags ==
         /\ startedAt = [r \in Replica |-> Zeros]
         /\ proposed = [b \in Ballot |-> IF b = 1 THEN entries ELSE <<>>]
         /\ announced = [b \in Ballot |-> IF b = 1 THEN 2 ELSE 0]
-        /\ trims = announced
+        /\ truncateLsns = announced
         /\ accepted = [r \in Replica |-> [b \in Ballot |-> IF b = 1 THEN had[r] ELSE 0]]
         /\ starts = {}
         /\ chosen = entries
@@ -53,7 +53,7 @@ GivesUpItemsInTheJoint(l, r) == RoleOf(r, Configuration(log[l])) = "STORAGE"
 (* Reported: the highest flush that a follower has ever reported counts.                         *)
 KeepsEarlierReports(l, r) == Max(reported[l][r], flushed[r])
 
-(* KeptOf: a report counts although a LogStart is on its way.                                    *)
+(* ValidFlushedLsn: a report counts although a LogStart is on its way.                                    *)
 IgnoresItsLogStart(l, r) == flushed[r]
 
 (* HasReportedItems: a log replica becomes a storage member as soon as it has the log.           *)
@@ -72,5 +72,5 @@ CommitsWithoutASuccessor(l) == TRUE
 AdoptsOnlyFromItsStore(c, best, committedLsn) == committedLsn
 
 (* Stores: the log is cut below what the leader has flushed, as if its store were the only one.  *)
-CutsByItsOwnStore(l) == {l}
+TruncatesByItsOwnStore(l) == {l}
 =============================================================================

@@ -35,8 +35,8 @@ Proposed(e) == Propose(e.replica) /\ Len(log'[e.replica]) = e.lsn /\ Explained
 
 Configured(e) ==
     LET l == e.replica
-        settled == Max(BallotStart(leads[l]), ConfigurationLsn(log[l]))
-    IN  IF ~HasCommitted(l, settled) THEN CatchUp(AdvanceCommit(l, settled))
+        requiredLsn == Max(BallotStart(leads[l]), ConfigurationLsn(log[l]))
+    IN  IF ~HasCommitted(l, requiredLsn) THEN CatchUp(AdvanceCommit(l, requiredLsn))
         ELSE ProposeConfiguration(l) /\ Configuration(log'[l]) = e.configuration /\ Explained
 
 Appended(e) == OnAccept(e.replica, e.ballot, e.lsn) /\ Len(log'[e.replica]) = e.lsn /\ Explained
@@ -55,11 +55,11 @@ Confirmed(e) ==
 Cut(e) ==
     LET r == e.replica
     IN  IF e.lsn <= base[r] THEN Shows
-        ELSE IF e.lsn > Cuttable(r) /\ leads[r] # NONE THEN CatchUp(UpdateTrim(r, e.lsn))
-        ELSE TrimTo(r, e.lsn) /\ Explained
+        ELSE IF e.lsn > TruncatableLsn(r) /\ leads[r] # NONE THEN CatchUp(Truncate(r, e.lsn))
+        ELSE TruncateTo(r, e.lsn) /\ Explained
 
 AllowedCut(e) ==
-    IF e.lsn <= trims[leads[e.replica]] THEN Shows ELSE UpdateTrim(e.replica, e.lsn) /\ Explained
+    IF e.lsn <= truncateLsns[leads[e.replica]] THEN Shows ELSE Truncate(e.replica, e.lsn) /\ Explained
 
 Forgot(e) ==
     IF leads[e.replica] # NONE /\ Len(chosen) < e.lsn THEN CatchUp(AdvanceCommit(e.replica, e.lsn))

@@ -17,7 +17,7 @@ EXTENDS Integers, Sequences, FiniteSets
 CONSTANTS
     Node,
     Candidates,  \* the nodes that may lead the parent
-    Fragile,     \* the nodes that crash; on the others all is durable at once
+    Crashing,    \* the nodes that crash; on the others all is durable at once
     MaxWrites
 
 VARIABLES
@@ -43,15 +43,15 @@ High == "high"
 Key == {Low, High}
 SplitOff == "split"
 
-Nobody == "nobody"
-Void == -1
+NoNode == "noNode"
+NoStore == -1
 Absent == -1
 Open == MaxWrites + 2
 
 IsSplit == log[Child] # <<>>
 SplitLsn == IF IsSplit THEN CHOOSE i \in DOMAIN log[Child] : log[Child][i] = SplitOff ELSE Open
 
-Range(g, lsn) == IF lsn = Void THEN {}
+Range(g, lsn) == IF lsn = NoStore THEN {}
                  ELSE IF g = Child THEN {High}
                  ELSE IF lsn < SplitLsn THEN Key ELSE {Low}
 
@@ -66,17 +66,17 @@ RowAt(g, k, lsn) ==
     IN  CHOOSE i \in writing : \A j \in writing : j <= i
 
 Shard(g, since, until) == [group |-> g, since |-> since, until |-> until]
-NoParts == [g \in Group |-> Void]
+NoParts == [g \in Group |-> NoStore]
 
 Init ==
     /\ log = [g \in Group |-> <<>>]
     /\ base = [g \in Group |-> 0]
-    /\ leader = Nobody
+    /\ leader = NoNode
     /\ phase = "idle"
-    /\ \E empty \in {Nobody} \cup Fragile :
+    /\ \E empty \in {NoNode} \cup Crashing :
           memory = [n \in Node |->
               [rows |-> [k \in Key |-> IF n = empty THEN Absent ELSE 0],
-               at |-> [g \in Group |-> IF n = empty \/ g = Child THEN Void ELSE 0]]]
+               at |-> [g \in Group |-> IF n = empty \/ g = Child THEN NoStore ELSE 0]]]
     /\ disk = memory
     /\ child = [n \in Node |-> "none"]
     /\ part = [n \in Node |-> NoParts]
@@ -86,7 +86,7 @@ Init ==
 (* Leaders, and auto-admin.                                                *)
 
 Lead(n) ==
-    /\ leader = Nobody /\ memory[n].at[Parent] = Len(log[Parent])
+    /\ leader = NoNode /\ memory[n].at[Parent] = Len(log[Parent])
     /\ leader' = n
     /\ UNCHANGED <<log, base, phase, memory, disk, child, part, shards>>
 
@@ -96,7 +96,7 @@ HoldsReadsBack == phase = "proposed"
 (* The child may have a leader as soon as one of its replicas has items.   *)
 LedKeys(g) ==
     IF g = Child THEN UNION {Held(memory[n], Child) : n \in Node}
-    ELSE IF leader = Nobody THEN {} ELSE Held(memory[leader], Parent)
+    ELSE IF leader = NoNode THEN {} ELSE Held(memory[leader], Parent)
 
 Served(g) == IF g = Parent /\ HoldsReadsBack THEN {} ELSE LedKeys(g)
 
@@ -107,7 +107,7 @@ Write(g, k) ==
     /\ UNCHANGED <<base, leader, phase, memory, disk, child, part, shards>>
 
 ProposeSplit ==
-    /\ ~IsSplit /\ leader # Nobody /\ memory[leader].at[Parent] = Len(log[Parent])
+    /\ ~IsSplit /\ leader # NoNode /\ memory[leader].at[Parent] = Len(log[Parent])
     /\ log' = [g \in Group |-> Append(log[Parent], SplitOff)]
     /\ base' = [base EXCEPT ![Child] = Len(log[Parent]) + 1]
     /\ phase' = "proposed"
@@ -123,7 +123,7 @@ NoteSplit ==
                     \cup {Shard(g, NextShardSince(g), Open) : g \in Group}
     /\ UNCHANGED <<log, base, leader, phase, memory, disk, child, part>>
 
-Cut(g) ==
+Truncate(g) ==
     /\ Cardinality({n \in Node : disk[n].at[g] > base[g]}) >= 2
     /\ base' = [base EXCEPT ![g] = @ + 1]
     /\ UNCHANGED <<log, leader, phase, memory, disk, child, part, shards>>
@@ -133,11 +133,11 @@ Cut(g) ==
 
 Batch(n, store) ==
     /\ memory' = [memory EXCEPT ![n] = store]
-    /\ disk' = IF n \in Fragile THEN disk ELSE [disk EXCEPT ![n] = store]
+    /\ disk' = IF n \in Crashing THEN disk ELSE [disk EXCEPT ![n] = store]
 
 NextEntry(n, g) ==
     LET at == memory[n].at[g]
-    IN  IF at = Void \/ at = Len(log[g]) THEN "none" ELSE log[g][at + 1]
+    IN  IF at = NoStore \/ at = Len(log[g]) THEN "none" ELSE log[g][at + 1]
 
 Apply(n, g) ==
     /\ NextEntry(n, g) \in Key
@@ -148,7 +148,7 @@ Apply(n, g) ==
 (* Its parent comes to the entry, or another member asks for it.           *)
 HostChild(n) ==
     /\ IsSplit /\ child[n] = "none"
-    /\ child' = [child EXCEPT ![n] = IF n \in Fragile THEN "hosted" ELSE "logged"]
+    /\ child' = [child EXCEPT ![n] = IF n \in Crashing THEN "hosted" ELSE "logged"]
     /\ UNCHANGED <<log, base, leader, phase, memory, disk, part, shards>>
 
 SyncWal(n) ==
@@ -176,7 +176,7 @@ Crash(n) ==
     /\ memory' = [memory EXCEPT ![n] = disk[n]]
     /\ child' = [child EXCEPT ![n] = IF @ = "hosted" THEN "none" ELSE @]
     /\ part' = [part EXCEPT ![n] = NoParts]
-    /\ leader' = IF n = leader THEN Nobody ELSE leader
+    /\ leader' = IF n = leader THEN NoNode ELSE leader
     /\ phase' = IF n = leader THEN "idle" ELSE phase
     /\ UNCHANGED <<log, base, disk, shards>>
 
@@ -204,26 +204,26 @@ BeginSnapshot(sender, n, g) ==
                                ELSE IF k \in Vacated(n, g) THEN Absent
                                ELSE memory[n].rows[k]]
         kept == IF g = Child /\ GivesUpPart(n) THEN NoParts ELSE part[n]
-    IN  /\ memory[n].at[g] < base[g] /\ base[g] <= from.at[g] /\ part[n][g] = Void
+    IN  /\ memory[n].at[g] < base[g] /\ base[g] <= from.at[g] /\ part[n][g] = NoStore
         /\ g = Parent => n # leader /\ ~AwaitsSecondStore(sender)
         /\ Admits(n, g, from.at[g])
-        /\ Batch(n, [rows |-> rows, at |-> [memory[n].at EXCEPT ![g] = Void]])
+        /\ Batch(n, [rows |-> rows, at |-> [memory[n].at EXCEPT ![g] = NoStore]])
         /\ part' = [part EXCEPT ![n] = [kept EXCEPT ![g] = from.at[g]]]
         /\ UNCHANGED <<log, base, leader, phase, child, shards>>
 
 Install(n, g) ==
-    /\ part[n][g] # Void
+    /\ part[n][g] # NoStore
     /\ memory' = [memory EXCEPT ![n].at[g] = part[n][g]]
     /\ disk' = [disk EXCEPT ![n] = memory'[n]]
-    /\ part' = [part EXCEPT ![n][g] = Void]
+    /\ part' = [part EXCEPT ![n][g] = NoStore]
     /\ UNCHANGED <<log, base, leader, phase, child, shards>>
 
 Next ==
     \/ \E n \in Candidates : Lead(n)
     \/ ProposeSplit \/ NoteSplit
-    \/ \E g \in Group : Cut(g) \/ \E k \in Key : Write(g, k)
+    \/ \E g \in Group : Truncate(g) \/ \E k \in Key : Write(g, k)
     \/ \E n \in Node : HostChild(n) \/ ApplySplit(n)
-    \/ \E n \in Fragile : SyncWal(n) \/ Flush(n) \/ Crash(n)
+    \/ \E n \in Crashing : SyncWal(n) \/ Flush(n) \/ Crash(n)
     \/ \E n \in Node, g \in Group :
           Apply(n, g) \/ Install(n, g) \/ \E sender \in Node : BeginSnapshot(sender, n, g)
 
@@ -240,22 +240,22 @@ AppliedIsInRange ==
 
 NoKeyIsHeldTwice == \A store \in Stores : Held(store, Parent) \cap Held(store, Child) = {}
 
-HeldRowsAreTrue ==
+HeldRowsAreCorrect ==
     \A store \in Stores, g \in Group : \A k \in Held(store, g) :
         store.rows[k] = RowAt(g, k, store.at[g])
 
 (* Up to where no log has the writes of a key any more.                    *)
-CutLsn(k) ==
+TruncatedLsn(k) ==
     IF k = High /\ base[Child] > SplitLsn THEN base[Child]
     ELSE IF k = High /\ base[Parent] > SplitLsn THEN SplitLsn
     ELSE base[Parent]
 
 (* A start finds the rows of a child only where the WAL has its replica.   *)
 Keeps(n, k) ==
-    \E g \in Group : /\ k \in Held(disk[n], g) /\ disk[n].at[g] >= CutLsn(k)
+    \E g \in Group : /\ k \in Held(disk[n], g) /\ disk[n].at[g] >= TruncatedLsn(k)
                      /\ g = Child => child[n] = "logged"
 
-CutIsInTwoStores == \A k \in Key : CutLsn(k) > 0 => Cardinality({n \in Node : Keeps(n, k)}) >= 2
+TruncatedIsInTwoStores == \A k \in Key : TruncatedLsn(k) > 0 => Cardinality({n \in Node : Keeps(n, k)}) >= 2
 
 (* What follows the split waits for the record: the parent tells a reader  *)
 (* of the first shard where that has ended.                                *)

@@ -12,72 +12,72 @@ VARIABLES
     applied,    \* for each node, its last entry
     spool,      \* for each node, the entries on its disk
     objects,    \* the log objects in the store, each a set of entries with its node
-    marked,     \* the highest LSN of an uploaded mark
-    folded,     \* the entries in the layers of the published manifest
+    watermark,  \* the highest LSN of an uploaded mark
+    compacted,  \* the entries in the layers of the published manifest
     losses      \* how many objects and disks were lost
 
-vars == <<leader, applied, spool, objects, marked, folded, losses>>
+vars == <<leader, applied, spool, objects, watermark, compacted, losses>>
 
 Init ==
     /\ leader \in Node
     /\ applied = [n \in Node |-> 0]
     /\ spool = [n \in Node |-> {}]
     /\ objects = {}
-    /\ marked = 0
-    /\ folded = {}
+    /\ watermark = 0
+    /\ compacted = {}
     /\ losses = 0
 
-Stored == folded \cup UNION {object.entries : object \in objects}
+Stored == compacted \cup UNION {object.entries : object \in objects}
 
 Apply(n) ==
     /\ applied[n] < MaxLsn
     /\ applied' = [applied EXCEPT ![n] = @ + 1]
     /\ spool' = [spool EXCEPT ![n] = @ \cup {applied[n] + 1}]
-    /\ UNCHANGED <<leader, objects, marked, folded, losses>>
+    /\ UNCHANGED <<leader, objects, watermark, compacted, losses>>
 
-Lead(n) == leader' = n /\ UNCHANGED <<applied, spool, objects, marked, folded, losses>>
+Lead(n) == leader' = n /\ UNCHANGED <<applied, spool, objects, watermark, compacted, losses>>
 
 Upload(n, entries) ==
     /\ objects' = IF entries = {} THEN objects ELSE objects \cup {[node |-> n, entries |-> entries]}
     /\ spool' = [spool EXCEPT ![n] = @ \ entries]
 
-BeforeMark(n) == spool[n]
+BeforeWatermark(n) == spool[n]
 
-Mark(n) ==
+UploadWatermark(n) ==
     /\ n = leader
-    /\ Upload(n, BeforeMark(n))
-    /\ marked' = IF applied[n] > marked THEN applied[n] ELSE marked
-    /\ UNCHANGED <<leader, applied, folded, losses>>
+    /\ Upload(n, BeforeWatermark(n))
+    /\ watermark' = IF applied[n] > watermark THEN applied[n] ELSE watermark
+    /\ UNCHANGED <<leader, applied, compacted, losses>>
 
-UploadDue(n) == Upload(n, spool[n]) /\ UNCHANGED <<leader, applied, marked, folded, losses>>
+UploadDue(n) == Upload(n, spool[n]) /\ UNCHANGED <<leader, applied, watermark, compacted, losses>>
 
 (* The manifest only gains entries, so old news of it allow no more than this does.               *)
-MayDrop(lsn) == 1..lsn \subseteq folded
+MayDrop(lsn) == 1..lsn \subseteq compacted
 
 Drop(n) ==
     /\ \E lsn \in spool[n] : MayDrop(lsn) /\ spool' = [spool EXCEPT ![n] = @ \ {lsn}]
-    /\ UNCHANGED <<leader, applied, objects, marked, folded, losses>>
+    /\ UNCHANGED <<leader, applied, objects, watermark, compacted, losses>>
 
-Fold(object) ==
-    /\ folded' = folded \cup object.entries
+Compact(object) ==
+    /\ compacted' = compacted \cup object.entries
     /\ objects' = objects \ {object}
-    /\ UNCHANGED <<leader, applied, spool, marked, losses>>
+    /\ UNCHANGED <<leader, applied, spool, watermark, losses>>
 
 MayLose == losses < Cardinality(Node) - 1 /\ losses' = losses + 1
 
 LoseObject(object) ==
     /\ MayLose
     /\ objects' = objects \ {object}
-    /\ UNCHANGED <<leader, applied, spool, marked, folded>>
+    /\ UNCHANGED <<leader, applied, spool, watermark, compacted>>
 
 LoseDisk(n) ==
     /\ MayLose
     /\ spool' = [spool EXCEPT ![n] = {}]
-    /\ UNCHANGED <<leader, applied, objects, marked, folded>>
+    /\ UNCHANGED <<leader, applied, objects, watermark, compacted>>
 
 Next ==
-    \/ \E n \in Node : Apply(n) \/ Lead(n) \/ Mark(n) \/ UploadDue(n) \/ Drop(n) \/ LoseDisk(n)
-    \/ \E object \in objects : Fold(object) \/ LoseObject(object)
+    \/ \E n \in Node : Apply(n) \/ Lead(n) \/ UploadWatermark(n) \/ UploadDue(n) \/ Drop(n) \/ LoseDisk(n)
+    \/ \E object \in objects : Compact(object) \/ LoseObject(object)
 
 Spec == Init /\ [][Next]_vars
 
@@ -90,7 +90,7 @@ NoSpooledEntryIsLost ==
         (\A n \in Node : applied[n] >= lsn) => lsn \in Stored \cup UNION {spool[n] : n \in Node}
 
 (* If the whole cluster is lost, the store alone gives the group up to its last mark.             *)
-MarkedEntriesAreStored == losses = 0 => 1..marked \subseteq Stored
+EntriesUpToWatermarkAreStored == losses = 0 => 1..watermark \subseteq Stored
 
 ------------------------------------------------------------------------------
 (* Mistakes, each in the place of one definition; see mutations/.                                 *)
@@ -98,6 +98,6 @@ MarkedEntriesAreStored == losses = 0 => 1..marked \subseteq Stored
 (* MayDrop: the answer to the leader's upload is enough.                                          *)
 DropsWhatIsOnlyUploaded(lsn) == lsn \in Stored
 
-(* BeforeMark: a new leader leaves the entries before its own to the old one.                     *)
-MarksAboveHeldCopies(n) == spool[n] \cap {applied[n]}
+(* BeforeWatermark: a new leader leaves the entries before its own to the old one.                     *)
+SetsWatermarkAboveHeldCopies(n) == spool[n] \cap {applied[n]}
 =============================================================================

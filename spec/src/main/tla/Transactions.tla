@@ -53,7 +53,7 @@ VARIABLES
     \* ---- partitions
     image,      \* by item: who made it, or ABSENT
     timestamp,  \* by item: of the last write, or of the last transaction that checked it
-    mark,       \* by item: the transaction that has prepared it, or NONE
+    intent,     \* by item: the transaction that has prepared it, or NONE
     maxDelete,  \* by partition: the latest timestamp of what left no item behind
     highest,    \* by partition: no item has a later timestamp
     \* ---- the ledger
@@ -68,13 +68,13 @@ VARIABLES
     seen,       \* by transaction and item: the image that it was evaluated on, while it is prepared
     history     \* by item: what took effect on it, in order: [by, time, seen, made]
 
-items == <<image, timestamp, mark, maxDelete, highest>>
+items == <<image, timestamp, intent, maxDelete, highest>>
 vars == <<items, ledger, stamp, finished, prepared, reads, seen, history>>
 
 Init ==
     /\ image = [i \in Item |-> ABSENT]
     /\ timestamp = [i \in Item |-> 0]
-    /\ mark = [i \in Item |-> NONE]
+    /\ intent = [i \in Item |-> NONE]
     /\ maxDelete = [p \in {Partition(i) : i \in Item} |-> 0]
     /\ highest = [p \in {Partition(i) : i \in Item} |-> 0]
     /\ ledger = [t \in Transaction |-> NONE]
@@ -105,23 +105,23 @@ RaisesHighest(by) == TRUE
 
 (* An item is now what `by' made of it at that time.                                             *)
 TakesEffect(i, by, action, time, evaluatedOn) ==
-    LET made == CASE action = "PUT" -> by
-                  [] action = "DELETE" -> ABSENT
-                  [] action = "CHECK" -> image[i]
-    IN  /\ image' = [image EXCEPT ![i] = made]
-        /\ timestamp' = IF made = ABSENT THEN [timestamp EXCEPT ![i] = 0]
+    LET result == CASE action = "PUT" -> by
+                    [] action = "DELETE" -> ABSENT
+                    [] action = "CHECK" -> image[i]
+    IN  /\ image' = [image EXCEPT ![i] = result]
+        /\ timestamp' = IF result = ABSENT THEN [timestamp EXCEPT ![i] = 0]
                         ELSE IF MovesTime(action) THEN [timestamp EXCEPT ![i] = time]
                         ELSE timestamp
-        /\ maxDelete' = IF made = ABSENT
+        /\ maxDelete' = IF result = ABSENT
                         THEN [maxDelete EXCEPT ![Partition(i)] = MaxDeleteAfter(i, action, time)]
                         ELSE maxDelete
-        /\ highest' = IF made # ABSENT /\ RaisesHighest(by)
+        /\ highest' = IF result # ABSENT /\ RaisesHighest(by)
                       THEN [highest EXCEPT ![Partition(i)] = Max(@, time)]
                       ELSE highest
         /\ history' = [history EXCEPT ![i] = Append(@,
-               [by |-> by, time |-> time, seen |-> evaluatedOn, made |-> made])]
+               [by |-> by, time |-> time, seen |-> evaluatedOn, result |-> result])]
 
-IsFree(i) == mark[i] = NONE
+IsFree(i) == intent[i] = NONE
 
 IsLater(t, i) == stamp[t] > Floor(i)
 
@@ -131,20 +131,20 @@ OnPrepare(t, i) ==
     /\ ledger[t] # NONE
     /\ IsFree(i)
     /\ IsLater(t, i)
-    /\ mark' = [mark EXCEPT ![i] = t]
+    /\ intent' = [intent EXCEPT ![i] = t]
     /\ seen' = [seen EXCEPT ![t][i] = image[i]]
     /\ prepared' = IF ledger[t] = "BEGUN" THEN prepared \cup {<<t, i>>} ELSE prepared
     /\ UNCHANGED <<image, timestamp, maxDelete, highest, ledger, stamp, finished, reads, history>>
 
 (* Whether an item is still the transaction's to change.  A Commit or Cancel that comes again    *)
 (* finds that it is not, does nothing, and is told so: that is as good an answer as the first.   *)
-IsMarked(t, i) == mark[i] = t
+HasIntent(t, i) == intent[i] = t
 
 OnCommit(t, i) ==
     /\ ledger[t] = "COMMITTED"
-    /\ IsMarked(t, i)
+    /\ HasIntent(t, i)
     /\ TakesEffect(i, t, Action(t, i), stamp[t], seen[t][i])
-    /\ mark' = [mark EXCEPT ![i] = IF @ = t THEN NONE ELSE @]
+    /\ intent' = [intent EXCEPT ![i] = IF @ = t THEN NONE ELSE @]
     /\ seen' = [seen EXCEPT ![t][i] = ABSENT]
     /\ UNCHANGED <<ledger, stamp, finished, prepared, reads>>
 
@@ -154,8 +154,8 @@ MayCancel(t) == ledger[t] = "CANCELED" \/ t \in finished
 
 OnCancel(t, i) ==
     /\ MayCancel(t)
-    /\ mark[i] = t
-    /\ mark' = [mark EXCEPT ![i] = NONE]
+    /\ intent[i] = t
+    /\ intent' = [intent EXCEPT ![i] = NONE]
     /\ seen' = [seen EXCEPT ![t][i] = ABSENT]
     /\ UNCHANGED <<image, timestamp, maxDelete, highest>>
     /\ UNCHANGED <<ledger, stamp, finished, prepared, reads, history>>
@@ -163,7 +163,7 @@ OnCancel(t, i) ==
 (* A write of one item is refused where there is a mark, and is later than all before it.  A     *)
 (* leader that has read the item goes by its timestamp, and logs no delete of what is not there. *)
 (* A blind write knows nothing of the item, and goes by the partition's highest timestamp.       *)
-MayPass(i) == mark[i] = NONE
+MayPass(i) == intent[i] = NONE
 
 Earliest(i) == 1 + Max(timestamp[i], maxDelete[Partition(i)])
 
@@ -176,7 +176,7 @@ Write(w, i, time) ==
           /\ time >= Earliest(i)
        \/ time >= EarliestUnread(i)
     /\ TakesEffect(i, w, SingleAction(w), time, image[i])
-    /\ UNCHANGED <<mark, ledger, stamp, finished, prepared, reads, seen>>
+    /\ UNCHANGED <<intent, ledger, stamp, finished, prepared, reads, seen>>
 
 (***************************************************************************)
 (* Coordinators.                                                           *)
@@ -208,7 +208,7 @@ DecideCancel(t) == Decide(t, "CANCELED")
 (* All partitions have said that they have committed: the client is answered.  Of a transaction  *)
 (* that was canceled it may be answered before, since nothing has taken effect: whatever mark    *)
 (* is left, a late Prepare could bring it back anyway.                                           *)
-IsDoneEverywhere(t) == ledger[t] = "CANCELED" \/ \A i \in ItemsOf(t) : mark[i] # t
+IsDoneEverywhere(t) == ledger[t] = "CANCELED" \/ \A i \in ItemsOf(t) : intent[i] # t
 
 Finish(t) ==
     /\ ledger[t] \in {"COMMITTED", "CANCELED"}
@@ -227,7 +227,7 @@ Version(i) == Floor(i)
 Found(i) == [image |-> image[i], version |-> Version(i), read |-> TRUE]
 
 (* Both rounds read only what nobody has prepared.                                               *)
-MayRead(i) == mark[i] = NONE
+MayRead(i) == intent[i] = NONE
 
 ReadFirst(r, i) ==
     /\ reads[r].stage = "FIRST"
@@ -285,8 +285,8 @@ FairSpec ==
 TypeOK ==
     /\ \A i \in Item :
          /\ image[i] \in Transaction \cup SingleWrite \cup {ABSENT}
-         /\ mark[i] \in Transaction \cup {NONE}
-         /\ mark[i] # NONE => i \in ItemsOf(mark[i])
+         /\ intent[i] \in Transaction \cup {NONE}
+         /\ intent[i] # NONE => i \in ItemsOf(intent[i])
     /\ \A t \in Transaction : stamp[t] \in 0..MaxTime
 
 (* Whatever has taken effect, done in the order of its timestamps, would have been evaluated on  *)
@@ -294,7 +294,7 @@ TypeOK ==
 Serializability ==
     \A i \in Item : \A n \in 1..Len(history[i]) :
         /\ n > 1 => history[i][n].time > history[i][n - 1].time
-        /\ history[i][n].seen = IF n = 1 THEN ABSENT ELSE history[i][n - 1].made
+        /\ history[i][n].seen = IF n = 1 THEN ABSENT ELSE history[i][n - 1].result
 
 Effects(t, i) == {n \in 1..Len(history[i]) : history[i][n].by = t}
 TookEffect(t) == {i \in Item : Effects(t, i) # {}}
@@ -304,7 +304,7 @@ Atomicity ==
     \A t \in Transaction :
         /\ \A i \in Item : Cardinality(Effects(t, i)) <= 1
         /\ TookEffect(t) # {} =>
-             \A i \in ItemsOf(t) \ TookEffect(t) : mark[i] = t /\ ledger[t] = "COMMITTED"
+             \A i \in ItemsOf(t) \ TookEffect(t) : intent[i] = t /\ ledger[t] = "COMMITTED"
 
 (* What a client was told has taken effect has; what it was told has not, never will.            *)
 NoAcknowledgedTransactionLost ==
@@ -314,7 +314,7 @@ NoAcknowledgedTransactionLost ==
 
 HasRead(r) == \A i \in Item : reads[r].second[i] # Unread
 
-Shows(i, n, found) == found = IF n = 0 THEN ABSENT ELSE history[i][n].made
+Shows(i, n, found) == found = IF n = 0 THEN ABSENT ELSE history[i][n].result
 
 (* The reader fits between what took effect: there is a point in the history of each item, where *)
 (* it shows what was read, such that what is before these points is closed under coming before.  *)
@@ -336,7 +336,7 @@ ReadsAreSerializable ==
             /\ IsClosed(point)
 
 (* No item stays prepared.                                                                       *)
-NothingStaysPrepared == \A i \in Item : []<>(mark[i] = NONE)
+NothingStaysPrepared == \A i \in Item : []<>(intent[i] = NONE)
 
 (* Whoever began a transaction is told how it ended.                                             *)
 EveryTransactionEnds == \A t \in Transaction : ledger[t] = "BEGUN" ~> t \in finished

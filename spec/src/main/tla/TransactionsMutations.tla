@@ -10,10 +10,10 @@ EXTENDS TransactionsModel
 PreparesInThePast(t, i) == TRUE
 
 (* IsFree: and in spite of another one's mark.                                                   *)
-PreparesOverAMark(i) == TRUE
+PreparesOverAnIntent(i) == TRUE
 
 (* MayPass: a single write passes by a mark.                                                     *)
-WritesPassByMarks(i) == TRUE
+WritesIgnoreIntents(i) == TRUE
 
 (* Earliest: a single write goes by its clock alone.                                             *)
 WritesGoByTheClock(i) == 1
@@ -35,8 +35,8 @@ DeletesLeaveNoTime(i, action, time) ==
 AbsenceLeavesNoTime(i, action, time) ==
     IF action = "CHECK" THEN maxDelete[Partition(i)] ELSE Max(maxDelete[Partition(i)], time)
 
-(* IsMarked: a Commit that comes again takes effect again.                                       *)
-CommitsWithoutAMark(t, i) == <<t, i>> \notin prepared
+(* HasIntent: a Commit that comes again takes effect again.                                       *)
+CommitsWithoutAnIntent(t, i) == <<t, i>> \notin prepared
 
 (* ArePrepared: one partition's word is taken for all.                                           *)
 CommitsWhenOneIsPrepared(t) == \E i \in ItemsOf(t) : <<t, i>> \in prepared
@@ -57,5 +57,5 @@ ReadsOnce(r, i) == TRUE
 ForgetsWhatCameAndWent(i) == IF image[i] = ABSENT THEN 0 ELSE timestamp[i]
 
 (* Resolve: nobody looks after marks that a coordinator left behind.                             *)
-LeavesMarksBehind(t, i) == FALSE
+LeavesIntentsBehind(t, i) == FALSE
 =============================================================================

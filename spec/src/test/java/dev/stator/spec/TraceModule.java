@@ -94,7 +94,7 @@ final class TraceModule {
                             field("ballot", sent.ballot())
                                     + field("lastLsn", sent.lastLsn())
                                     + field("lastBallot", sent.lastBallot())
-                                    + field("trimmed", sent.truncatedLsn());
+                                    + field("truncated", sent.truncatedLsn());
                     case ProtocolStep.SentAccept sent ->
                             accept(sent.accept())
                                     + field("previousBallot", sent.previousBallot())
@@ -118,7 +118,7 @@ final class TraceModule {
         return field("ballot", accept.ballot())
                 + field("previous", accept.previousLsn())
                 + field("committed", accept.committedLsn())
-                + field("trim", accept.truncateLsn());
+                + field("truncate", accept.truncateLsn());
     }
 
     private static String field(String name, long value) {
