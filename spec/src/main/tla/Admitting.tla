@@ -1,12 +1,12 @@
 ----------------------------- MODULE Admitting -----------------------------
-(* How region A tells region B from its copies. Each run of B's replicator is a term. It sends no *)
-(* write before A has admitted it, and A keeps a record of the last history that it has admitted. *)
-(* A copy that is put back does not continue that record, and must raise the epoch, so that A's   *)
-(* pass returns its writes. A copy at another place is not admitted.                              *)
+(* How region A distinguishes region B from copies of B. Each incarnation of B's replicator is a  *)
+(* term. A term sends no write until A has admitted it, and A records the last history that it    *)
+(* admitted. A restored copy does not continue that history and must raise the epoch, so that A's *)
+(* pass returns its lost writes. A clone, which is a copy at another site, is not admitted.       *)
 (*                                                                                                *)
-(* Introduce is lost, late and repeated, and any call of A may fail. Assumed: a copy starts a     *)
-(* term of its own; one at another place has other addresses; A is not restored; no write of a    *)
-(* lost history arrives after the restore; and MayRestore.                                        *)
+(* The handshake (Introduce) may be lost, delayed or duplicated, and any call of A may fail.      *)
+(* Assumptions: a copy starts its own term; a clone has other addresses; A is not restored; no    *)
+(* write of a lost history arrives after the restore; and MayRestore.                             *)
 EXTENDS Naturals, Sequences
 
 CONSTANTS
@@ -16,14 +16,14 @@ CONSTANTS
 
 VARIABLES
     b,          \* what B stores: its history and epoch, and whether it has the one write
-    term,       \* what B's present term knows: see NewTerm
+    term,       \* what B's current term knows: see NewTerm
     copy,       \* of b
-    restores,   \* how often one was put back
+    restores,   \* how often one was restored
     calls,      \* the Introduce of B that may yet arrive, any number of times
     a,          \* A's epoch, that of its last pass, the term that it last polled, and the write
-    record,     \* A's record of B: the last term of a history, and the places
+    record,     \* A's record of B: the last term of a history, and the sites
     stalled,    \* a record that one of A's routers is about to store, and the one that it had read
-    clone       \* how far a copy at another place has come: "refused", "admitted" or "written"
+    clone       \* the state of a clone: "refused", "admitted" or "written"
 
 vars == <<b, term, copy, restores, calls, a, record, stalled, clone>>
 
@@ -34,7 +34,7 @@ Has(history, id) == \E i \in DOMAIN history : history[i].id = id
 Continues(history, seen) ==
     \E i \in DOMAIN history : history[i].id = seen.id /\ history[i].saves >= seen.saves
 
-(* A term introduces a history that it has saved, and that ends with itself.                      *)
+(* A term's handshake carries a saved history that ends with that term.                           *)
 Handshake(history, hasRaised) == [history |-> history, site |-> "home", hasRaised |-> hasRaised]
 
 CloneId == 0
@@ -42,7 +42,7 @@ CallsOfClones ==
     {[history |-> Append(c.history, [id |-> CloneId, saves |-> 1]), site |-> "elsewhere",
       hasRaised |-> hasRaised] : c \in calls, hasRaised \in BOOLEAN}
 
-(* After a restore, a term is "told" and "raised" between these two.                              *)
+(* After a restore, a term passes through "notified" and "raised" between these two phases.       *)
 NewTerm == [phase |-> "new", remoteEpoch |-> 0]
 AdmittedTerm == [NewTerm EXCEPT !.phase = "admitted"]
 
@@ -86,7 +86,7 @@ Copy ==
     /\ UNCHANGED <<b, term, restores, calls, a, record, stalled, clone>>
 
 (* Assumed: if B has taken a write from A since the copy, or has sent one in the copy's own term, *)
-(* then A has seen a later term or save. Else only a verification finds the loss.                 *)
+(* then A has seen a later term or save. Otherwise only a verification finds the loss.            *)
 MayRestore == copy.isExposed => copy.isOutdated
 Exposed == IF copy = None THEN None ELSE [copy EXCEPT !.isExposed = TRUE]
 Shown(history) ==
@@ -114,7 +114,7 @@ SendFromClone ==
 ------------------------------------------------------------------------------
 (* Region A.                                                                                      *)
 
-(* The answer to a call back confirms only the term that runs there. An earlier one is late.      *)
+(* The answer to a callback confirms only the term that runs there. An earlier one is late.       *)
 IsConfirmed(c) == Last(c.history).id = Id
 IsRecordedSite(c) == c.site \in record.sites
 IsUnbroken(c) == Continues(c.history, record.last)
@@ -123,7 +123,7 @@ IsKnown(c) == Last(c.history).id = record.last.id
 MayAdmit(c) ==
     \/ IsKnown(c)
     \/ IsConfirmed(c) /\ (IsUnbroken(c) \/ c.hasRaised)
-    \/ IsUnbroken(c) /\ IsRecordedSite(c)       \* if the call back has failed
+    \/ IsUnbroken(c) /\ IsRecordedSite(c)       \* if the callback has failed
 
 SavesAfter(c) == Max(record.last.saves, Last(c.history).saves)
 
@@ -131,7 +131,7 @@ Recorded(c) ==
     IF IsKnown(c) THEN [record EXCEPT !.last.saves = SavesAfter(c)]
     ELSE [last |-> Last(c.history), sites |-> record.sites \cup {c.site}]
 
-(* The record is stored only if it is still the one that was read before the call back.           *)
+(* The record is stored only if it is still the one that was read before the callback.            *)
 MayStore(read, present) == read = present
 
 Admit(c, next) ==
@@ -186,18 +186,18 @@ IsQuiescent ==
 LostWritesReturn == IsQuiescent /\ a.hasWrite => b.hasWrite
 
 ------------------------------------------------------------------------------
-(* Mistakes, each in the place of one definition; see mutations/.                                 *)
+(* Mutations: deliberate bugs, each replacing one definition; see mutations/.                     *)
 
-(* MaySend: whoever has the link's secret writes.                                                 *)
+(* MaySend: any sender with the link's secret may write.                                          *)
 SendsUnadmitted(isAdmitted) == TRUE
 
 (* IsUnbroken: only A's polls notice a restore.                                                   *)
 NoticesByPollsAlone(c) == TRUE
 
-(* IsRecordedSite: while B cannot be reached, the history is enough.                             *)
+(* IsRecordedSite: while B cannot be reached, the history is enough.                              *)
 AdmitsFromAnySite(c) == TRUE
 
-(* MayAdmit: a late call of an earlier term is confirmed, and takes the record back.              *)
+(* MayAdmit: a late call of an earlier term is confirmed, and rolls the record back.              *)
 RecordsAnEarlierTerm(c) ==
     \/ IsKnown(c)
     \/ Has(b.history, Last(c.history).id) /\ (Continues(b.history, record.last) \/ c.hasRaised)
@@ -209,9 +209,9 @@ TrustsAnEarlierRaise(c) ==
     \/ Has(b.history, Last(c.history).id) /\ (IsUnbroken(c) \/ c.hasRaised)
     \/ IsUnbroken(c) /\ IsRecordedSite(c)
 
-(* SavesAfter: a late call takes the saves back.                                                  *)
+(* SavesAfter: a late call lowers the number of saves.                                            *)
 RecordsFewerSaves(c) == Last(c.history).saves
 
-(* MayStore: a slow router takes the record back.                                                 *)
+(* MayStore: a slow router rolls the record back.                                                 *)
 StoresOverALaterRecord(read, present) == TRUE
 =============================================================================

@@ -2,18 +2,19 @@
 (***************************************************************************)
 (* Why the archive deletes nothing that is needed.                         *)
 (*                                                                         *)
-(* An archivist changes a draft, publishes it as its epoch's next          *)
-(* manifest, and only then deletes what that does not name.  Every         *)
-(* archivist may act at any time, also one that was deposed.  The store    *)
-(* may lose a layer, get it back, and call a sound one bad.                *)
+(* An archiver changes a draft, publishes it as its epoch's next manifest, *)
+(* and only then deletes what that manifest does not list. Any archiver    *)
+(* may act at any time, even a deposed one. The store may lose a sorted    *)
+(* run, recover it, or make an intact one look damaged.                    *)
 (*                                                                         *)
-(* The cluster may be copied once.  Whichever of the two publishes first   *)
-(* keeps the epoch, and the other begins a new one.  No archivist knows    *)
-(* whether it is the copy's.  So each holds for a week what its            *)
-(* predecessor needed, and beyond that what other epochs' manifests name.  *)
+(* The cluster may be copied once. Whichever of the two publishes first    *)
+(* keeps the epoch, and the other begins a new one. No archiver knows      *)
+(* whether it is the copy's. So each holds for a week what its predecessor *)
+(* needed, and beyond that what other epochs' manifests name.              *)
 (*                                                                         *)
-(* A moment stands for a backup or a window, and a layer for its parts.    *)
-(* Log objects and the loss of manifests are not specified.                *)
+(* A restore point stands for a backup or a recovery window, and a sorted  *)
+(* run for its files. Log objects and the loss of manifests are not        *)
+(* specified.                                                              *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences
 
@@ -25,27 +26,28 @@ CONSTANTS
     MaxWeek
 
 VARIABLES
-    cluster,    \* what the system groups have: the epoch, known tokens, and wanted moments
+    cluster,    \* what the system groups have: the epoch, known tokens, and wanted restore points
     archiver,   \* by token
     manifest,   \* the latest of each epoch
-    stored,     \* the layers that were written, and that no archivist has deleted
+    stored,     \* the sorted runs that were written, and that no archiver has deleted
     missing,    \* those of them that the store has lost
-    idle,       \* the epochs without a manifest for longer than any window
-    week        \* the time that retention goes by
+    idle,       \* the epochs without a manifest for longer than any recovery window
+    week        \* the clock of retention
 
 vars == <<cluster, archiver, manifest, stored, missing, idle, week>>
 
 Epoch == {1, 2}
 In(e, points) == {m \in points : m \div 10 = e}
 
-(* needs: what the publisher's cluster wants, in any epoch.  holds: what another may want.       *)
+(* needs: what the publisher's cluster wants, in any epoch. holds: what another may want.        *)
 NONE == [number |-> 0, token |-> 0, sortedRuns |-> {}, damaged |-> {}, needs |-> {}, holds |-> {}]
 Named(m) == m.needs \cup {hold.point : hold \in m.holds}
 Pins(known) == In(known.epoch, Named(known.draft))
 
 NO_SURVEY == [week |-> 0, named |-> {}]
 Working(c, e, draft) ==
-    [cluster |-> c, epoch |-> e, step |-> "PUBLISH", draft |-> draft, deletionQueue |-> {}, survey |-> NO_SURVEY]
+    [cluster |-> c, epoch |-> e, step |-> "PUBLISH", draft |-> draft, deletionQueue |-> {},
+     survey |-> NO_SURVEY]
 ENDED == [Working("original", 0, NONE) EXCEPT !.step = "ENDED"]
 
 Deposed(known) == IF "DEPOSED" \in Fault THEN known ELSE ENDED
@@ -70,7 +72,7 @@ Copy ==
     /\ cluster' = [c \in {"original", "copy"} |-> cluster["original"]]
     /\ UNCHANGED <<archiver, manifest, stored, missing, idle, week>>
 
-(* A backup is deleted, a window is shortened, or an operator accepts a loss.                    *)
+(* A backup is deleted, a recovery window is shortened, or an operator accepts a loss.           *)
 Unpin(c) ==
     /\ \E m \in cluster[c].wants : cluster' = [cluster EXCEPT ![c].wants = @ \ {m}]
     /\ UNCHANGED <<archiver, manifest, stored, missing, idle, week>>
@@ -91,13 +93,13 @@ LoseOrReturn ==
     /\ UNCHANGED <<cluster, archiver, manifest, stored, idle, week>>
 
 ------------------------------------------------------------------------------
-(* Tenures and manifests. *)
+(* Terms and manifests. *)
 
 Found(latest) == latest.holds \cup {[point |-> m, until |-> week + 1] : m \in latest.needs}
 
 NeedsOf(c, e) == cluster[c].wants
 
-(* A tenure commits its token, and reads the latest manifest.  It leaves a foreign epoch.        *)
+(* A term commits its token, and reads the latest manifest. It leaves a foreign epoch.           *)
 Open(c) ==
     LET token == Len(archiver) + 1
         e == IF Owns(c) THEN cluster[c].epoch ELSE 2
@@ -114,12 +116,12 @@ IsCurrentTerm(a) == \A token \in cluster[archiver[a].cluster].tokens : token <= 
 
 IsLatest(known) == manifest[known.epoch].number = known.draft.number
 
-(* The week of a hold begins when its tenure has published.                                      *)
+(* The week of a hold begins when its term has published.                                        *)
 Begun(known) ==
     IF manifest[known.epoch].token = known.draft.token THEN known.draft
     ELSE [known.draft EXCEPT !.holds = Found(manifest[known.epoch])]
 
-(* A cluster relies on a new moment once a manifest has it.                                      *)
+(* A cluster relies on a new restore point once a manifest has it.                               *)
 Publish(a) ==
     LET known == archiver[a]
         next == [Begun(known) EXCEPT !.number = @ + 1]
@@ -136,12 +138,13 @@ Publish(a) ==
                 /\ UNCHANGED <<manifest, cluster, idle>>
         /\ UNCHANGED <<stored, missing, week>>
 
-(* After a large manifest, several tasks share the next one.  A tenure's first does not wait.    *)
+(* After a large manifest, several tasks share the next one. A term's first does not wait.       *)
 AfterChange == IF "LARGE" \in Fault THEN "PAUSED" ELSE "PUBLISH"
 
 MayRunTask(known) == known.step \in {"IDLE", "PAUSED"}
 
-(* A task writes its layers, and changes the draft.  What it takes out goes to the trash.        *)
+(* A task writes its sorted runs and changes the draft. The runs that it removes are queued for  *)
+(* deletion.                                                                                     *)
 Change(a, draft) ==
     LET known == archiver[a] IN
     /\ MayRunTask(known)
@@ -159,7 +162,7 @@ ApplyAssignment(a) ==
     IsCurrentTerm(a) /\ Change(a, [known.draft EXCEPT !.needs = NeedsOf(known.cluster, known.epoch)])
 
 ------------------------------------------------------------------------------
-(* Layers. *)
+(* Sorted runs. *)
 
 Written(known, points) ==
     IF points = {} THEN {}
@@ -174,18 +177,19 @@ IsReadable(run) == run \in stored \ missing
 
 IsSetAside(known, run) == run \in known.draft.damaged /\ run.points \cap Pins(known) # {}
 
-(* A merge passes over the bad layers among its inputs.                                          *)
+(* A merge skips the damaged sorted runs among its inputs.                                       *)
 Merge(a) ==
     LET known == archiver[a]
         inputs == {run \in known.draft.sortedRuns : ~IsSetAside(known, run)}
         read == inputs \ known.draft.damaged
         kept == Pins(known) \cap UNION {run.points : run \in read}
     IN  /\ \A run \in read : IsReadable(run)
-        /\ Change(a, [known.draft EXCEPT !.sortedRuns = (@ \ inputs) \cup Written(known, kept), !.damaged = @ \ inputs])
+        /\ Change(a, [known.draft EXCEPT !.sortedRuns = (@ \ inputs) \cup Written(known, kept),
+                                         !.damaged = @ \ inputs])
 
 MarkedDamaged(draft, run) == [draft EXCEPT !.damaged = @ \cup {run}]
 
-(* Any answer may be bad, however often the layer is read.                                       *)
+(* Any read may return bad data, however often it is retried.                                    *)
 Check(a) ==
     LET draft == archiver[a].draft IN
     /\ "DAMAGE" \in Fault
@@ -228,7 +232,8 @@ CollectSortedRuns(a) ==
 
 HasExpired(e) == e \in idle /\ Named(manifest[e]) = {}
 
-(* The number stays, so that the model counts on.  An archivist of that epoch has lost.          *)
+(* The manifest number is kept for the model's bound. An archiver of that epoch can no longer    *)
+(* publish.                                                                                      *)
 CollectEpoch(a) ==
     LET e == Other(archiver[a]) IN
     /\ archiver[a].step = "IDLE"
@@ -258,7 +263,7 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 ------------------------------------------------------------------------------
-(* So the original can restore each of its moments whenever the store gives what it was given.   *)
+(* So the original can restore each of its restore points if the store returns what was written. *)
 NothingNeededIsDeleted ==
     \A e \in Epoch : \A m \in In(e, cluster["original"].wants) :
         /\ m \in Named(manifest[e])
@@ -269,33 +274,33 @@ NamedSortedRunsAreStored == \A e \in Epoch : manifest[e].sortedRuns \subseteq st
 TheOriginalsEpochStays == LET own == manifest[cluster["original"].epoch] IN own = NONE \/ own.token # 0
 
 ------------------------------------------------------------------------------
-(* Mistakes, each in the place of one definition; see mutations/.                                *)
+(* Mutations: deliberate bugs, each replacing one definition; see mutations/.                    *)
 
-(* MarkedDamaged: a bad answer takes the layer out of the manifest.                                    *)
+(* MarkedDamaged: a failed read takes the sorted run out of the manifest.                        *)
 DropsUnreadableSortedRuns(draft, run) == [draft EXCEPT !.sortedRuns = @ \ {run}]
 
-(* IsSetAside: a merge replaces a bad layer by what it could read.                               *)
+(* IsSetAside: a merge replaces a damaged sorted run by what it could read.                      *)
 MergesDamagedSortedRuns(known, run) == FALSE
 
 (* IsSetAside: a loss that one cluster accepts is accepted for all.                              *)
 AcceptsLossesOfOthers(known, run) == run \in known.draft.damaged /\ run.points \cap known.draft.needs # {}
 
-(* MayDelete: the trash does not wait for the manifest.                                          *)
+(* MayDelete: the deletion queue does not wait for the manifest.                                 *)
 DeletesBeforeItPublishes(known) == TRUE
 
 (* IsLatest: the store ignores the condition of a write.                                         *)
 OverwritesManifests(known) == TRUE
 
-(* IsOrphan: a deposed archivist judges the layers of its successor.                             *)
+(* IsOrphan: a deposed archiver collects the sorted runs of its successor.                       *)
 CollectsSortedRunsOfSuccessors(known, run) == run \notin known.draft.sortedRuns
 
-(* Found: a tenure keeps only what its own cluster wants.                                        *)
+(* Found: a term keeps only what its own cluster wants.                                          *)
 HoldsNothingThatItFinds(latest) == {}
 
-(* Found: the copy's second tenure forgets what its first has found.                             *)
+(* Found: the copy's second term forgets what its first has found.                               *)
 ForgetsEarlierHolds(latest) == {[point |-> m, until |-> week + 1] : m \in latest.needs}
 
-(* NeedsOf: a cluster does not say what it needs of the epoch that it has left.                  *)
+(* NeedsOf: a cluster does not record what it needs of the epoch that it has left.               *)
 LeavesWithoutAHold(c, e) == In(e, cluster[c].wants)
 
 (* IsOver: the other manifest was read before the week was over.                                 *)
@@ -307,7 +312,7 @@ ReleasesByTheWallClock(hold, survey) == hold.point \notin survey.named
 (* Unreadable: a manifest that cannot be read holds nothing.                                     *)
 TakesUnreadableForEmpty == [week |-> week, named |-> {}]
 
-(* HasExpired: an old epoch goes with its backups.                                               *)
+(* HasExpired: an old epoch is deleted with its backups.                                         *)
 CollectsEpochsWithPins(e) == e \in idle
 
 (* HasExpired: a clock that is ahead makes an epoch old.                                         *)

@@ -1,13 +1,13 @@
 ----------------------------- MODULE CatchingUp -----------------------------
-(* When region B may say that it has caught up with region A, without comparing their clocks.     *)
-(* A poll that B began at some moment shows A's number of saves. A mark that A sets after a       *)
-(* further save is later than that moment. Once A's cursors have passed such a mark, B has all    *)
-(* that A had then, unless it was restored.                                                       *)
+(* When region B may report that it has caught up with region A, without comparing clocks. A poll *)
+(* that B starts at time t returns A's number of saves. A watermark that A sets after a further   *)
+(* save is later than t. Once A's cursors have passed such a watermark, B has everything that A   *)
+(* had at t, unless B was restored.                                                               *)
 (*                                                                                                *)
-(* Nothing makes a call with writes arrive, so the polls may pass while all those are lost. B is  *)
-(* restored from cold copies; its admission is one step here, see module Admitting. Assumed: A is *)
-(* not restored and forgets no term that it has seen; no write of a lost history arrives after    *)
-(* the restore; and MayRestore.                                                                   *)
+(* Polls may succeed while all calls with writes are lost. B is restored from cold copies; its    *)
+(* admission is one step here (see module Admitting). Assumptions: A is not restored and forgets  *)
+(* no term that it has seen; no write of a lost history arrives after the restore; and            *)
+(* MayRestore.                                                                                    *)
 EXTENDS Naturals
 
 CONSTANTS
@@ -16,18 +16,19 @@ CONSTANTS
 
 VARIABLES
     held,       \* the writes that A has
-    unsent,     \* its own beyond its cursors
-    watermark,  \* its last mark: the saves before it, and the writes that the cursors must pass
+    unsent,     \* A's own writes beyond its cursors
+    watermark,  \* its last watermark: the saves before it, and the writes that the cursors must pass
     pass,       \* its pass: "none", "ordered" or "pushed"
     progress,   \* what it would save
     published,  \* what it has saved, which polls read
     recorded,   \* the last term of B that it has admitted
     b,          \* what B stores: its terms, epoch and writes, and those that it claims to have
-    isAdmitted, \* B's present term
+    isAdmitted, \* B's current term
     sample,     \* an earlier poll of that term: the saves, and for history what A had at its start
     copy        \* of b
 
-vars == <<held, unsent, watermark, pass, progress, published, recorded, b, isAdmitted, sample, copy>>
+vars == <<held, unsent, watermark, pass, progress, published, recorded, b, isAdmitted, sample,
+          copy>>
 ofA == <<held, unsent, watermark, pass, progress, published>>
 ofB == <<b, isAdmitted, sample, copy>>
 
@@ -116,7 +117,7 @@ Begin(stored) ==
 Copy == copy = None /\ Term + 1 < MaxTerms /\ copy' = b /\ Begin(b)
 
 (* Assumed: if B has taken a write since the copy, A has seen a later term, by a poll or by its   *)
-(* admission. Else B's claim is false until a verification.                                       *)
+(* admission. Otherwise B's claim is false until a verification.                                  *)
 MayRestore ==
     b.writes = copy.writes \/ {progress.seenTerm, recorded} \cap (b.terms \ copy.terms) # {}
 
@@ -150,24 +151,24 @@ Spec == Init /\ [][Next]_vars
 ClaimsAreTrue == b.claimed \subseteq b.writes
 
 ------------------------------------------------------------------------------
-(* Mistakes, each in the place of one definition; see mutations/.                                 *)
+(* Mutations: deliberate bugs, each replacing one definition; see mutations/.                     *)
 
-(* HasArrived: a link is sound if its polls are answered.                                         *)
+(* HasArrived: a link counts as working if its polls are answered.                                *)
 TrustsAnsweredPolls == published.saves > sample.saves
 
-(* HasArrived: a mark with as many saves as the poll showed is taken for a later one.             *)
+(* HasArrived: a watermark with as many saves as the poll showed is taken for a later one.        *)
 TrustsAWatermarkOfTheSameSave == published.arrivedUpToSaves >= sample.saves
 
-(* IsSeen: what A says of an earlier term counts.                                                 *)
+(* IsSeen: what A reports of an earlier term counts.                                              *)
 ClaimsForAnUnseenTerm == TRUE
 
-(* HasPassed: the present epoch is the one that A shows.                                          *)
+(* HasPassed: the current epoch is the one that A shows.                                          *)
 ClaimsInTheRemoteEpoch == published.passed = published.epoch
 
 (* MayClaim: only A's polls notice a restore.                                                     *)
 ClaimsUnadmitted == TRUE
 
-(* MayAdvance: cursors that have skipped a trimmed stream pass marks.                             *)
+(* MayAdvance: cursors that have skipped a trimmed stream pass watermarks.                        *)
 AdvancesDuringAPass == TRUE
 
 (* MayRestore: without the assumption.                                                            *)

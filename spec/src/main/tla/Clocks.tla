@@ -1,7 +1,7 @@
 ------------------------------- MODULE Clocks -------------------------------
-(* The rule for wrong clocks, for one group whose entries and marks are folded at once. True time  *)
-(* is every node's monotonic clock, and a wall clock is that time plus an error. Each Leader may   *)
-(* lead at any step. No difference is tolerated, and a jump is remembered for ever.                *)
+(* The rule for wrong clocks, for one group whose entries and watermarks are compacted at once.  *)
+(* True time is every node's monotonic clock, and a wall clock is that time plus an error. Each  *)
+(* Leader may lead at any step. No difference is tolerated, and a jump is remembered for ever.   *)
 EXTENDS Integers, FiniteSets
 
 CONSTANTS
@@ -14,10 +14,10 @@ VARIABLES
     observed,   \* each node's last knowledge of the others' errors
     last,       \* the error of each node's time when it last led
     interval,   \* each node's uncertain times
-    writes,     \* when each was made, and from when it counts
+    writes,     \* each with its true time, and the time from which restores include it
     closed,
     refused,
-    isOpen      \* whether a gap without an end follows the settled time
+    isOpen      \* whether a gap without an end follows the closed timestamp
 
 vars == <<now, error, jumps, observed, last, interval, writes, closed, refused, isOpen>>
 
@@ -91,7 +91,7 @@ Write(n) ==
 IsAccepted(clock) == clock <= ArchiverTime
 Corrected(clock) == {[w EXCEPT !.effectiveAt = Min({@, clock})] : w \in writes}
 
-(* With the promise of a mark at or above the settled time, or of a confirmed one, the gaps end. *)
+(* A watermark at or above the closed timestamp, or a confirmed one, ends the gaps. *)
 Closes(n) ==
     LET clock == now + Used(n)
         open == IF isOpen THEN closed + 1 .. clock - 1 ELSE {}
@@ -125,12 +125,14 @@ Spec == Init /\ [][Next]_vars
 -----------------------------------------------------------------------------
 Restorable == {t \in 0 .. Min({closed, ArchiverTime - 1}) : t \notin refused}
 
-(* If all clocks have jumped, this holds again once they are right and their leaders have told. *)
+(* If all clocks have jumped, this holds again once they are right and the leaders have          *)
+(* reported.                                                                                     *)
 RestoresHaveEarlierWrites ==
     (Together => \A n \in Node : error[n] = 0 /\ last[n] = 0) =>
         \A t \in Restorable : \A w \in writes : w.writtenAt <= t => w.effectiveAt <= t
 
-OneWrongClockCostsNothing == Follows /\ ~Together => refused = {} /\ \A w \in writes : w.effectiveAt = w.writtenAt
+OneWrongClockCostsNothing ==
+    Follows /\ ~Together => refused = {} /\ \A w \in writes : w.effectiveAt = w.writtenAt
 
 OneWrongClockNeedsNoCommand == ~Together => closed < now
 

@@ -4,13 +4,14 @@
 (* is one step.                                                            *)
 (*                                                                         *)
 (* Rows come in the order of their keys, each as it was at the LSN of the  *)
-(* receiver's cursor.  A sender with a newer view first sends what the log *)
-(* has changed below the cursor, so any leader can go on with the copy of  *)
-(* another one.  Batches reach the disk in their order, with the position; *)
-(* an ingested file is there at once, and its position follows as a batch. *)
+(* receiver's cursor. A sender with a newer view first sends what the log  *)
+(* has changed below the cursor, so any leader can continue with the copy  *)
+(* of another one. Batches reach the disk in their order, with the         *)
+(* position; an ingested file is there at once, and its position follows   *)
+(* as a batch.                                                             *)
 (*                                                                         *)
-(* The log is committed, and any one.  Messages are not modelled: a chunk  *)
-(* is taken only where it goes on from the cursor.                         *)
+(* The log is arbitrary and committed. Messages are not modelled: a chunk  *)
+(* is accepted only if it continues from the cursor.                       *)
 (***************************************************************************)
 EXTENDS Naturals
 
@@ -35,7 +36,7 @@ RowAt(k, n) ==
         last == CHOOSE i \in touching : \A j \in touching : j <= i
     IN  IF touching = {} \/ log[last].deletes THEN Absent ELSE last
 
-(* The rows below a key are those of an LSN.  Above all keys it is whole.  *)
+(* The rows below the key are as of the LSN. A key above all keys means a complete store.         *)
 Position(k, n) == [key |-> k, lsn |-> n]
 Start == Position(1, 0)
 IsNoStore(store) == store.at.key <= Keys
@@ -57,7 +58,7 @@ Begin ==
         /\ needsFlush' = TRUE
         /\ UNCHANGED <<log, disk>>
 
-(* The LSNs that the next row may be of.                                   *)
+(* The LSNs at which the next row may be read.                                                    *)
 Views == IF memory.at = Start THEN Lsn ELSE {memory.at.lsn}
 
 Read(k, n) == RowAt(k, n)
@@ -113,7 +114,7 @@ Next ==
 
 Spec == Init /\ [][Next]_vars
 
-(* In memory and on disk a position says the truth, a whole one included.  *)
+(* In memory and on disk, the rows match the position, also that of a complete store.             *)
 PositionIsTrue ==
     \A store \in {memory, disk} : \A k \in Key :
         k < store.at.key => store.rows[k] = RowAt(k, store.at.lsn)

@@ -1,14 +1,14 @@
 ------------------------------- MODULE Global -------------------------------
-(* One key of a global table. Each region takes writes, under a clock that may say anything       *)
-(* that IsPastPurges allows, and pushes them to its peers: its own from its stream, and whatever  *)
-(* it has by passes. The highest version wins, and a delete leaves a tombstone. Tombstones are    *)
+(* One key of a global table. Each region accepts writes, under any clock that IsPastPurges       *)
+(* allows, and pushes them to the remote regions: its own writes from its stream, and everything  *)
+(* it stores by passes. The highest version wins, and a delete leaves a tombstone. Tombstones are *)
 (* purged by rounds. Regions are added, removed, and restored from earlier copies of themselves.  *)
 (*                                                                                                *)
 (* Why four rounds: a tombstone of round s may be made after its region has completed s, so all   *)
 (* have it only in s + 2. An older write may be in a stream until s + 2 is completed, and the     *)
 (* fence admits a call of that round until s + 3. A restore costs two more: a tombstone that its  *)
-(* region has lost may reach a peer as late as s + 2, and a region whose restore nobody notices   *)
-(* may follow its peers through two rounds before their passes reach it.                          *)
+(* region has lost may reach a remote region as late as s + 2, and a region whose restore goes    *)
+(* unnoticed may follow the other regions through two rounds before their passes reach it.        *)
 EXTENDS Naturals, TLC
 
 CONSTANTS
@@ -25,17 +25,17 @@ VARIABLES
     state,      \* for each region, all that it stores: see Empty
     members,    \* the replicas of the highest generation
     calls,      \* the ApplyWrites that may yet arrive, any number of times
-    claims,     \* who has said that it has completed which round, for which replicas
+    claims,     \* which region has reported which round complete, for which replicas
     copy,       \* of the region that may be restored
     restores,   \* how often that has happened
-    unnoticed,  \* the peers that have yet to notice it
+    unnoticed,  \* the remote regions that have yet to notice it
     left,       \* the writes that clients may still make
-    written,    \* history: the highest version that a client's write or its expiry deserves
+    written,    \* history: the highest version due to a client's write or its expiry
     outdated    \* history: whether a local write was below something that its region had seen
 
 vars == <<state, members, calls, claims, copy, restores, unnoticed, left, written, outdated>>
 
-(* An item or a tombstone. Only a tombstone has a round, which is no part of its version.         *)
+(* An item or a tombstone. Only a tombstone has a round, which is not a part of its version.      *)
 None == [time |-> 0, region |-> 0, kept |-> 0, isDelete |-> FALSE, round |-> 0]
 IsAbove(v, w) ==
     IF v.time # w.time THEN v.time > w.time
@@ -53,10 +53,10 @@ Empty(round, replicas) == [
     seen |-> None,                          \* history: the highest version that it has held
     round |-> round, replicas |-> replicas, \* as the table's record has them
     metadata |-> [round |-> round, replicas |-> replicas],  \* as the partition knows them
-    unsent |-> [p \in Region |-> {}],       \* its own writes beyond the saved cursor of a peer
+    unsent |-> [p \in Region |-> {}],       \* its own writes beyond the saved cursor of a remote region
     due |-> [p \in Region |-> {}],          \* those of them that were there when the round began
-    pass |-> [p \in Region |-> None],       \* what a pass has read, and the peer still lacks
-    pending |-> {}]                         \* the peers that a pass is seeding or catching up
+    pass |-> [p \in Region |-> None],       \* what a pass has read, and the remote region still lacks
+    pending |-> {}]                         \* the remote regions that a pass is seeding or catching up
 
 Absent == TLCEval(Empty(0, {}))
 Present == {r \in Region : state[r].replicas # {}}
@@ -72,14 +72,14 @@ Init ==
     /\ written = None /\ outdated = FALSE
 
 ------------------------------------------------------------------------------
-(* What follows from each step at once. To read, to end a pass and to claim a round as early as   *)
-(* possible allows all that doing so later would, with far fewer states.                          *)
+(* The immediate consequences of each step. Reading, ending a pass and claiming a round as early  *)
+(* as possible allows every behaviour that doing so later would, with far fewer states.           *)
 
 IsPurgeable(w, round) == w.isDelete /\ w.round + TombstoneRounds <= round
 IsSeeding(s, p) == p \in s.pending \cap Joining
 IsWithheld(s, p, w) == IsPurgeable(w, s.round) /\ ~IsSeeding(s, p)
 
-(* A pass pushes only what is higher than the peer's version.                                     *)
+(* A pass pushes only what is higher than the remote region's version.                            *)
 Compared(all, r) ==
     LET s == all[r]
         Lacks(p, w) == IsAbove(w, all[p].held) /\ ~(all[p].held = None /\ IsWithheld(s, p, w))
@@ -103,8 +103,8 @@ Read(all) == UNION {UNION {CallsTo(p, r, all[r]) : p \in all[r].replicas \ {r}} 
 IsFenced(round, metadata) == round + 1 < metadata.round
 Admits(s, from, round) == from \subseteq s.metadata.replicas /\ ~IsFenced(round, s.metadata)
 
-(* A removed region is forgotten once nobody can take it for a replica. So is a call that cannot  *)
-(* be admitted any more, or that is there with a later round, and a claim that nobody needs.      *)
+(* A removed region is dropped from the state once no region can consider it a replica. So are    *)
+(* calls that can no longer be admitted or also exist with a later round, and unneeded claims.    *)
 IsGone(all, r) ==
     /\ r \in Leaving \ members'
     /\ \A s \in {all[p] : p \in members'} \cup {copy'} : r \notin s.metadata.replicas
@@ -185,7 +185,7 @@ Expire(r) ==
     /\ UNCHANGED <<left, outdated>>
     /\ Change(r, Logged(r, Expired(r)))
 
-(* A call that is late or repeated, or whose answer is lost.                                      *)
+(* A call that is late or duplicated, or whose answer is lost.                                    *)
 Apply(r) ==
     \E c \in calls :
         /\ c.to = r /\ Admits(state[r], c.from, c.round) /\ IsAbove(c.write, state[r].held)
@@ -206,12 +206,12 @@ Deliver(r, s, p, w) ==
     /\ NoClientWrite /\ UNCHANGED <<members, copy, restores, unnoticed>>
     /\ Become([state EXCEPT ![r] = s, ![p] = Applied(p, w)])
 
-(* The peer acknowledges a write of the stream, and the cursor is saved.                          *)
+(* The remote region acknowledges a write of the stream, and the cursor is saved.                 *)
 Send(r) ==
     \E p \in Remotes(r) : \E w \in state[r].unsent[p] :
         Deliver(r, [state[r] EXCEPT !.unsent[p] = @ \ {w}, !.due[p] = @ \ {w}], p, w)
 
-(* The peer applies what a pass has read.                                                         *)
+(* The remote region applies what a pass has read.                                                *)
 Push(r) == \E p \in Remotes(r) : state[r].pass[p] # None /\ Deliver(r, state[r], p, state[r].pass[p])
 
 AfterTrim(s, p) == Passing(s, {p})
@@ -234,16 +234,16 @@ IsAhead(p, r) == state[p].round = state[r].round + 1
 IsCaughtUp(r) == r \in Restorable => unnoticed = {} /\ \A p \in Remotes(r) : r \notin state[p].pending
 MayLeave(r) == HasCompleted(state[r])
 
-(* Only a restored region can find a peer ahead before it has done its own part.                  *)
+(* Only a restored region can find a remote region ahead before it has done its own part.         *)
 NextRound(r) ==
     /\ state[r].round < MaxRound /\ MayLeave(r) /\ IsCaughtUp(r)
     /\ AllHaveCompleted(r) \/ \E p \in Remotes(r) : IsAhead(p, r)
     /\ NoClientWrite /\ Change(r, [state[r] EXCEPT !.round = @ + 1])
 
 ------------------------------------------------------------------------------
-(* Replicas come and go. A removed region does not learn of it: it goes on writing and sending.   *)
+(* Replicas come and go. A removed region does not learn of it: it continues writing and sending. *)
 
-(* Sending to a new peer begins with a cursor at the stream's end, and a pass.                    *)
+(* Sending to a new remote region begins with a cursor at the stream's end, and a pass.           *)
 Adopted(r, replicas) ==
     LET s == state[r]
         Only(f, nothing) == [p \in Region |-> IF p \in replicas THEN f[p] ELSE nothing]
@@ -277,14 +277,15 @@ Copy(r) ==
     /\ NoClientWrite /\ UNCHANGED <<members, restores, unnoticed>>
     /\ Become(state)
 
-(* The peers keep the claims that the region has made since the copy.                             *)
+(* The remote regions keep the claims that the region has made since the copy.                    *)
 Restore(r) ==
     /\ r \in Restorable /\ copy # Absent
     /\ copy' = Absent /\ restores' = restores + 1 /\ unnoticed' = members \ {r}
     /\ NoClientWrite /\ UNCHANGED members
     /\ Become([state EXCEPT ![r] = copy])
 
-(* A peer misses the term that it saw last in the restored region's history. Both order passes.   *)
+(* A remote region misses the term that it saw last in the restored region's history. Both order  *)
+(* passes.                                                                                        *)
 Notice(r) ==
     \E p \in Restorable :
         /\ r \in unnoticed /\ unnoticed' = unnoticed \ {r}
@@ -326,7 +327,7 @@ Seen == {state[r].seen : r \in members}
 Highest == CHOOSE v \in Seen : \A w \in Seen : ~IsAbove(w, v)
 
 (* Not where a restored region has writes of its own: a call from the history that it has lost    *)
-(* may reach one peer after all passes, and then the next round brings it to the others.          *)
+(* may reach one remote region after all passes, and then the next round brings it to the others. *)
 Convergence == IsQuiescent => AllHave(Highest)
 
 (* Only where no region is removed or restored, which loses the writes that it has not sent.      *)
@@ -337,11 +338,11 @@ OwnItemsAreKept == \A r \in Keeps \ Deletes : state[r].held.region = r => IsItem
 
 TombstonesArePurged == <>[](\A r \in members : ~state[r].held.isDelete)
 
-(* IsCaughtUp, for a model: a single restore is safe even if nobody notices it.                   *)
+(* IsCaughtUp, for a model: a single restore is safe even if no region notices it.                *)
 NeedsNoTerms(r) == TRUE
 
 ------------------------------------------------------------------------------
-(* Mistakes, each in the place of one definition; see mutations/.                                 *)
+(* Mutations: deliberate bugs, each replacing one definition; see mutations/.                     *)
 
 (* IsPurgeable: one round fewer is enough.                                                        *)
 PurgesARoundEarlier(w, round) == w.isDelete /\ w.round + TombstoneRounds - 1 <= round
@@ -353,7 +354,7 @@ AdmitsCallsOfAnyRound(round, metadata) == FALSE
 EndsRoundsWithoutCursors(s, p) == TRUE
 EndsRoundsWithoutPass(s, p) == TRUE
 
-(* Restarted: the work of a round is done once, whoever is removed meanwhile.                     *)
+(* Restarted: a round's work is not redone after a region is removed.                             *)
 KeepsTheRoundAfterRemoval(r, s) ==
     IF s.metadata.round = state[r].metadata.round THEN s
     ELSE [Passing(s, Remotes(r)) EXCEPT !.due = s.unsent]
@@ -363,7 +364,7 @@ ExpiresWithANewVersion(r) ==
     [time |-> state[r].held.time + 1, region |-> r, kept |-> 0, isDelete |-> TRUE,
      round |-> Stamp(r)]
 
-(* IsExpiryOf: a region objects only to the expiry of the very version that it has.               *)
+(* IsExpiryOf: a region objects only to the expiry of the same version that it has.               *)
 KeepsOnlyTheSameVersion(w, item) == w.isDelete /\ IsSameWrite(w, item) /\ w.kept = item.kept
 
 (* AfterKeeping: a region ignores the expiry.                                                     *)
@@ -376,15 +377,15 @@ LeavesNoTombstoneForMissingItems(r, w) ==
 (* IsPastPurges: without the assumption.                                                          *)
 WritesBelowAPurge(r, time) == TRUE
 
-(* Follows: the cursor begins when the peer is seeded.                                            *)
+(* Follows: the cursor begins when the remote region is seeded.                                   *)
 StartsCursorsAfterThePass(s, p) == p \in s.replicas \ s.pending
 
 (* AfterTrim: a trimmed cursor just moves on.                                                     *)
 SkipsWhatWasTrimmed(s, p) == s
 
-(* IsCaughtUp: a restored region follows its peers before their passes have reached it.           *)
+(* IsCaughtUp: a restored region follows the other regions before their passes have reached it.   *)
 FollowsBeforeItHasCaughtUp(r) == TRUE
 
-(* MayLeave: a restored region follows its peers with old writes in its stream.                   *)
+(* MayLeave: a restored region follows the other regions with old writes in its stream.           *)
 FollowsWithoutCompleting(r) == TRUE
 =============================================================================

@@ -1,27 +1,26 @@
 ------------------------------- MODULE Leases -------------------------------
 (***************************************************************************)
-(* The leases of Stator, with clocks: why, whenever a leader of module     *)
-(* Replication relies on the grant of a follower, that follower is bound.  *)
+(* Leases with clocks. Shows what module Replication assumes: whenever a   *)
+(* leader relies on a follower's lease, that follower is bound by it.      *)
 (*                                                                         *)
-(* Heartbeats run between pairs of nodes, for all groups together.  An     *)
-(* answer to one is the answerer's word that for a lease, on its clock, no *)
-(* group that it counts in promises a ballot of anybody else.  A replica   *)
-(* counts its group in with an Accepted that says so, for one ballot, and  *)
-(* out by a promise; every answer names what was counted out until the     *)
-(* leader has seen it.  A node that restarts has forgotten what it granted *)
-(* and is silent for one lease.                                            *)
+(* Heartbeats run between pairs of nodes, for all groups together. An      *)
+(* answer grants a lease: for its duration, on the granter's clock, no     *)
+(* group that it covers promises a ballot of another node. A replica adds  *)
+(* its group to the lease with an Accepted, for one ballot, and withdraws  *)
+(* it when it promises a higher one. Every answer lists the withdrawals    *)
+(* until the leader has acknowledged them. A restarted node has forgotten  *)
+(* its leases, so it waits for one lease duration.                         *)
 (*                                                                         *)
-(* Clocks of two machines are never compared.  In one step of real time    *)
-(* (Tick) each clock goes on by a number of ticks between Slow and Fast,   *)
-(* another one each time.  A grant binds for LeaseTicks of the granter's   *)
-(* clock; the leader relies on it for LeaderLeaseTicks of its own, counted *)
-(* from the moment when it sent the heartbeat.                             *)
+(* Clocks of two machines are never compared. In one step of real time     *)
+(* (Tick), each clock advances by any number of ticks from Slow to Fast. A *)
+(* lease binds the granter for LeaseTicks of its clock. The leader relies  *)
+(* on it for LeaderLeaseTicks of its own, counted from when it sent the    *)
+(* heartbeat.                                                              *)
 (*                                                                         *)
-(* There is one group here.  Its log is left out: a leader is elected by   *)
-(* the promises of a quorum, and an Accept says no more than its ballot.   *)
-(* Promises are durable when they are made: one that is forgotten by a     *)
-(* crash was never sent.  Messages once sent stay: they may arrive late,   *)
-(* in any order, often, or never.                                          *)
+(* There is one group, without its log: a quorum of promises elects a      *)
+(* leader, and an Accept carries only its ballot. Promises are durable at  *)
+(* once, since one that a crash loses was never sent. Messages may be      *)
+(* lost, delayed, duplicated or reordered.                                 *)
 (***************************************************************************)
 EXTENDS Naturals, FiniteSets
 
@@ -30,16 +29,16 @@ CONSTANTS
     Ballot,         \* 1..n
     Owner(_),       \* who owns a ballot
     Links,          \* pairs <<l, m>>: l sends heartbeats to m
-    LeaseTicks,     \* how long a grant binds its granter
+    LeaseTicks,     \* how long a lease binds its granter
     Slow, Fast,     \* the fewest and the most ticks of a clock in one step of real time
-    MaxSequence,    \* bound of the model: heartbeats of one run over one link
-    MaxAnswers,     \* bound of the model: answers of one run over one link
-    MaxIncarnation, \* bound of the model: runs of one node
-    Restarting      \* bound of the model: nodes that restart
+    MaxSequence,    \* model bound: heartbeats of one incarnation over one link
+    MaxAnswers,     \* model bound: answers of one incarnation over one link
+    MaxIncarnation, \* model bound: incarnations of one node
+    Restarting      \* model bound: nodes that restart
 
 NONE == 0
 NOT_WITHDRAWN == 0
-NOT_SENT == 1 \* withdrawn, and no answer has named it; numbers of answers are above
+NOT_SENT == 1 \* withdrawn, but not yet listed in an answer; answer numbers are higher
 
 Max(a, b) == IF a > b THEN a ELSE b
 Less(a, b) == IF a > b THEN a - b ELSE 0
@@ -49,38 +48,39 @@ Quorum == {Q \in SUBSET Node : 2 * Cardinality(Q) > Cardinality(Node)}
 LeaderLeaseTicks == (LeaseTicks * Slow) \div Fast
 
 VARIABLES
-    incarnation,          \* the present run of each node
-    restartWait,          \* ticks for which a node that restarted promises and counts in nothing
+    incarnation,          \* the current incarnation of each node
+    restartWait,          \* ticks until a restarted node may promise or add a group to a lease
     promised,             \* on disk
     promisedBy,           \* by ballot: who has sent a Promise
     \* ---- leaders
     leads,                \* the ballot in which a node leads, or NONE
-    ledBy,                \* by ballot: the run of its owner that leads or led in it; 0 where none did
-    steppedDown,          \* ballots whose leader has said that it leads no more
-    leaseIncarnation,     \* Progress.grantIncarnation, by leader and follower
+    ledBy,                \* by ballot: the incarnation of its owner that led in it, or 0
+    steppedDown,          \* ballots whose leader has announced that it stepped down
+    leaseIncarnation,     \* Progress.leaseIncarnation, by leader and follower
     withdrawnIncarnation, \* Progress.withdrawnIncarnation, by leader and follower
     \* ---- followers
-    leaseTo,              \* [ballot, run]: the group counts into the grant to the ballot's owner
-    \* ---- PeerLink: what the first node keeps of the second one
-    peerIncarnation,      \* the latest run heard of
-    sent,                 \* by sequence: ticks since the heartbeat was sent; counted up to the lease
+    leaseTo,              \* [ballot, inc]: the lease to the ballot's owner covers the group
+    \* ---- PeerLink: the first node's state for the second
+    peerIncarnation,      \* the latest incarnation seen
+    sent,                 \* by sequence: ticks since the heartbeat was sent, at most LeaseTicks
     lastSequence,         \* of the heartbeats sent
     lastAnswerSeen,       \* the highest number of an answer that was processed
-    leaseLeft,            \* ticks for which the grant that this node holds can be relied upon
-    grantedLeft,          \* ticks for which the grant that this node gave binds it
+    leaseLeft,            \* ticks for which this node may rely on the lease that it holds
+    grantedLeft,          \* ticks for which the lease that this node granted binds it
     nextAnswer,           \* the number of the next answer
     withdrawn,            \* by ballot: the number of the answer that first named it
     \* ---- messages
-    accepteds,            \* <<from, ballot, grantIncarnation>>
+    accepteds,            \* <<from, ballot, leaseIncarnation>>
     heartbeats,
     answers
 
-group == <<promised, promisedBy, leads, ledBy, steppedDown, leaseIncarnation, withdrawnIncarnation, leaseTo, accepteds>>
-links == <<peerIncarnation, sent, lastSequence, lastAnswerSeen, leaseLeft, grantedLeft, nextAnswer, withdrawn,
-           heartbeats, answers>>
+group == <<promised, promisedBy, leads, ledBy, steppedDown, leaseIncarnation, withdrawnIncarnation,
+           leaseTo, accepteds>>
+links == <<peerIncarnation, sent, lastSequence, lastAnswerSeen, leaseLeft, grantedLeft, nextAnswer,
+           withdrawn, heartbeats, answers>>
 vars == <<incarnation, restartWait, group, links>>
 
-(* Answers of a run are numbered above those of all earlier ones.                                *)
+(* Answers of an incarnation are numbered above those of all earlier ones.                       *)
 FirstAnswer(inc) == NOT_SENT + (inc - 1) * MaxAnswers + 1
 
 RestartWaitTicks == LeaseTicks
@@ -109,7 +109,7 @@ Init ==
     /\ answers = {}
 
 (***************************************************************************)
-(* Time, and the end of a run.                                             *)
+(* Time and restarts.                                                      *)
 (***************************************************************************)
 Tick ==
     \E rate \in [Node -> Slow..Fast] :
@@ -120,8 +120,8 @@ Tick ==
                IF s > lastSequence[l] THEN 0
                ELSE IF sent[l][s] + rate[l[1]] > LeaseTicks THEN LeaseTicks
                ELSE sent[l][s] + rate[l[1]]]]
-        /\ UNCHANGED <<incarnation, group, peerIncarnation, lastSequence, lastAnswerSeen, nextAnswer,
-                       withdrawn, heartbeats, answers>>
+        /\ UNCHANGED <<incarnation, group, peerIncarnation, lastSequence, lastAnswerSeen,
+                       nextAnswer, withdrawn, heartbeats, answers>>
 
 Restart(n) ==
     /\ n \in Restarting
@@ -147,8 +147,8 @@ Restart(n) ==
 (***************************************************************************)
 (* Heartbeats.                                                             *)
 (***************************************************************************)
-(* PeerLink.hear: the words of an earlier run count no more.  With the first word of a later run *)
-(* the lease that the earlier one granted is void, and none of its answers has been seen.        *)
+(* PeerLink.onContact: messages of an earlier incarnation are ignored. The first message of a    *)
+(* later one cancels the earlier one's lease and resets lastAnswerSeen.                          *)
 IsCurrent(n, peer, inc) == inc >= peerIncarnation[n][peer]
 
 OfThisIncarnation(n, peer, inc, value) == IF inc > peerIncarnation[n][peer] THEN 0 ELSE value
@@ -166,22 +166,22 @@ Heartbeat(l, m) ==
         /\ heartbeats' = heartbeats \cup
                {[link |-> link, inc |-> incarnation[l], sequence |-> sequence,
                  lastAnswerSeen |-> lastAnswerSeen[link]]}
-        /\ UNCHANGED <<incarnation, restartWait, group, peerIncarnation, lastAnswerSeen, leaseLeft, grantedLeft,
-                       nextAnswer, withdrawn, answers>>
+        /\ UNCHANGED <<incarnation, restartWait, group, peerIncarnation, lastAnswerSeen, leaseLeft,
+                       grantedLeft, nextAnswer, withdrawn, answers>>
 
-(* PeerLink.drop: what the leader has seen needs no naming any more.                             *)
+(* PeerLink.dropAcknowledged: withdrawals that the leader has seen are no longer listed.         *)
 StillWithdrawn(link, seen) == [b \in Ballot |->
     IF withdrawn[link][b] > NOT_SENT /\ withdrawn[link][b] <= seen
     THEN NOT_WITHDRAWN ELSE withdrawn[link][b]]
 
-(* The first heartbeat of a run makes nothing forgotten: what was withdrawn before may have been *)
-(* led by that very run, whose Accept came first.                                                *)
+(* An incarnation's first heartbeat clears no withdrawal: that same incarnation may have led the *)
+(* withdrawn ballot, if its Accept arrived first.                                                *)
 KeptFor(link, heartbeat) == StillWithdrawn(link, heartbeat.lastAnswerSeen)
 
-(* PeerLink.take: what an answer names.                                                          *)
+(* PeerLink.nextToSend: the withdrawals that an answer lists.                                    *)
 Named(still) == {b \in Ballot : still[b] # NOT_WITHDRAWN}
 
-(* PeerLink.answer: the grant is renewed, or not, as for a peer that seems deaf.                 *)
+(* PeerLink.answer: the lease may or may not be renewed; it is not if the link seems one-way.    *)
 OnHeartbeat(heartbeat) ==
     LET link == heartbeat.link
         m == link[2]
@@ -210,7 +210,7 @@ ReliesFor(ticksAgo) == Less(LeaderLeaseTicks, ticksAgo)
 
 Renews(answer) == answer.renews
 
-(* Leases.onMessage, PeerLink.takeAnswer, Leadership.onWithdrawn.                                *)
+(* Leases.onMessage, PeerLink.onAnswer, Leadership.onWithdrawn.                                  *)
 OnHeartbeatAnswer(answer) ==
     LET link == answer.link
         l == link[1]
@@ -222,12 +222,13 @@ OnHeartbeatAnswer(answer) ==
         /\ IsCurrent(l, m, answer.inc)
         /\ OnContact(l, m, answer.inc)
         /\ leaseIncarnation' = IF ends THEN [leaseIncarnation EXCEPT ![l][m] = 0] ELSE leaseIncarnation
-        /\ withdrawnIncarnation' = IF ends THEN [withdrawnIncarnation EXCEPT ![l][m] = answer.inc] ELSE withdrawnIncarnation
+        /\ withdrawnIncarnation' =
+              IF ends THEN [withdrawnIncarnation EXCEPT ![l][m] = answer.inc] ELSE withdrawnIncarnation
         /\ lastAnswerSeen' = [lastAnswerSeen EXCEPT ![link] = Max(before(@), answer.number)]
         /\ leaseLeft' = [leaseLeft EXCEPT ![link] = Max(before(@), given)]
-        /\ UNCHANGED <<incarnation, restartWait, promised, promisedBy, leads, ledBy, steppedDown, leaseTo,
-                       accepteds, sent, lastSequence, grantedLeft, nextAnswer, withdrawn, heartbeats,
-                       answers>>
+        /\ UNCHANGED <<incarnation, restartWait, promised, promisedBy, leads, ledBy, steppedDown,
+                       leaseTo, accepteds, sent, lastSequence, grantedLeft, nextAnswer, withdrawn,
+                       heartbeats, answers>>
 
 (***************************************************************************)
 (* The group.                                                              *)
@@ -240,7 +241,8 @@ HoldsLeaseFrom(l, m) ==
 
 HoldsLease(l) == leads[l] # NONE /\ ({l} \cup {m \in Node : HoldsLeaseFrom(l, m)}) \in Quorum
 
-(* Leases.grants: a later run of the leader relies on nothing that was granted to this one.      *)
+(* Leases.grants: a later incarnation of the leader relies on nothing that was granted to this   *)
+(* one.                                                                                          *)
 Grants(m, holder, inc) ==
     /\ <<holder, m>> \in Links
     /\ peerIncarnation[m][holder] <= inc
@@ -253,7 +255,7 @@ BoundByLease(m, candidate) ==
            /\ holder # candidate
            /\ Grants(m, holder, leaseTo[m].inc)
 
-(* Acceptor.promise: the group is counted out, and that will be named.                           *)
+(* Acceptor.promise: the group is withdrawn from the lease, and later answers list that.         *)
 Promise(m, b) ==
     LET old == leaseTo[m].ballot
         link == <<Owner(old), m>>
@@ -265,7 +267,7 @@ Promise(m, b) ==
         /\ withdrawn' = IF old # NONE /\ link \in Links /\ withdrawn[link][old] = NOT_WITHDRAWN
                         THEN [withdrawn EXCEPT ![link][old] = NOT_SENT] ELSE withdrawn
 
-(* Campaign.prepare at the owner, ReplicationGroup.onPrepare at the others, whom it reaches.     *)
+(* Election.prepare at the ballot's owner, ReplicationGroup.onPrepare at the others.             *)
 OnPrepare(m, b) ==
     LET c == Owner(b)
     IN  /\ b > promised[m]
@@ -275,11 +277,12 @@ OnPrepare(m, b) ==
         /\ Promise(m, b)
         /\ leaseTo' = [leaseTo EXCEPT ![m] = [ballot |-> NONE, inc |-> 0]]
         /\ promisedBy' = [promisedBy EXCEPT ![b] = @ \cup {m}]
-        /\ UNCHANGED <<incarnation, restartWait, ledBy, accepteds, peerIncarnation, sent, lastSequence,
-                       lastAnswerSeen, leaseLeft, grantedLeft, nextAnswer, heartbeats, answers>>
+        /\ UNCHANGED <<incarnation, restartWait, ledBy, accepteds, peerIncarnation, sent,
+                       lastSequence, lastAnswerSeen, leaseLeft, grantedLeft, nextAnswer, heartbeats,
+                       answers>>
 
-(* A quorum has promised: the candidate leads.  Campaigns are not followed here: one that        *)
-(* restarted meanwhile may lead as well, which the code does not let it.                         *)
+(* A quorum has promised, so the candidate leads. Elections have no state here: unlike in the    *)
+(* code, a candidate that has restarted meanwhile may also lead.                                 *)
 Lead(c) ==
     LET b == promised[c]
     IN  /\ b # NONE
@@ -288,11 +291,11 @@ Lead(c) ==
         /\ promisedBy[b] \in Quorum
         /\ leads' = [leads EXCEPT ![c] = b]
         /\ ledBy' = [ledBy EXCEPT ![b] = incarnation[c]]
-        /\ UNCHANGED <<incarnation, restartWait, promised, promisedBy, steppedDown, leaseIncarnation, withdrawnIncarnation,
-                       leaseTo, accepteds, links>>
+        /\ UNCHANGED <<incarnation, restartWait, promised, promisedBy, steppedDown,
+                       leaseIncarnation, withdrawnIncarnation, leaseTo, accepteds, links>>
 
-(* An Accept of an elected leader: no lease forbids to follow it.  The group is counted in,      *)
-(* unless the node is silent, and the Accepted says so.                                          *)
+(* No lease forbids following an elected leader. The group is added to the lease, except during  *)
+(* the restart wait, and the Accepted reports that.                                              *)
 OnAccept(m, b) ==
     LET counts == restartWait[m] = 0
     IN  /\ ledBy[b] # 0
@@ -300,25 +303,27 @@ OnAccept(m, b) ==
         /\ b >= promised[m]
         /\ IF b > promised[m]
            THEN Promise(m, b)
-           ELSE UNCHANGED <<promised, leads, steppedDown, leaseIncarnation, withdrawnIncarnation, withdrawn>>
+           ELSE UNCHANGED <<promised, leads, steppedDown, leaseIncarnation, withdrawnIncarnation,
+                            withdrawn>>
         /\ leaseTo' = [leaseTo EXCEPT ![m] =
                IF counts THEN [ballot |-> b, inc |-> ledBy[b]]
                ELSE IF b > promised[m] THEN [ballot |-> NONE, inc |-> 0]
                ELSE @]
         /\ accepteds' = accepteds \cup
                {<<m, b, IF leaseTo'[m].ballot = b THEN incarnation[m] ELSE 0>>}
-        /\ UNCHANGED <<incarnation, restartWait, promisedBy, ledBy, peerIncarnation, sent, lastSequence,
-                       lastAnswerSeen, leaseLeft, grantedLeft, nextAnswer, heartbeats, answers>>
+        /\ UNCHANGED <<incarnation, restartWait, promisedBy, ledBy, peerIncarnation, sent,
+                       lastSequence, lastAnswerSeen, leaseLeft, grantedLeft, nextAnswer, heartbeats,
+                       answers>>
 
-(* Leadership.onAccepted: what a run has withdrawn it does not give back.                        *)
+(* Leadership.onAccepted: an incarnation's withdrawal is final for the ballot.                   *)
 OnAccepted(l, m, inc) ==
     /\ leads[l] # NONE
     /\ <<m, leads[l], inc>> \in accepteds
     /\ inc # leaseIncarnation[l][m]
     /\ inc = 0 \/ inc > withdrawnIncarnation[l][m]
     /\ leaseIncarnation' = [leaseIncarnation EXCEPT ![l][m] = inc]
-    /\ UNCHANGED <<incarnation, restartWait, promised, promisedBy, leads, ledBy, steppedDown, withdrawnIncarnation,
-                   leaseTo, accepteds, links>>
+    /\ UNCHANGED <<incarnation, restartWait, promised, promisedBy, leads, ledBy, steppedDown,
+                   withdrawnIncarnation, leaseTo, accepteds, links>>
 
 (* ReplicationGroup.resign.                                                                      *)
 Resign(l) ==
@@ -327,14 +332,15 @@ Resign(l) ==
     /\ steppedDown' = steppedDown \cup {leads[l]}
     /\ leaseIncarnation' = [leaseIncarnation EXCEPT ![l] = [n \in Node |-> 0]]
     /\ withdrawnIncarnation' = [withdrawnIncarnation EXCEPT ![l] = [n \in Node |-> 0]]
-    /\ UNCHANGED <<incarnation, restartWait, promised, promisedBy, ledBy, leaseTo, accepteds, links>>
+    /\ UNCHANGED <<incarnation, restartWait, promised, promisedBy, ledBy, leaseTo, accepteds,
+                   links>>
 
-(* ReplicationGroup.onCeded: the leader of the ballot relies on no lease any more.               *)
+(* ReplicationGroup.onSteppedDown: the leader of the ballot relies on no lease any more.         *)
 OnSteppedDown(m) ==
     /\ leaseTo[m].ballot \in steppedDown
     /\ leaseTo' = [leaseTo EXCEPT ![m] = [ballot |-> NONE, inc |-> 0]]
-    /\ UNCHANGED <<incarnation, restartWait, promised, promisedBy, leads, ledBy, steppedDown, leaseIncarnation,
-                   withdrawnIncarnation, accepteds, links>>
+    /\ UNCHANGED <<incarnation, restartWait, promised, promisedBy, leads, ledBy, steppedDown,
+                   leaseIncarnation, withdrawnIncarnation, accepteds, links>>
 
 Next ==
     \/ Tick
@@ -348,7 +354,7 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 (***************************************************************************)
-(* What must hold.                                                         *)
+(* Properties.                                                             *)
 (***************************************************************************)
 (* While a leader holds its lease no higher ballot gathers a quorum of promises.                 *)
 LeaseExcludesElection ==
@@ -357,8 +363,8 @@ LeaseExcludesElection ==
 
 OneLeaseHolder == \A l, k \in Node : HoldsLease(l) /\ HoldsLease(k) => l = k
 
-(* What module Replication takes for granted: a follower on whom a leader relies has not of its  *)
-(* own accord promised a higher ballot of anybody else (BoundByLease there).                     *)
+(* What module Replication assumes in BoundByLease: a follower on which a leader relies has sent *)
+(* no Promise for a higher ballot of another node.                                               *)
 ReliedUponIsBound ==
     \A l, m \in Node : leads[l] # NONE /\ HoldsLeaseFrom(l, m) =>
         \A b \in Ballot : b > leads[l] /\ Owner(b) # l => m \notin promisedBy[b]

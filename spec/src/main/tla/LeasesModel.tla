@@ -1,11 +1,11 @@
 ---------------------------- MODULE LeasesModel ----------------------------
-(* The root of the models of Leases: what a configuration names and cannot write itself.         *)
+(* The root of the models of Leases: definitions that a .cfg file cannot express.                *)
 EXTENDS Leases
 
-(* In the place of Resign, where a model is about something else.                                *)
+(* Replaces Resign, in models that do not need it.                                               *)
 Never(l) == FALSE
 
-(* In the place of Init, to be there sooner: 1 was elected by itself and 2.                      *)
+(* Replaces Init, to shorten the search: 1 was elected by itself and 2.                          *)
 Elected(inc, acceptedsSent, counted) ==
     /\ promised = [n \in Node |-> IF n = 3 THEN NONE ELSE 1]
     /\ promisedBy = [b \in Ballot |-> IF b = 1 THEN {1, 2} ELSE {}]
@@ -32,8 +32,9 @@ FirstLeads ==
     /\ lastAnswerSeen = [l \in Links |-> 0]
     /\ heartbeats = {}
 
-(* And in its second run 2 has counted the group in, long ago; of that run 1 has heard nothing   *)
-(* but the Accepted.  A heartbeat that acknowledges the first run's answer is still under way.   *)
+(* In addition, the second incarnation of 2 added the group to its lease long ago, and 1 has     *)
+(* received only the Accepted from it. A heartbeat that acknowledges the first incarnation's     *)
+(* answer is still in flight.                                                                    *)
 LateHeartbeatInFlight ==
     /\ Elected(2, {<<2, 1, 2>>}, [ballot |-> 1, inc |-> 1])
     /\ leaseIncarnation = [l \in Node |-> [m \in Node |-> IF l = 1 /\ m = 2 THEN 2 ELSE 0]]

@@ -1,13 +1,13 @@
 ------------------------------ MODULE Leaving ------------------------------
 (* How the replicas of a global table are deleted, without a consensus of the regions. A region   *)
 (* that is asked to delete another's replica stores a numbered intent, and calls the other. That  *)
-(* one calls back, and gives way only to the intent of this very call, if that is above its own.  *)
+(* one calls back, and yields only to the intent of exactly this call, if that is above its own.  *)
 (*                                                                                                *)
 (* Why one stays: a replica's number only rises, and not after it has begun to leave. So each     *)
 (* deleted replica ends below the one that deleted it, and there is no cycle.                     *)
 (*                                                                                                *)
-(* Calls are lost, late and repeated. A copy of a region, at another place, makes calls too.      *)
-(* Assumed: no region is restored while a peer holds its answer to a call back.                   *)
+(* Calls are lost, delayed and duplicated. A copy of a region, at another site, makes calls too.  *)
+(* Assumed: no region is restored while a remote region holds its answer to a callback.           *)
 EXTENDS Naturals
 
 CONSTANTS
@@ -39,7 +39,7 @@ Init ==
 
 IsActive(r) == status[r] = "active"
 
-(* The peers were described at any earlier time.                                                  *)
+(* The remote regions were described at any earlier time.                                         *)
 Numbers(r) == UNION {(intent[r].number + 1)..(intent[p].number + 1) : p \in Region}
 
 StoreIntent(r) ==
@@ -59,7 +59,7 @@ CallBack(x) ==
         /\ confirmed' = confirmed \cup {[call |-> c, number |-> intent[c.from].number]}
         /\ UNCHANGED <<status, intent, requests, calls, succeeded, isDeliberate>>
 
-(* What is on its way to a replica that has left can have no effect.                              *)
+(* Calls in flight to a replica that has left have no effect.                                     *)
 Become(x, next) ==
     /\ status' = [status EXCEPT ![x] = next]
     /\ calls' = {c \in calls : c.to # x}
@@ -98,7 +98,7 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 ------------------------------------------------------------------------------
-(* Unless the last DeleteTable hit the last table, or overtook a deletion after its call back.    *)
+(* Unless the last DeleteTable hit the last table, or overtook a deletion after its callback.     *)
 SomeRegionKeepsTheTable == isDeliberate \/ \E r \in Region : status[r] # "deleting"
 
 OneOfCrossingDeletesFails == \A c, d \in succeeded : ~(c.from = d.to /\ c.to = d.from)
@@ -106,12 +106,12 @@ OneOfCrossingDeletesFails == \A c, d \in succeeded : ~(c.from = d.to /\ c.to = d
 NoCopyDeletesAReplica == \A c \in succeeded : ~c.byCopy
 
 ------------------------------------------------------------------------------
-(* Mistakes, each in the place of one definition; see mutations/.                                 *)
+(* Mutations: deliberate bugs, each replacing one definition; see mutations/.                     *)
 
 (* Agreed: a call is enough.                                                                      *)
 LeavesWhenCalled(x) == {c \in calls : c.to = x}
 
-(* Yields: the call back is enough.                                                             *)
+(* Yields: the callback is enough.                                                                *)
 YieldsToAnyNumber(x, number, r) == TRUE
 
 (* Stays: an intent counts although its region is leaving.                                        *)

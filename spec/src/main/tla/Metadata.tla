@@ -1,24 +1,24 @@
 ------------------------------- MODULE Metadata -------------------------------
 (***************************************************************************)
-(* When a MemDS node may say that there is no such table.                  *)
+(* When a MemDS node may deny a table: answer that it does not exist.      *)
 (*                                                                         *)
-(* Auto-admin pushes to each MemDS node which tables there are, and makes  *)
-(* a new table ACTIVE when all of them know it.  One that cannot be        *)
-(* reached must not hold that up for ever; and it must not go on denying   *)
-(* the table to whoever asks it, beside an auto-admin that was deposed and *)
-(* does not know it.  So a node may deny a table for LeaseTicks from an   *)
-(* answer to a push after which it knew everything, and only once          *)
-(* auto-admin has proved after that answer that it still leads, by a read  *)
-(* of the system group.  Auto-admin waits as long after the last such      *)
-(* answer; a new one after it came to lead.                                *)
+(* Auto-admin pushes the list of tables to each MemDS node, and makes a    *)
+(* new table ACTIVE when all nodes know it. An unreachable node must not   *)
+(* block that for ever. Nor may it keep denying the table, even if a       *)
+(* deposed auto-admin still pushes to it. So a node denies tables only     *)
+(* under a lease. The lease lasts LeaseTicks from the node's answer to a   *)
+(* push that brought it up to date. It is valid only once auto-admin has   *)
+(* confirmed its leadership after that answer, by a read of the system     *)
+(* group (a read index). Auto-admin waits LeaseTicks after the last such   *)
+(* answer, and a new auto-admin after the start of its term.               *)
 (*                                                                         *)
-(* The deletion of a table is the same matter: "created" is then that it   *)
-(* is DELETING, "active" that it was said to be gone, and what the MemDS   *)
-(* node may do wrong is to name it.                                        *)
+(* Deleting a table is symmetric: "created" then means DELETING, "active"  *)
+(* means reported as deleted, and the MemDS node's error would be to       *)
+(* return the table.                                                       *)
 (*                                                                         *)
-(* One MemDS node and one table.  The clocks run alike: what their drift   *)
-(* costs is a factor.  That the system group serves reads of its leader    *)
-(* only is the matter of Replication.                                      *)
+(* There is one MemDS node and one table. Clocks run at the same rate;     *)
+(* drift only scales the wait. Module Replication shows that only the      *)
+(* system group's leader serves reads.                                     *)
 (***************************************************************************)
 EXTENDS Naturals
 
@@ -34,15 +34,16 @@ VARIABLES
     now,
     leading,   \* the term whose auto-admin can read and write the system group
     created,   \* whether the table is in the system group
-    active,    \* whether it was said to be ACTIVE
+    active,    \* whether it was reported as ACTIVE
     admin,     \* what the auto-admin of each term knows
     memDs,     \* what the MemDS node knows
-    pushes,    \* on their way: each may arrive at any time, once at most, or be lost
+    pushes,    \* in flight: each may arrive at any time, once at most, or be lost
     answers    \* likewise
 
 vars == <<now, leading, created, active, admin, memDs, pushes, answers>>
 
-(* sent: the last push; awaited: its answer. proof: a read that is to prove that it leads.       *)
+(* sent: the last push. awaited: its answer is pending. readIndex: the state of the read that    *)
+(* confirms leadership.                                                                          *)
 NewAdmin(knows) ==
     [knows |-> knows, confirmed |-> FALSE, sent |-> 0, awaited |-> FALSE,
      complete |-> 0, answeredAt |-> now, confirmingPush |-> 0, readIndex |-> "NONE", confirmedPush |-> 0]
@@ -82,7 +83,7 @@ Activate ==
     /\ UNCHANGED <<now, leading, created, admin, memDs, pushes, answers>>
 
 ------------------------------------------------------------------------------
-(* Auto-admin. The next one reads what there is before it does anything. *)
+(* Auto-admin. A new one first reads the stored tables. *)
 
 Lead ==
     /\ leading + 1 \in Term
@@ -90,7 +91,7 @@ Lead ==
     /\ admin' = [admin EXCEPT ![leading + 1] = NewAdmin(created)]
     /\ UNCHANGED <<now, created, active, memDs, pushes, answers>>
 
-(* A push that is not whole has no room for the table among many others.                         *)
+(* A push that is not full omits the table, because many others fill it.                         *)
 Push(t) ==
     \E full \in BOOLEAN :
         LET a == admin[t]
@@ -103,7 +104,7 @@ Push(t) ==
         /\ admin' = [admin EXCEPT ![t].sent = a.sent + 1, ![t].awaited = TRUE]
         /\ UNCHANGED <<now, leading, created, active, memDs, answers>>
 
-(* Nothing is left that the MemDS node was not told.                                             *)
+(* The MemDS node has received every update.                                                     *)
 IsComplete(a, answer) == answer.ready /\ (a.knows => a.confirmed \/ answer.names)
 
 OnAck(t) ==
@@ -147,7 +148,7 @@ CurrentAt(m, push) ==
     THEN m.answeredAt[push.confirmedPush]
     ELSE m.currentAt
 
-(* What another auto-admin has told may have been out of date.                                   *)
+(* Another auto-admin's pushes may have been stale.                                              *)
 IsReady(m, push) == m.ready /\ push.term = m.term
 
 Apply(push) ==

@@ -1,27 +1,28 @@
 -------------------------- MODULE MetadataMutations --------------------------
 (***************************************************************************)
-(* Mistakes one could make, each in the place of one definition of         *)
-(* Metadata.  A configuration in mutations/ makes one of them, and TLC     *)
-(* must reject it.                                                         *)
+(* Mutations: deliberate bugs, each replacing one definition of Metadata.  *)
+(* A configuration in mutations/ enables one of them, and TLC must reject  *)
+(* it.                                                                     *)
 (***************************************************************************)
 EXTENDS Metadata
 
-(* MayServeReadIndex: who was deposed lets MemDS nodes go on.                                             *)
+(* MayServeReadIndex: a deposed auto-admin renews the leases of MemDS nodes.                     *)
 ConfirmsWithoutReading(t) == TRUE
 
-(* IsComplete: an answer counts although there is more to tell.                                  *)
+(* IsComplete: an answer counts although updates are pending.                                    *)
 CountsIncompletePushes(a, answer) == TRUE
 
-(* IsReady: what a deposed auto-admin has told a MemDS node stays good under the next one.        *)
+(* IsReady: a deposed auto-admin's pushes stay valid in the next term.                           *)
 StaysReady(m, push) == m.ready
 
-(* MayStillDeny: a node that does not answer holds nothing up.                                   *)
+(* MayStillDeny: auto-admin does not wait for an unresponsive node.                              *)
 WaitsForNoUnresponsiveNode(a) == FALSE
 
-(* CurrentAt: from the arrival of the proof on, in the place of the answer that it is of.        *)
+(* CurrentAt: the lease starts when the confirmation arrives, instead of at the confirmed        *)
+(* answer.                                                                                       *)
 CountsFromTheReadIndex(m, push) ==
     IF push.term = m.term /\ push.confirmedPush # 0 THEN now ELSE m.currentAt
 
-(* ActiveIsNotDenied: nothing is wrong with that, but then it would have nothing to say.         *)
+(* ActiveIsNotDenied: a check against vacuity. TLC must find a state in which the node denies.   *)
 DeniesNothing == ~Denies
 =============================================================================

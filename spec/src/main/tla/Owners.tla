@@ -1,6 +1,6 @@
 ------------------------------- MODULE Owners -------------------------------
-(* Whose the ballots of the models are.  With two owners in turn every two leaders can supersede *)
-(* each other again and again; with three everybody can.                                         *)
+(* The owners of the models' ballots. With two alternating owners, two leaders can supersede     *)
+(* each other repeatedly; with three, all members can.                                           *)
 EXTENDS Naturals
 
 InTurnOfTwo(b) == ((b - 1) % 2) + 1

@@ -1,16 +1,16 @@
 -------------------------------- MODULE Parts --------------------------------
 (***************************************************************************)
-(* How the record of a table stays whole although each partition is an     *)
-(* item of its own in the system group.                                    *)
+(* How the record of a table stays consistent although each partition is   *)
+(* an item of its own in the system group.                                 *)
 (*                                                                         *)
-(* The table's item names parts, which never change.  A change writes new  *)
+(* The table's item names parts, which never change. A change writes new   *)
 (* parts, then the table's item on the condition that it is unchanged, and *)
-(* then deletes the parts that it has replaced.  An auto-admin that begins *)
+(* then deletes the parts that it has replaced. An auto-admin that begins  *)
 (* reads the parts, then the table, and deletes what nothing will name.    *)
 (*                                                                         *)
 (* Every auto-admin may act at any time: that covers those that were       *)
-(* deposed, and writes that come late.  One table, which is created with   *)
-(* its partitions in its own item.  A page is a part like any other, so    *)
+(* deposed, and writes that come late. One table, which is created with    *)
+(* its partitions in its own item. A page is a part like any other, so     *)
 (* here the table's item names the partitions itself.                      *)
 (***************************************************************************)
 EXTENDS Naturals
@@ -18,7 +18,7 @@ EXTENDS Naturals
 CONSTANTS
     Admin,
     Partition,
-    Content,     \* what may be said of a partition; it begins with 0
+    Content,     \* the values of a partition's record; initially 0
     MaxVersion
 
 VARIABLES
@@ -50,7 +50,7 @@ ReadParts(a) ==
     /\ admin' = [admin EXCEPT ![a].step = "READ_TABLE", ![a].found = stored]
     /\ UNCHANGED <<table, stored>>
 
-(* The write of the table's item that is to name it may be on its way.                           *)
+(* A write of the table's item that names this part may be in flight.                            *)
 MayYetBeNamed(part) == table # GONE /\ part.version > table.version
 
 ReadTable(a) ==
@@ -73,7 +73,7 @@ Crash(a) ==
 Part(partition, content, version) ==
     [partition |-> partition, content |-> content, version |-> version]
 
-(* A part stays where its partition does; the first change gives each partition one.             *)
+(* An unchanged partition keeps its part; the first change gives each partition one.             *)
 Plan(a) ==
     \E changed \in Partition, content \in Content :
         LET before == admin[a].record
@@ -135,13 +135,13 @@ Spec == Init /\ [][Next]_vars
 ------------------------------------------------------------------------------
 NamedPartsAreStored == table.named \subseteq stored
 
-(* The code takes a version that is incomplete at two readings for damage.                       *)
+(* The code treats a version that is incomplete in two reads as damaged.                         *)
 NoChangeLooksLikeDamage == \A a \in Admin : admin[a].step # "LACKS"
 
 ------------------------------------------------------------------------------
-(* Mistakes, each in the place of one definition; see mutations/.                                *)
+(* Mutations: deliberate bugs, each replacing one definition; see mutations/.                    *)
 
-(* MayDecide: the table's item is written beside its parts.                                      *)
+(* MayDecide: the table's item is written concurrently with its parts.                           *)
 DecidesBeforeItsParts(known) == TRUE
 
 (* MayYetBeNamed: whatever the table does not name is left over.                                 *)

@@ -1,13 +1,12 @@
 ------------------------------ MODULE Progress ------------------------------
 (***************************************************************************)
-(* Progress with a majority: once faults are over, and while a majority is *)
-(* up and hears each other, somebody serves and commits.                   *)
+(* Liveness: once faults end, and while a majority is up and connected,    *)
+(* some leader serves and commits.                                         *)
 (*                                                                         *)
-(* Ballots are bounded in a model, so the last one stands for the member   *)
-(* whom the others let go first (the turns of candidates are staggered in  *)
-(* time).  Before it is promised by its owner anything may happen; from    *)
-(* then on only the members of Alive take steps, and each step that stays  *)
-(* possible is taken.                                                      *)
+(* A model has finitely many ballots, so the last one stands for the       *)
+(* candidate that runs unopposed (election timers are staggered). Until    *)
+(* its owner promises it, anything may happen. From then on only the       *)
+(* members of Alive take steps, under weak fairness.                       *)
 (***************************************************************************)
 EXTENDS ReplicationModel
 
@@ -18,7 +17,7 @@ First == Owner(LastBallot)
 
 FaultsAreOver == LastBallot \in prepared /\ promised[First] = LastBallot
 
-(* The log of an earlier leader leaves room for the last one's.                                  *)
+(* The log of an earlier leader leaves space for the last one's.                                 *)
 ReserveForLastBallot(b) == IF b = LastBallot THEN MaxLsn ELSE MaxLsn - 2
 
 FaultFreeStep(r) ==
@@ -30,10 +29,10 @@ FaultFreeStep(r) ==
     \/ Propose(r)
     \/ AdvanceCommit(r)
 
-(* Time passes for everybody: the grants to leaders of earlier ballots end.                      *)
+(* Time passes on every node: the leases to leaders of earlier ballots expire.                   *)
 OldLeasesEnd == \E l, r \in Replica : leads[l] # LastBallot /\ LeaseEnds(l, r)
 
-(* A mutation, in the place of OldLeasesEnd: a member that granted a lease waits for its leader.    *)
+(* A mutation that replaces OldLeasesEnd: a member that granted a lease waits for its leader.    *)
 LeasesNeverEnd == FALSE
 
 FaultFreeNext ==

@@ -3,25 +3,25 @@
 (* How a member whose disk is lost comes back under its old identity, with *)
 (* an empty log and no memory of what it promised, accepted or granted.    *)
 (*                                                                         *)
-(* Until it is admitted it has no vote: it neither promises nor accepts    *)
-(* nor grants a lease.  It asks the leader of a ballot, naming its present *)
-(* run.  The leader admits it once every other member has confirmed, after *)
-(* the question came, that its promise is still exactly this ballot.  Then *)
-(* no campaign in a higher ballot is left from before the loss, which      *)
-(* could count a promise given then.  The leader names the end of its log, *)
-(* committed or not: it may count copies that are lost.  The member votes  *)
-(* again when it durably holds the leader's log so far, and has promised   *)
-(* the leader's ballot with that.                                          *)
+(* Until it is admitted it has no vote: it does not promise, accept or     *)
+(* grant leases. It sends a request with its incarnation to the leader of  *)
+(* a ballot. The leader admits it once every other member has confirmed,   *)
+(* after the request arrived, that its promise is still exactly this       *)
+(* ballot. Then no election in a higher ballot remains that could count a  *)
+(* promise from before the loss. The admission carries the end of the      *)
+(* leader's log, committed or not, because the leader may count lost       *)
+(* copies. The member votes again once it durably holds the leader's log   *)
+(* up to there and has promised the leader's ballot.                       *)
 (*                                                                         *)
-(* A candidate may forget its ballot, with its disk or because its own     *)
-(* promise was not there yet, and take the same one again.  Therefore a    *)
-(* promise names the run whose Prepare it answers, and counts in no other. *)
+(* A candidate may forget its ballot, because it lost its disk or its own  *)
+(* promise was not yet durable, and reuse it. So a promise names the       *)
+(* incarnation whose Prepare it answers, and counts in no other.           *)
 (*                                                                         *)
-(* One member at a time is without its log, others may restart with        *)
-(* theirs.  Phases 1 and 2 are those of module Replication, reduced to     *)
-(* what bears on this: but for a candidate's own promise disks are as fast *)
-(* as memory, the best log is adopted in one step, and an Accept brings a  *)
-(* follower's log to the leader's in one.  Names are the same.             *)
+(* One member at a time lacks its log; others may restart with theirs.     *)
+(* Phases 1 and 2 are those of module Replication, with the same names,    *)
+(* but simplified: all writes except a candidate's own promise are durable *)
+(* at once, and adopting the best log and copying the leader's log are one *)
+(* step each.                                                              *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets
 
@@ -29,10 +29,10 @@ CONSTANTS
     Replica,        \* the members of the group: numbers
     Ballot,         \* 1..n
     Owner(_),
-    MaxLsn,         \* bound of the model: the longest log
-    MaxIncarnation, \* bound of the model: runs of one member
-    Losing,         \* bound of the model: members that lose their disks
-    Restarting,     \* bound of the model: members that restart with their disks
+    MaxLsn,         \* model bound: the longest log
+    MaxIncarnation, \* model bound: incarnations of one member
+    Losing,         \* model bound: members that lose their disks
+    Restarting,     \* model bound: members that restart with their disks
     Leasing         \* whether leases are granted
 
 NONE == 0
@@ -45,21 +45,21 @@ IsQuorum(members) == 2 * Cardinality(members) > Cardinality(Replica)
 
 (* A log is the sequence of its entries' ballots.                                                *)
 VARIABLES
-    incarnation, \* the present run of each member
+    incarnation, \* the current incarnation of each member
     votes,       \* whether it is admitted
     promised,
-    disk,        \* the promise that outlasts a restart
+    disk,        \* the promise that survives a restart
     log,
     leads,       \* the ballot in which a member leads, or NONE
     committed,   \* at a leader
-    holds,       \* the followers on whose grants a leader relies
+    holds,       \* the followers on whose leases a leader relies
     \* ---- messages
-    prepared,    \* <<ballot, run of its owner>>
-    promises,    \* <<from, ballot, its log, the run that is answered>>
+    prepared,    \* <<ballot, incarnation of its owner>>
+    promises,    \* <<from, ballot, its log, the incarnation that is answered>>
     proposed,    \* by ballot: the log of its leader, empty before there was one
-    accepted,    \* by member and ballot: the highest LSN confirmed, in whatever run
-    confirmed,   \* <<from, ballot, who asked, in which run>>
-    admits,      \* <<ballot, who asked, in which run, the end of the leader's log>>
+    accepted,    \* by member and ballot: the highest LSN confirmed, in whatever incarnation
+    confirmed,   \* <<from, ballot, who asked, in which incarnation>>
+    admits,      \* <<ballot, who asked, in which incarnation, the end of the leader's log>>
     \* ----
     chosen       \* the longest log that any leader has committed
 
@@ -86,7 +86,7 @@ Init ==
     /\ chosen = <<>>
 
 (***************************************************************************)
-(* The end of a run.                                                       *)
+(* Disk loss and restarts.                                                 *)
 (***************************************************************************)
 EndLeadership(r) ==
     /\ leads' = [leads EXCEPT ![r] = NONE]
@@ -100,8 +100,8 @@ NextIncarnation(r) ==
 
 VotesWithoutItsLog == FALSE
 
-(* A member may lose its disk again while it is refilled.  One that restarts then with its disk  *)
-(* begins anew, too: the disk must say that it is not admitted.                                  *)
+(* A member may lose its disk again during the rebuild. A restart during the rebuild also starts *)
+(* over: the disk must show that the member is not admitted.                                     *)
 LoseDisk(r) ==
     /\ r \in Losing
     /\ \A other \in Replica \ {r} : votes[other]
@@ -124,15 +124,15 @@ Restart(r) ==
 (***************************************************************************)
 HoldsLease(l) == leads[l] # NONE /\ IsQuorum({l} \cup holds[l])
 
-(* That a later run is bound as well, disk or no disk, is the silence after a restart: Leases.   *)
+(* The restart wait of module Leases binds later incarnations too, with or without the disk.     *)
 BoundByLease(r, candidate) == \E l \in Replica \ {candidate} : r \in holds[l]
 
 Promise(r, b) ==
     /\ promised' = [promised EXCEPT ![r] = b]
     /\ EndLeadership(r)
 
-(* The Prepare leaves at once.  The candidate's own promise follows when it is on disk, or never *)
-(* gets there, which makes a difference where the candidate restarts.                            *)
+(* The Prepare is sent at once. The candidate's own promise counts once it is durable. It may    *)
+(* never become durable, which matters if the candidate restarts.                                *)
 Prepare(c, b) ==
     /\ Owner(b) = c
     /\ votes[c]
@@ -146,10 +146,10 @@ Prepare(c, b) ==
           /\ UNCHANGED <<disk, promises>>
     /\ UNCHANGED <<incarnation, votes, log, proposed, accepted, confirmed, admits, chosen>>
 
-(* In which run of the candidate a promise counts.                                               *)
+(* In which incarnation of the candidate a promise counts.                                       *)
 IncarnationAnswered(c, asking) == asking
 
-(* A question that comes again, or from a later run, has its answer.                             *)
+(* A duplicate Prepare, or one from a later incarnation, is answered too.                        *)
 OnPrepare(r, b, asking) ==
     LET c == Owner(b)
     IN  /\ r # c
@@ -161,7 +161,8 @@ OnPrepare(r, b, asking) ==
         /\ Promise(r, b)
         /\ disk' = [disk EXCEPT ![r] = b]
         /\ promises' = promises \cup {<<r, b, log[r], IncarnationAnswered(c, asking)>>}
-        /\ UNCHANGED <<incarnation, votes, log, prepared, proposed, accepted, confirmed, admits, chosen>>
+        /\ UNCHANGED <<incarnation, votes, log, prepared, proposed, accepted, confirmed, admits,
+                       chosen>>
 
 PromisesTo(c) == {p \in promises : p[2] = promised[c] /\ Owner(p[2]) = c /\ p[4] = incarnation[c]}
 
@@ -184,8 +185,8 @@ Lead(c) ==
                          /\ proposed' = [proposed EXCEPT ![b] = own]
                          /\ accepted' = [accepted EXCEPT ![c][b] = Len(own)]
         /\ leads' = [leads EXCEPT ![c] = b]
-        /\ UNCHANGED <<incarnation, votes, promised, disk, committed, holds, prepared, promises, confirmed,
-                       admits, chosen>>
+        /\ UNCHANGED <<incarnation, votes, promised, disk, committed, holds, prepared, promises,
+                       confirmed, admits, chosen>>
 
 (***************************************************************************)
 (* Phase 2.                                                                *)
@@ -198,8 +199,8 @@ Propose(l) ==
         /\ log' = [log EXCEPT ![l] = own]
         /\ proposed' = [proposed EXCEPT ![b] = own]
         /\ accepted' = [accepted EXCEPT ![l][b] = Len(own)]
-        /\ UNCHANGED <<incarnation, votes, promised, disk, leadership, prepared, promises, confirmed, admits,
-                       chosen>>
+        /\ UNCHANGED <<incarnation, votes, promised, disk, leadership, prepared, promises,
+                       confirmed, admits, chosen>>
 
 OnAccept(r, b) ==
     /\ Owner(b) # r
@@ -216,7 +217,7 @@ OnAccept(r, b) ==
 BallotStart(b) == CHOOSE lsn \in 1..Len(proposed[b]) :
     proposed[b][lsn] = b /\ \A i \in 1..(lsn - 1) : proposed[b][i] # b
 
-(* Copies are counted that were confirmed before a disk was lost.                                *)
+(* Copies that were confirmed before a disk was lost still count.                                *)
 AdvanceCommit(l) ==
     LET b == leads[l]
     IN  /\ b # NONE
@@ -228,13 +229,13 @@ AdvanceCommit(l) ==
         /\ UNCHANGED <<member, leads, holds, phases, confirmed, admits>>
 
 (***************************************************************************)
-(* Rebuilding.                                                              *)
+(* Rebuilding.                                                             *)
 (***************************************************************************)
-(* The run whose question a confirmation may follow.  The question has no step of its own: it    *)
-(* can have been sent right before the first confirmation.                                       *)
+(* The incarnation whose request a confirmation may follow. The request has no step of its own:  *)
+(* it can have been sent right before the first confirmation.                                    *)
 IncarnationsAsking(c) == IF votes[c] THEN {} ELSE {incarnation[c]}
 
-(* A member answers the leader of b, who asks it on behalf of c, that b is what it has promised. *)
+(* Asked by the leader of b on behalf of c, a member confirms that its promise is b. *)
 Confirm(r, b, c) ==
     /\ r \notin {c, Owner(b)}
     /\ c # Owner(b)
@@ -246,7 +247,7 @@ Confirm(r, b, c) ==
 
 HaveConfirmed(l, c) == {l} \cup {r \in Replica : <<r, leads[l], c, incarnation[c]>> \in confirmed}
 
-(* All of them: a quorum would do only where a candidate cannot be missing from it.              *)
+(* All others must confirm: a quorum might not include a candidate.                              *)
 MayAdmit(l, c) == HaveConfirmed(l, c) = Replica \ {c}
 
 EndOfRebuild(l) == Len(log[l])
@@ -263,8 +264,8 @@ IsForThisIncarnation(c, asked) == asked = incarnation[c]
 
 IsRebuilt(lsn, needed) == lsn >= needed
 
-(* The leader's log has been copied, a part of it or all.  What the member held before that is   *)
-(* left out: nobody hears of it.                                                                 *)
+(* A prefix of the leader's log has been copied. The states in between are omitted, since no     *)
+(* other member observes them.                                                                   *)
 OnRebuilt(c, b, asked, needed, lsn) ==
     /\ ~votes[c]
     /\ <<b, c, asked, needed>> \in admits
@@ -276,7 +277,8 @@ OnRebuilt(c, b, asked, needed, lsn) ==
     /\ disk' = [disk EXCEPT ![c] = b]
     /\ log' = [log EXCEPT ![c] = Prefix(proposed[b], lsn)]
     /\ accepted' = [accepted EXCEPT ![c][b] = Max(@, lsn)]
-    /\ UNCHANGED <<incarnation, leadership, prepared, promises, proposed, confirmed, admits, chosen>>
+    /\ UNCHANGED <<incarnation, leadership, prepared, promises, proposed, confirmed, admits,
+                   chosen>>
 
 (***************************************************************************)
 (* Leases, without clocks, as in Replication.                              *)
@@ -308,7 +310,7 @@ Next ==
 
 Spec == Init /\ [][Next]_vars
 
-(* What a leader has committed, every leader has committed.                                      *)
+(* The committed prefixes of all leaders agree.                                                  *)
 Agreement ==
     \A l \in Replica : LET both == Min(committed[l], Len(chosen))
                        IN  leads[l] # NONE => Prefix(log[l], both) = Prefix(chosen, both)
@@ -318,7 +320,7 @@ LeadersAreComplete ==
     \A l \in Replica : leads[l] # NONE /\ Last(chosen) < leads[l] =>
         Len(log[l]) >= Len(chosen) /\ Prefix(log[l], Len(chosen)) = chosen
 
-(* Nobody leads twice in a ballot, forgotten or not.                                             *)
+(* No ballot is led twice, even if its owner has forgotten it.                                   *)
 BallotsAreLedOnce == \A c \in Replica : IsCandidate(c) => proposed[promised[c]] = <<>>
 
 OneLeaseHolder == \A l, k \in Replica : HoldsLease(l) /\ HoldsLease(k) => l = k

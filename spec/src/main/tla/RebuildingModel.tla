@@ -1,20 +1,20 @@
 --------------------------- MODULE RebuildingModel ---------------------------
-(* The root of the models of Rebuilding, and mistakes one could make, each in the place of one    *)
+(* The root of the models of Rebuilding, and its mutations: deliberate bugs, each replacing one  *)
 (* definition.                                                                                   *)
 EXTENDS Rebuilding, Owners
 
-(* VotesWithoutItsLog: a member goes on as if its log had always been empty.                     *)
+(* VotesWithoutItsLog: a member continues as if its log had always been empty.                   *)
 VotesAtOnce == TRUE
 
-(* MayAdmit: the leader asks nobody.                                                             *)
+(* MayAdmit: the leader needs no confirmation.                                                   *)
 AdmitsWithoutAsking(l, c) == TRUE
 
-(* MayAdmit: a quorum of the others has confirmed.  With three members that is all of them; with *)
+(* MayAdmit: a quorum of the others has confirmed. With three members that is all of them; with  *)
 (* five a candidate may be missing that has the promise given before the disk was lost.          *)
 AdmitsByQuorum(l, c) == 2 * Cardinality(HaveConfirmed(l, c)) > Cardinality(Replica \ {c})
 
-(* Where that mutation has come to after some steps (in the place of Init): 1 leads five members *)
-(* in the first ballot, 5 has promised the second one to its candidate 2, and lost its disk.     *)
+(* Replaces Init with a state that this mutation reaches after some steps: 1 leads five members  *)
+(* in the first ballot; 5 has promised the second ballot to candidate 2, and lost its disk.      *)
 SecondElectionInFlight ==
     /\ incarnation = [r \in Replica |-> IF r = 5 THEN 2 ELSE 1]
     /\ votes = [r \in Replica |-> r # 5]
@@ -32,18 +32,18 @@ SecondElectionInFlight ==
     /\ admits = {}
     /\ chosen = <<>>
 
-(* IncarnationsAsking: what was confirmed before the question counts as well.                            *)
+(* IncarnationsAsking: what was confirmed before the request counts as well.                     *)
 CountsEarlierConfirmations(c) == {incarnation[c], incarnation[c] + 1}
 
-(* EndOfRebuild: the leader names what is committed.                                           *)
+(* EndOfRebuild: the leader names what is committed.                                             *)
 RebuildsWhatIsCommitted(l) == committed[l]
 
-(* IsRebuilt: a member votes as soon as it is admitted, whatever it holds.                      *)
+(* IsRebuilt: a member votes as soon as it is admitted, whatever it holds.                       *)
 VotesDuringRebuild(lsn, needed) == TRUE
 
-(* IsForThisIncarnation: a member takes what an earlier run was told, and has lost since.                *)
+(* IsForThisIncarnation: a member accepts an admission that was sent to an earlier incarnation.  *)
 TakesLateAdmissions(c, asked) == TRUE
 
-(* IncarnationAnswered: a promise goes to whatever run the candidate is in by now.                       *)
+(* IncarnationAnswered: a promise goes to whatever incarnation the candidate is in by now.       *)
 AnswersTheLatestIncarnation(c, asking) == incarnation[c]
 =============================================================================

@@ -2,40 +2,40 @@
 (***************************************************************************)
 (* How the members of a group change.                                      *)
 (*                                                                         *)
-(* A configuration is an entry of the log.  It is either one set of        *)
-(* members or a joint one, of the members and their successors.  It is in  *)
-(* force at whoever holds it, committed or not, and wherever a majority is *)
-(* needed, it is one of every set.  From one set a leader goes to a joint  *)
-(* configuration, and from there to the successors.  A candidate needs a   *)
-(* majority by the log that it adopts, which may not be what it knew when  *)
-(* it asked, and must be a member by that log.                             *)
+(* A configuration is a log entry. It is either one set of members, or     *)
+(* joint: the members and their successors. It takes effect at a replica   *)
+(* as soon as it is in the log, committed or not, and a quorum is a        *)
+(* majority of each set. A leader goes from one set to a joint             *)
+(* configuration, and then to the successors. A candidate needs a quorum   *)
+(* of, and must belong to, the configuration of the log that it adopts,    *)
+(* which may differ from the one it had when it sent its Prepare.          *)
 (*                                                                         *)
-(* Who is removed is told.  It forgets its log, and whom it has granted a  *)
-(* lease, but neither what it has promised nor the LSN of the              *)
-(* configuration that removed it.  It votes again when it has a snapshot   *)
-(* that reaches so far: with a shorter log it could help another one to    *)
-(* lead that has not heard of the change.  Who never had a replica comes   *)
-(* in the same way, with any snapshot.  A node that does not hear of its   *)
-(* removal goes on with what it knows, and may campaign.                   *)
+(* A removed member is notified. It forgets its log and the lease that it  *)
+(* granted, but keeps its promise and the LSN of the configuration that    *)
+(* removed it. It votes again once it has a snapshot up to that LSN: with  *)
+(* a shorter log it could help elect a candidate that has missed the       *)
+(* change. A node that never had a replica joins in the same way, with any *)
+(* snapshot. A node that misses its removal continues with its old state,  *)
+(* and may start elections.                                                *)
 (*                                                                         *)
-(* A promise is forgotten only with the disk.  Then the node is admitted   *)
-(* as in module Rebuilding, after all members have confirmed the leader's   *)
-(* ballot, even if it is no member itself yet.  A candidate that was       *)
-(* removed is not asked, and may still have a promise from before the      *)
-(* loss.  Therefore it is named again only after it has confirmed the      *)
-(* leader's log, up to the last configuration: then it campaigns in no     *)
+(* A promise is lost only with the disk. The node is then admitted as in   *)
+(* module Rebuilding, after all members have confirmed the leader's        *)
+(* ballot, even if it is not yet a member itself. A removed candidate is   *)
+(* not asked, and may still hold a promise from before the loss. So it     *)
+(* becomes a member again only after it has confirmed the leader's log up  *)
+(* to the last configuration, which shows that it is not a candidate in a  *)
 (* higher ballot.                                                          *)
 (*                                                                         *)
-(* A node grants leases for all its groups at once, and goes on with that  *)
-(* when it has forgotten one of them.  Therefore a grant counts only if it *)
-(* came with a confirmation of the entry that made the node a member.  Who *)
-(* holds that does not believe an earlier removal, and so does not forget  *)
-(* what it has granted.                                                    *)
+(* A node grants leases for all its groups at once, and keeps doing so     *)
+(* after it has forgotten one of them. So a lease counts only if it came   *)
+(* with a confirmation of the entry that made the node a member. A node    *)
+(* with that entry ignores earlier removals, and therefore does not forget *)
+(* the lease.                                                              *)
 (*                                                                         *)
-(* Phases 1 and 2 are those of module Replication, reduced to what bears   *)
-(* on this: disks are as fast as memory, the best log is adopted in one    *)
-(* step, and configurations and the first entries of ballots are all that  *)
-(* is proposed.  Names are the same.                                       *)
+(* Phases 1 and 2 are those of module Replication, with the same names,    *)
+(* but simplified: writes are durable at once, the best log is adopted in  *)
+(* one step, and only configurations and the first entries of ballots are  *)
+(* proposed.                                                               *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets
 
@@ -44,9 +44,9 @@ CONSTANTS
     First,      \* the members at the start: a committed record of the system group
     Ballot,     \* 1..n
     Owner(_),
-    Wanted,     \* bound of the model: the sets of members that leaders are asked for
-    MaxLsn,     \* bound of the model: the longest log
-    Losing,     \* bound of the model: nodes that lose their disks, once each
+    Wanted,     \* model bound: the sets of members that leaders are asked for
+    MaxLsn,     \* model bound: the longest log
+    Losing,     \* model bound: nodes that lose their disks, once each
     Leasing     \* whether leases are granted
 
 NONE == 0
@@ -79,7 +79,7 @@ Configuration(entries) == ConfigurationAt(entries, ConfigurationLsn(entries))
 Members(entries) == All(Configuration(entries))
 
 VARIABLES
-    incarnation, \* the present run of each node: another one after it has lost its disk
+    incarnation, \* of each node; it changes when the node loses its disk
     votes,       \* whether its replica takes part
     joins,       \* whether it takes part with the next snapshot, and needs no admission
     needed,      \* the LSN that this snapshot must reach
@@ -88,15 +88,15 @@ VARIABLES
     leaseBallot, \* the ballot in which it grants a lease, or NONE
     leads,       \* the ballot in which it leads, or NONE
     committed,   \* at a leader
-    holds,       \* the followers on whose grants a leader relies
+    holds,       \* the followers on whose leases a leader relies
     \* ---- messages
     prepared,    \* ballots for which a Prepare was sent
     promises,    \* <<from, ballot, its log>>, while the ballot has no leader
     proposed,    \* by ballot: the log of its leader, empty before there was one
     accepted,    \* by node and ballot: the highest LSN confirmed, by whatever replica
-    granted,     \* likewise: the highest that came with a grant; 0 where that was withdrawn
-    confirmed,   \* <<from, ballot, who asks>>: answers to the present question
-    admits,      \* <<ballot, who asked, in which run, the end of the leader's log>>
+    granted,     \* likewise: the highest that came with a lease; 0 where that was withdrawn
+    confirmed,   \* <<from, ballot, who asks>>: answers to the current request
+    admits,      \* <<ballot, who asked, in which incarnation, the end of the leader's log>>
     \* ----
     chosen       \* the longest log that any leader has committed
 
@@ -133,7 +133,7 @@ EndLeadership(r) ==
     /\ committed' = [committed EXCEPT ![r] = 0]
     /\ holds' = [holds EXCEPT ![r] = {}]
 
-(* What the node has granted binds it all the same: the silence after a restart, module Leases.  *)
+(* The node's leases still bind it, through the restart wait of module Leases.                   *)
 LoseDisk(r) ==
     /\ r \in Losing
     /\ incarnation[r] = 1
@@ -147,21 +147,21 @@ LoseDisk(r) ==
     /\ granted' = [granted EXCEPT ![r] = [b \in Ballot |-> 0]]
     /\ UNCHANGED <<leaseBallot, prepared, promises, proposed, accepted, confirmed, admits, chosen>>
 
-(* Whether a member that hears of its removal was taken in again since, as far as it knows.      *)
+(* Whether the member's log has a later configuration than the one that removed it.              *)
 IsLate(r, lsn) ==
     LET own == ConfigurationLsn(log[r])
         ballot == BallotAt(log[r], own)
     IN  \/ ballot > BallotAt(chosen, lsn)
         \/ ballot = BallotAt(chosen, lsn) /\ own > lsn
 
-(* What is left of a replica: its promise, and the LSN that the next one needs.  An empty replica*)
-(* has no configuration by which it could tell that a message is late.                           *)
+(* A removed replica leaves its promise, and the LSN that the next replica must reach. An empty  *)
+(* replica has no configuration by which to recognize a late message.                            *)
 KeptPromise(r) == promised[r]
 KeptLsn(r, lsn) == Max(needed[r], lsn)
 JoinsAgain(r) == TRUE
 
-(* Up to some place of the log, which is committed, the last configuration is without the node,  *)
-(* and it hears of that: soon, late, or again and again, from whoever knows it.                   *)
+(* The last configuration of some committed prefix excludes the node, and the node is notified:  *)
+(* at any time, any number of times, by any node.                                                *)
 Forget(r) ==
     /\ votes[r] \/ joins[r]
     /\ \E lsn \in 0 .. Len(chosen) :
@@ -178,8 +178,8 @@ Forget(r) ==
     /\ UNCHANGED <<incarnation, phases, confirmed, admits, chosen>>
 
 (***************************************************************************)
-(* Leases, without clocks, as in Replication.  Here a follower is bound    *)
-(* only as long as it knows of its grant.                                  *)
+(* Leases, without clocks, as in Replication. Here a follower is bound     *)
+(* only as long as it knows of its lease.                                  *)
 (***************************************************************************)
 LeaseConfiguration(l) == Configuration(log[l])
 
@@ -191,14 +191,14 @@ HoldsLease(l) ==
 BoundByLease(r, candidate) ==
     \E l \in Replica \ {candidate} : r \in holds[l] /\ leaseBallot[r] = leads[l]
 
-(* The entry that made a member one; 0 where it always was.                                      *)
+(* The LSN of the entry that added a member; 0 if it always was one.                             *)
 MemberFrom(entries, r) ==
     LET changes == ConfigurationLsns(entries)
         since == {lsn \in changes : \A later \in changes :
                       later >= lsn => r \in All(ConfigurationAt(entries, later))}
     IN  CHOOSE lsn \in since : \A other \in since : lsn <= other
 
-(* A grant counts from this confirmation on.                                                     *)
+(* A lease counts from this confirmation on.                                                     *)
 LeaseFromLsn(l, r) == MemberFrom(log[l], r)
 
 Renew(l, r) ==
@@ -217,7 +217,7 @@ LeaseEnds(l, r) ==
     /\ UNCHANGED <<replica, promised, leaseBallot, leads, committed, phases, confirmed, admits,
                    chosen>>
 
-(* What a replica does not remember it does not withdraw.                                        *)
+(* A replica does not withdraw a lease that it has forgotten.                                    *)
 Withdrawn(r) ==
     IF leaseBallot[r] = NONE THEN granted ELSE [granted EXCEPT ![r][leaseBallot[r]] = 0]
 
@@ -232,7 +232,7 @@ WithdrawLease(r) ==
     /\ leaseBallot' = [leaseBallot EXCEPT ![r] = NONE]
     /\ granted' = Withdrawn(r)
 
-(* No two runs of a node use the same ballot.                                                    *)
+(* No two incarnations of a node use the same ballot.                                            *)
 Prepare(c, b) ==
     /\ Owner(b) = c
     /\ votes[c]
@@ -248,7 +248,7 @@ Prepare(c, b) ==
 
 MayPromise(r) == votes[r]
 
-(* Whoever votes answers, member or not: the candidate's log may be the older one.               *)
+(* Every voting replica answers, member or not: the candidate's log may be the older one.        *)
 OnPrepare(r, b) ==
     LET c == Owner(b)
     IN  /\ r # c
@@ -265,7 +265,7 @@ OnPrepare(r, b) ==
 IsBetter(a, b) == \/ LastBallotOf(a) > LastBallotOf(b)
                   \/ LastBallotOf(a) = LastBallotOf(b) /\ Len(a) > Len(b)
 
-(* Who has promised must be a quorum by the very log that is adopted.                            *)
+(* The promises must form a quorum in the configuration of the adopted log.                      *)
 IsElectedBy(c, voters, adopted) == IsQuorum(voters, Configuration(adopted))
 
 (* A candidate that was removed gives up.                                                        *)
@@ -291,8 +291,8 @@ Lead(c) ==
                          /\ accepted' = [accepted EXCEPT ![c][b] = Len(own)]
         /\ leads' = [leads EXCEPT ![c] = b]
         /\ promises' = promises \ given
-        /\ UNCHANGED <<incarnation, votes, joins, needed, promised, leaseBallot, committed, holds, prepared,
-                       granted, confirmed, admits, chosen>>
+        /\ UNCHANGED <<incarnation, votes, joins, needed, promised, leaseBallot, committed, holds,
+                       prepared, granted, confirmed, admits, chosen>>
 
 (***************************************************************************)
 (* Phase 2.                                                                *)
@@ -303,7 +303,7 @@ BallotStart(b) == CHOOSE lsn \in 1..Len(proposed[b]) :
 (* A leader may know that from before it began to lead.                                          *)
 LastChangeIsCommitted(l) == IsPrefix(Prefix(log[l], ConfigurationLsn(log[l])), chosen)
 
-(* From one set to that and its successors, and from there to these.                             *)
+(* From one set to a joint configuration, and from there to the successors.                      *)
 NextConfigurations(old) ==
     IF Len(old) = 2 THEN {<<old[2]>>} ELSE {<<old[1], new>> : new \in Wanted \ {old[1]}}
 
@@ -320,10 +320,10 @@ ProposeConfiguration(l, configuration) ==
         /\ proposed' = [proposed EXCEPT ![leads[l]] = own]
         /\ accepted' = [accepted EXCEPT ![l][leads[l]] = Len(own)]
         /\ holds' = [holds EXCEPT ![l] = @ \cap All(configuration)]
-        /\ UNCHANGED <<incarnation, votes, joins, needed, promised, leaseBallot, leads, committed, prepared,
-                       promises, granted, confirmed, admits, chosen>>
+        /\ UNCHANGED <<incarnation, votes, joins, needed, promised, leaseBallot, leads, committed,
+                       prepared, promises, granted, confirmed, admits, chosen>>
 
-(* An Accept brings the log up to some entry of the leader's, whoever the follower is.           *)
+(* An Accept brings any follower's log up to some entry of the leader's.                         *)
 OnAccept(r, b) ==
     /\ Owner(b) # r
     /\ votes[r]
@@ -340,8 +340,8 @@ OnAccept(r, b) ==
                     ELSE granted
     /\ leaseBallot' = IF Leasing THEN [leaseBallot EXCEPT ![r] = b] ELSE leaseBallot
     /\ IF b > promised[r] THEN Promise(r, b) ELSE UNCHANGED <<promised, leadership>>
-    /\ UNCHANGED <<incarnation, votes, joins, needed, prepared, promises, proposed, confirmed, admits,
-                   chosen>>
+    /\ UNCHANGED <<incarnation, votes, joins, needed, prepared, promises, proposed, confirmed,
+                   admits, chosen>>
 
 (* Copies are counted in the last configuration of the leader's log, those of earlier replicas   *)
 (* as well.                                                                                      *)
@@ -362,7 +362,7 @@ IsLost(c) == ~votes[c] /\ ~joins[c]
 
 WasAdmitted(b, c) == \E sent \in admits : sent[1] = b /\ sent[2] = c /\ sent[3] = incarnation[c]
 
-(* A member answers the leader of b, who asks it on behalf of c, that b is what it has promised. *)
+(* Asked by the leader of b on behalf of c, a member confirms that its promise is b. *)
 Confirm(r, b, c) ==
     /\ IsLost(c)
     /\ r \notin {c, Owner(b)}
@@ -405,7 +405,8 @@ OnSnapshotInstalled(c, b) ==
     /\ joins' = [joins EXCEPT ![c] = FALSE]
     /\ needed' = [needed EXCEPT ![c] = 0]
     /\ confirmed' = {answer \in confirmed : answer[3] # c}
-    /\ UNCHANGED <<incarnation, leaseBallot, leadership, prepared, promises, proposed, granted, admits, chosen>>
+    /\ UNCHANGED <<incarnation, leaseBallot, leadership, prepared, promises, proposed, granted,
+                   admits, chosen>>
 
 Next ==
     \/ \E r \in Replica : LoseDisk(r) \/ Forget(r)
@@ -420,7 +421,7 @@ Next ==
 
 Spec == Init /\ [][Next]_vars
 
-(* What a leader has committed, every leader has committed.                                      *)
+(* The committed prefixes of all leaders agree.                                                  *)
 Agreement ==
     \A l \in Replica : LET both == Min(committed[l], Len(chosen))
                        IN  leads[l] # NONE => Prefix(log[l], both) = Prefix(chosen, both)
@@ -430,14 +431,14 @@ LeadersAreComplete ==
     \A l \in Replica :
         leads[l] # NONE /\ LastBallotOf(chosen) < leads[l] => IsPrefix(chosen, log[l])
 
-(* And of everybody who could be elected next, in a ballot above all.                            *)
+(* It is also in every log that an election in a new highest ballot could adopt.                 *)
 NextLeaderIsComplete ==
     \A voters \in SUBSET {r \in Replica : votes[r]} : \A best \in voters :
         /\ \A other \in voters : ~IsBetter(log[other], log[best])
         /\ IsQuorum(voters, Configuration(log[best]))
         => IsPrefix(chosen, log[best])
 
-(* Where no disk is lost, a majority of the members has what was committed.  While a joint       *)
+(* Where no disk is lost, a majority of the members has what was committed. While a joint        *)
 (* configuration ends it may be one of the set that stays.                                       *)
 NoAcknowledgedWriteLost ==
     LET configuration == Configuration(chosen)

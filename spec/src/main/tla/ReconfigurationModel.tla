@@ -1,12 +1,12 @@
 ------------------------ MODULE ReconfigurationModel ------------------------
-(* The root of the models of Reconfiguration, and mistakes one could make, each in the place of  *)
+(* The root of the models of Reconfiguration, and its mutations: deliberate bugs, each replacing *)
 (* one definition.                                                                               *)
 EXTENDS Reconfiguration, Owners
 
-(* Where a mutation has come to after some steps, in the place of Init.  1 leads in the first    *)
-(* ballot, and has replaced the members by others, which is committed.  Of its three entries     *)
-(* each node has had so many; some have lost them with their disks.  What was promised to 2 in   *)
-(* the second ballot, before that, is on its way.                                                *)
+(* Replaces Init with a state that a mutation reaches after some steps. 1 leads in the first     *)
+(* ballot and has committed a change of members. Node r received had[r] of its three entries;    *)
+(* the nodes in lost have lost their disks since. Earlier promises to 2 for the second ballot    *)
+(* are in flight.                                                                                *)
 AfterChange(members, had, lost, promisedToSecond) ==
     LET entries == <<Entry(1, <<>>), Entry(1, <<First, members>>), Entry(1, <<members>>)>>
     IN  /\ incarnation = [r \in Replica |-> IF r \in lost THEN 2 ELSE 1]
@@ -35,14 +35,14 @@ ChangesInOneStep(old) == {<<new>> : new \in Wanted}
 (* LastChangeIsCommitted: a change is proposed on top of one that is not committed.              *)
 ChangesOnUncommittedChange(l) == TRUE
 
-(* IsMajority: whoever answers is counted, member or not.                                        *)
+(* IsMajority: every answer counts, even from a non-member.                                      *)
 CountsRemovedMembers(Q, members) == 2 * Cardinality(Q) > Cardinality(members)
 
 (* IsElectedBy: a quorum by the log that the candidate had when it asked.                        *)
 ElectsByKnownMembers(c, voters, adopted) == IsQuorum(voters, Configuration(log[c]))
 
-(* 4 has taken the place of 2, which has not heard of it and campaigns.  3 has promised it the   *)
-(* ballot, and lost its disk.                                                                    *)
+(* 4 has replaced 2, which has missed that and is a candidate. 3 has promised its ballot, and    *)
+(* then lost its disk.                                                                           *)
 RemovedMemberIsCandidate == AfterChange({1, 3, 4}, <<3, 2, 1, 3>>, {3}, {2, 3})
 
 (* MayLead: a candidate that was removed leads if a quorum of the others has promised.           *)
@@ -51,33 +51,33 @@ LeadsThoughRemoved(c, adopted) == TRUE
 (* CatchesUp: a new member is named without having confirmed anything.                           *)
 AddsALaggingMember(l, r) == TRUE
 
-(* 1 is left of the members, and the others know it.                                             *)
+(* 1 is the only remaining member, and the others know it.                                       *)
 OneMemberIsLeft == AfterChange({1}, <<3, 3, 3>>, {}, {})
 
-(* KeptPromise: who is removed forgets what it has promised.                                     *)
+(* KeptPromise: a removed member forgets its promise.                                            *)
 ForgetsItsPromise(r) == NONE
 
-(* KeptLsn: an empty replica needs what it was told last.                                        *)
+(* KeptLsn: an empty replica needs the LSN of the last notification, not the highest.            *)
 NeedsTheLastReportedLsn(r, lsn) == lsn
 
 (* MayPromise: a replica promises before it has its snapshot.                                    *)
 PromisesWithoutItsLog(r) == votes[r] \/ joins[r]
 
-(* IsRebuiltBy: any snapshot does.                                                             *)
+(* IsRebuiltBy: any snapshot is enough.                                                          *)
 TakesAnySnapshot(c, b, lsn) == joins[c]
 
-(* IsLate: a member forgets whenever it hears that it is removed.                                *)
+(* IsLate: a member forgets whenever it learns that it is removed.                               *)
 BelievesLateRemovals(r, lsn) == FALSE
 
-(* JoinsAgain: who has once lost its disk asks for admission whenever it comes back, in the same *)
-(* run, and takes the first answer.                                                              *)
+(* JoinsAgain: a node that once lost its disk requests admission whenever it rejoins in the same *)
+(* incarnation, and accepts the first answer.                                                    *)
 AsksOnceMore(r) == incarnation[r] = 1
 
-(* MayAdmit: nobody is asked on behalf of who is no member yet.                                  *)
+(* MayAdmit: a node that is not yet a member is admitted without confirmations.                  *)
 AdmitsJoiningNodesUnconfirmed(l, c) ==
     c \in Members(log[l]) => Members(log[l]) \ {c} \subseteq HaveConfirmed(l, c)
 
-(* 4 has taken the place of 3, which has promised 2 a ballot before that, and lost its disk.     *)
+(* 4 has replaced 3, which has promised 2 a ballot before that, and lost its disk.               *)
 CandidateIsMember == AfterChange({1, 2, 4}, <<3, 1, 2, 3>>, {3}, {2, 3})
 
 (* LeaseConfiguration: in a joint configuration only the successors are asked.                   *)
@@ -85,7 +85,7 @@ AsksNewMembersForLeases(l) ==
     LET configuration == Configuration(log[l])
     IN  <<configuration[Len(configuration)]>>
 
-(* LeaseFromLsn: a grant counts with whatever confirmation it comes.                               *)
+(* LeaseFromLsn: a lease counts with whatever confirmation it comes.                             *)
 CountsEarlierLeases(l, r) == 0
 
 (* 3 has joined 1 and 2, and does not know it yet.                                               *)

@@ -1,19 +1,19 @@
 ------------------------------- MODULE Repairing -------------------------------
 (***************************************************************************)
-(* How a group heals from damage, also where no replica is whole.          *)
+(* How a group repairs damage, even if no replica is intact.               *)
 (*                                                                         *)
-(* A damaged replica keeps its position and its sound rows, and goes on    *)
-(* applying the log.  In a round of repair it notes what entries do to a   *)
+(* A damaged replica keeps its position and its intact rows, and keeps     *)
+(* applying the log. In a round of repair it notes what entries do to a    *)
 (* damaged key, and asks another member for that row as of the round's     *)
-(* first LSN or a later one.  Once it has applied the answer's LSN too, it *)
+(* first LSN or a later one. Once it has applied the answer's LSN too, it  *)
 (* takes the noted change if there is one, and otherwise the answer.       *)
 (*                                                                         *)
-(* A replica gives its rows up only for a snapshot whose sender has read   *)
+(* A replica discards its rows only for a snapshot whose sender has read   *)
 (* all of its own without damage.                                          *)
 (*                                                                         *)
-(* The log is committed, and every member can apply it.  One round runs at *)
-(* a time.  A snapshot is installed in one step: Copying has the rest.     *)
-(* A fault takes any row but the last sound copy of it.                    *)
+(* The log is committed, and every member can apply it. One round runs at  *)
+(* a time. A snapshot is installed in one step: Copying has the rest. A    *)
+(* fault destroys any row but the last intact copy of it.                  *)
 (***************************************************************************)
 EXTENDS Naturals
 
@@ -21,8 +21,8 @@ CONSTANTS Members, Keys, MaxLsn, MaxFaults
 
 VARIABLES
     rows,     \* of each member and key: the LSN that has put the row, or Lost
-    applied,  \* of each member: its position, or Void
-    round,    \* the round of repair that is under way
+    applied,  \* of each member: its position, or NoStore
+    round,    \* the round of repair that is in flight
     faults    \* how many there have been
 
 vars == <<rows, applied, round, faults>>

@@ -2,28 +2,29 @@
 (***************************************************************************)
 (* One replication group of Stator: Multi-Paxos over one log.              *)
 (*                                                                         *)
-(* For a reader who knows Paxos ("Paxos Made Simple").  Three things are   *)
+(* For a reader who knows Paxos ("Paxos Made Simple"). Three things are    *)
 (* not as in the textbook:                                                 *)
 (*                                                                         *)
 (*  - The value that is agreed on is the log as a whole, not each slot.    *)
 (*    Entries hold results that were evaluated on the log below them, so   *)
 (*    phase 1 adopts one acceptor's whole log, never a mixture, and phase  *)
-(*    2 appends an entry only on top of the very entry that precedes it    *)
-(*    at the leader.  A leader commits by counting copies of entries of    *)
-(*    its own ballot only, the first of which is a BALLOT_START.           *)
-(*  - Memory runs ahead of the disk.  Records become durable in order;     *)
-(*    promises and acceptances leave only when they are on disk; the       *)
-(*    leader's proposals leave at once, and it counts itself afterwards.   *)
-(*  - The leader reads without asking anybody, on the strength of a lease. *)
-(*    Here a lease has no clocks: an acceptor is bound for as long as the  *)
-(*    leader relies on its grant.  That this is so with clocks that drift, *)
-(*    late messages and restarts is what module Leases is about.           *)
+(*    2 appends an entry only on top of the same entry that precedes it at *)
+(*    the leader. A leader commits by counting copies of entries of its    *)
+(*    own ballot only, the first of which is a BALLOT_START.               *)
+(*  - Memory runs ahead of the disk. Records become durable in order;      *)
+(*    promises and acceptances are sent only when they are on disk; the    *)
+(*    leader's proposals are sent at once, and it counts itself            *)
+(*    afterwards.                                                          *)
+(*  - The leader serves reads locally, under a lease. Here a lease has no  *)
+(*    clocks: an acceptor is bound for as long as the leader relies on it. *)
+(*    Module Leases shows that this holds with clock drift, late messages  *)
+(*    and restarts.                                                        *)
 (*                                                                         *)
-(* The network loses, delays, repeats and reorders.  Messages are kept in  *)
-(* compressed form: what the leader of a ballot has sent is `proposed' (its*)
-(* log, which only grows), `announced' and `trims'; an Accept that arrives *)
-(* is any piece of these, so it may be an old one, and arrives often or    *)
-(* never.  Confirmations are kept as the highest LSN confirmed.            *)
+(* The network loses, delays, duplicates and reorders messages. They are   *)
+(* represented compactly: what a ballot's leader has sent is `proposed'    *)
+(* (its log, which only grows), `announced' and `truncateLsns'. An Accept  *)
+(* is any part of these, so it may be old, and arrive many times or never. *)
+(* Confirmations (Accepted) are represented by the highest LSN confirmed.  *)
 (*                                                                         *)
 (* Names are those of the code (module replication); README.md has the     *)
 (* table, action by action.                                                *)
@@ -35,11 +36,11 @@ CONSTANTS
     LogReplica,  \* those of them that vote and keep the recent log, and hold no items
     Ballot,      \* 1..n; a number stands for a round and its owner
     Owner(_),    \* who owns a ballot: only its owner proposes in it
-    MaxLsn,      \* bound of the model: the longest log
-    MaxUnsynced, \* bound of the model: records of one replica that wait for the disk; with 0 the disk
-                 \* is as fast as memory
+    MaxLsn,      \* model bound: the longest log
+    MaxUnsynced, \* model bound: a replica's records that wait for the disk; with 0, writes
+                 \* are durable at once
     Leasing,     \* whether leases are granted; without them elections are not held up
-    Stores       \* whether stores are flushed, logs cut and snapshots installed
+    Stores       \* whether stores are flushed, logs truncated and snapshots installed
 
 ASSUME LogReplica \subseteq Replica /\ 0 \notin Replica /\ 0 \notin Ballot
 
@@ -54,11 +55,11 @@ Prefix(s, n) == SubSeq(s, 1, n)
 Last(s) == IF s = <<>> THEN NONE ELSE s[Len(s)]
 
 (***************************************************************************)
-(* A log is the sequence of its entries' ballots: LSN and ballot name an   *)
-(* entry for ever, and the ballot stays when a later leader adopts the     *)
-(* entry.  Logs are written here whole, as a history; only what lies above *)
-(* `base' is held and may be looked at.  What lies below has been cut, and *)
-(* its effects are in the stores.                                          *)
+(* A log is the sequence of its entries' ballots. LSN and ballot identify  *)
+(* an entry, and the ballot stays when a later leader adopts the entry.    *)
+(* The variable keeps the whole log as history, but a replica holds and    *)
+(* may read only the entries above `base'. The rest is truncated, and its  *)
+(* effects are in the stores.                                              *)
 (***************************************************************************)
 VARIABLES
     \* ---- the acceptor of each replica (Acceptor), in memory
@@ -68,22 +69,23 @@ VARIABLES
     held,         \* up to where this log is that of the leader of `promised'
     \* ---- its disk
     disk,         \* what of the above has been synced: [promised, log, base]
-    unsynced,     \* the records under way, in order: the state that each leads to, and what of the
+    unsynced,     \* the records in flight, in order: the state after each, and how much of the
                   \* leader's log is held then
     flushed,      \* up to where the store is on disk; stays 0 at a log replica
-    \* ---- candidates and leaders (Campaign, Leadership), in memory
+    \* ---- candidates and leaders (Election, Leadership), in memory
     election,     \* [stage, source, from]
     leads,        \* the ballot in which a replica leads, or NONE
-    holds,        \* the followers on whose grants the leader relies
+    holds,        \* the followers on whose leases the leader relies
     \* ---- messages
     prepared,     \* ballots for which a Prepare was sent
     promises,     \* Promise messages: [from, ballot, lastLsn, lastBallot, truncatedLsn]
     proposed,     \* by ballot: the log of its leader, empty before there was one
     announced,    \* by ballot: the highest committed LSN its leader has sent
-    truncateLsns, \* by ballot: the highest trim LSN its leader has sent
+    truncateLsns, \* by ballot: the highest truncation LSN its leader has sent
     accepted,     \* by replica and ballot: the highest LSN confirmed (Accepted)
     \* ---- what clients know
-    acknowledged  \* entries <<lsn, ballot>> that were committed by a leader: their writes may be answered
+    acknowledged  \* entries <<lsn, ballot>> that were committed by a leader: their writes may be
+                  \* answered
 
 acceptors == <<promised, log, base, committed, held>>
 disks     == <<disk, unsynced>>
@@ -115,8 +117,8 @@ Init ==
     /\ acknowledged = {}
 
 (***************************************************************************)
-(* The disk.  A record brings the durable state to what it names; those of *)
-(* one replica become durable in order.                                    *)
+(* The disk. A record is represented by the durable state that it          *)
+(* produces. A replica's records become durable in order.                  *)
 (***************************************************************************)
 MaxLsnOf(b) == MaxLsn \* how long the log of a ballot's leader may grow
 
@@ -126,24 +128,23 @@ LastWritten(r) == unsynced[r][Len(unsynced[r])]
 
 DurableBase(r) == IF unsynced[r] = <<>> THEN disk[r].base ELSE LastWritten(r).state.base
 
-(* The Promise that waits for a replica's disk, while the ballot has no leader (later it is of   *)
-(* no interest).                                                                                 *)
+(* The Promise to send once the state is durable. It is omitted if the ballot already has a      *)
+(* leader.                                                                                       *)
 PromiseMessages(r, state) ==
     IF state.promised # NONE /\ proposed'[state.promised] = <<>>
     THEN {[from |-> r, ballot |-> state.promised, lastLsn |-> Len(state.log),
            lastBallot |-> Last(state.log), truncatedLsn |-> base[r]]}
     ELSE {}
 
-(* What waits for the disk leaves when the records before it are durable: the promise, and the   *)
-(* confirmation of what is held of the leader's log.  A confirmation of a ballot below the       *)
-(* present promise leaves no more.                                                               *)
+(* The Promise and the Accepted are sent once the records before them are durable. An Accepted   *)
+(* for a ballot below the current promise is dropped.                                            *)
 SendDurable(r, state, lsn) ==
     /\ promises' = promises \cup PromiseMessages(r, state)
     /\ accepted' = IF state.promised = NONE \/ state.promised # promised'[r]
                    THEN accepted
                    ELSE [accepted EXCEPT ![r][state.promised] = Max(@, lsn)]
 
-(* Writes what is now promised and in the log, of which the leader's log is held up to an LSN.   *)
+(* Writes the promise and the log, which matches the leader's log up to lsn.                     *)
 Persist(r, state, lsn) ==
     IF MaxUnsynced = 0
     THEN /\ disk' = [disk EXCEPT ![r] = state]
@@ -152,15 +153,15 @@ Persist(r, state, lsn) ==
     ELSE /\ unsynced' = [unsynced EXCEPT ![r] = Append(@, [state |-> state, held |-> lsn])]
          /\ UNCHANGED <<disk, promises, accepted>>
 
-(* There is nothing to write; what is confirmed leaves at once if nothing else is under way, or  *)
-(* with the last of what is.                                                                     *)
+(* There is nothing to write. The Accepted is sent at once if no record is in flight, and        *)
+(* otherwise after the last one.                                                                 *)
 ConfirmOnly(r, lsn) ==
     IF unsynced[r] = <<>>
     THEN SendDurable(r, disk[r], lsn) /\ UNCHANGED <<disk, unsynced>>
     ELSE /\ unsynced' = [unsynced EXCEPT ![r][Len(unsynced[r])].held = Max(@, lsn)]
          /\ UNCHANGED <<disk, promises, accepted>>
 
-(* The first so many of the records under way are durable.                                       *)
+(* A prefix of the records in flight becomes durable.                                            *)
 OnPersisted(r, records) ==
     /\ records \in 1..Len(unsynced[r])
     /\ disk' = [disk EXCEPT ![r] = unsynced[r][records].state]
@@ -170,14 +171,14 @@ OnPersisted(r, records) ==
 
 Confirmed(r, b) == IF b = NONE THEN 0 ELSE accepted[r][b]
 
-(* An entry that comes into the log from a store or a snapshot brings the promise of its ballot. *)
+(* An entry from a store or a snapshot raises the promise to at least its ballot. *)
 PromiseAtLeast(b, entries) == IF entries = <<>> THEN b ELSE Max(b, entries[Len(entries)])
 
-(* Power is cut and comes back.  Of the records under way the disk keeps the first few, or none; *)
-(* everything else that was in memory is gone.  The store restarts from what it had flushed, and *)
-(* the log goes on above it where its own record of that is missing (Acceptor.startFrom): where  *)
-(* it ends below, or has an entry of another ballot there.  In a group without log replicas, a   *)
-(* replay that lacks memory cuts the log below the last entry in the store (ReplayBound).        *)
+(* A power failure and restart. The disk keeps any prefix of the records in flight, and memory   *)
+(* is lost. The store restarts from its last flush. If the log ends below that LSN, or has       *)
+(* another ballot there, it restarts above the store (Acceptor.startFrom). In a group without    *)
+(* log replicas, a replay that is short of memory truncates the log below the store's last entry *)
+(* (ReplayBound).                                                                                *)
 Restart(r) ==
     \E kept \in {disk[r]} \cup {unsynced[r][i].state : i \in 1..Len(unsynced[r])} :
     \E truncatedTo \in IF LogReplica = {} THEN {0, flushed[r] - 1} ELSE {0} :
@@ -206,14 +207,14 @@ Restart(r) ==
             /\ UNCHANGED <<flushed, messages, acknowledged>>
 
 (***************************************************************************)
-(* Leases, without clocks.  A follower that has accepted in the leader's   *)
-(* ballot counts the group into its grants.                                *)
+(* Leases, without clocks. A follower that has accepted in the leader's    *)
+(* ballot adds the group to the lease that it grants.                      *)
 (***************************************************************************)
 HoldsLease(l) == leads[l] # NONE /\ ({l} \cup holds[l]) \in Quorum
 
 BoundByLease(r, candidate) == \E l \in Replica \ {candidate} : r \in holds[l]
 
-(* Module Leases: HeartbeatAnswer arrives, from a follower that counts the group in.             *)
+(* Module Leases: a HeartbeatAnswer arrives from a follower whose lease covers the group.        *)
 Renew(l, r) ==
     /\ Leasing
     /\ leads[l] # NONE
@@ -223,7 +224,7 @@ Renew(l, r) ==
     /\ holds' = [holds EXCEPT ![l] = @ \cup {r}]
     /\ UNCHANGED <<acceptors, disks, flushed, election, leads, messages, acknowledged>>
 
-(* The grant has run out on the leader's clock, and so, later, on the granter's.                 *)
+(* The lease expires on the leader's clock, and only later on the granter's.                     *)
 LeaseEnds(l, r) ==
     /\ r \in holds[l]
     /\ holds' = [holds EXCEPT ![l] = @ \ {r}]
@@ -232,15 +233,15 @@ LeaseEnds(l, r) ==
 (***************************************************************************)
 (* Phase 1.                                                                *)
 (***************************************************************************)
-(* What a promise changes (Acceptor.promise): any campaign or leadership ends.                   *)
+(* What a promise changes (Acceptor.promise): any election or leadership ends.                   *)
 Promise(r, b) ==
     /\ promised' = [promised EXCEPT ![r] = b]
     /\ leads' = [leads EXCEPT ![r] = NONE]
     /\ holds' = [holds EXCEPT ![r] = {}]
 
-(* A member takes a ballot of its own above every one that it has seen, and promises it itself.  *)
-(* It may do so again and again: a campaign is lost by being left alone.  A leader comes here    *)
-(* when it learns of a higher ballot (ReplicationGroup.onRefusal): its leadership ends first.    *)
+(* A member picks a ballot of its own above all that it has seen, and promises it. It may do so  *)
+(* repeatedly; losing an election needs no step. A leader does this when it learns of a higher   *)
+(* ballot (ReplicationGroup.onRefusal), and steps down first.                                    *)
 Prepare(c, b) ==
     /\ c \in Storage
     /\ Owner(b) = c
@@ -293,13 +294,13 @@ Lead(c, adopted) ==
 
 PromisesFor(b) == {p \in promises : p.ballot = b}
 
-(* A quorum, the candidate included, has promised.  Among the logs that they described the       *)
+(* A quorum, the candidate included, has promised. Among the logs that they described the        *)
 (* candidate looks for one that is better than its own, and better than or as good as all.       *)
 BestPromises(c, Q) ==
     LET others == {p \in PromisesFor(promised[c]) : p.from \in Q /\ p.from # c}
     IN  {p \in others : IsBetter(p, PromiseMessage(c)) /\ \A q \in others : ~IsBetter(q, p)}
 
-(* Up to where the candidate knows its log to equal a better one.  Two logs that end in the same *)
+(* Up to where the candidate knows its log to equal a better one. Two logs that end in the same  *)
 (* ballot are both prefixes of the log of that ballot's leader.                                  *)
 SharedLsn(c, best) == IF best.lastBallot = Last(log[c]) THEN Len(log[c]) ELSE committed[c]
 
@@ -318,8 +319,8 @@ OnPromise(c, Q) ==
               /\ UNCHANGED <<acceptors, disks, leads, holds, promises, accepted, sending>>
     /\ UNCHANGED <<flushed, prepared, acknowledged>>
 
-(* What a log becomes when entries above `previous' are taken into it (Acceptor.merge): a        *)
-(* different entry, and all above it, were never chosen and go; entries that are the same stay.  *)
+(* The log after merging entries above `previous' (Acceptor.merge). Matching entries stay. A     *)
+(* conflicting entry and all above it were never chosen, and are dropped.                        *)
 Merged(r, previous, entries) ==
     LET end == previous + Len(entries)
         differs == \E i \in 1..Len(entries) :
@@ -377,14 +378,14 @@ HoldsPrevious(r, b, previous) ==
 
 MayAccept(r, b) == b >= promised[r]
 
-(* A replica cuts its log where the leader says so, but never above what its own store has on    *)
-(* disk; a log replica has no store, and relies on those of two others.                          *)
+(* A replica truncates its log at the leader's LSN, but never above what its own store has       *)
+(* flushed. A log replica has no store, and relies on those of two others.                       *)
 TruncateTo(r, lsn, committedLsn) ==
     Max(base[r], Min(lsn, IF r \in LogReplica THEN committedLsn ELSE Min(committedLsn, flushed[r])))
 
-(* An Accept of the leader of b arrives: so many entries, their predecessor, and what was        *)
-(* committed and may be cut when it was sent.  What is held is confirmed; the code leaves that   *)
-(* out where there was no entry and only news of what is committed, as if the answer were lost.  *)
+(* An Accept of the leader of b arrives, with count entries, their predecessor, and the commit   *)
+(* and truncation LSNs at the time of sending. The follower confirms what it holds. The code     *)
+(* does not answer a mere commit update, which is equivalent to a lost answer.                   *)
 OnAcceptWith(r, b, previous, count, committedLsn, truncateLsn) ==
     LET entries == SubSeq(proposed[b], previous + 1, previous + count)
         takes == HoldsPrevious(r, b, previous)
@@ -412,14 +413,14 @@ OnAcceptWith(r, b, previous, count, committedLsn, truncateLsn) ==
            THEN Persist(r, [promised |-> b, log |-> newLog, base |-> DurableBase(r)], held'[r])
            ELSE ConfirmOnly(r, held'[r])
 
-(* In the models one entry comes at a time, or none (several are as one after the other), and an *)
-(* Accept says the latest: an older word does what it did when it was the latest.                *)
+(* In the models an Accept has at most one entry, since a batch equals a sequence of Accepts. It *)
+(* carries the latest LSNs: older ones have the effect that they had when they were the latest.  *)
 OnAccept(r, b, previous, count) ==
     OnAcceptWith(r, b, previous, count, announced[b], truncateLsns[b])
 
-(* Somebody inquires, the store was flushed, or a snapshot is installed: the follower tells its  *)
-(* leader once more what it holds, at least what is committed, which is the same in every log.   *)
-(* In the code it must have heard of that leader before; here it is enough that there is one.    *)
+(* After a pre-vote, a flush or a snapshot, the follower again reports to its leader what it     *)
+(* holds: at least the committed prefix, which is the same in every log. In the code it must     *)
+(* know that leader; here it is enough that one exists.                                          *)
 ConfirmToLeader(r) ==
     LET b == promised[r]
     IN  /\ b # NONE
@@ -439,7 +440,7 @@ MayCommit(b, lsn) ==
     /\ lsn >= BallotStart(b)
     /\ {r \in Replica : accepted[r][b] >= lsn} \in Quorum
 
-(* What a leader sees committed it applies, and answers.                                         *)
+(* The leader commits entries, applies them, and answers their clients.                          *)
 AdvanceCommit(l) ==
     LET b == leads[l]
     IN  /\ b # NONE
@@ -451,8 +452,8 @@ AdvanceCommit(l) ==
         /\ UNCHANGED <<promised, log, base, held, disks, flushed, leaderships, prepared,
                        promises, proposed, truncateLsns, accepted>>
 
-(* The leader resigns: from now on it relies on no grant.  Without leases there is               *)
-(* nothing to give up, and the models leave it out.                                              *)
+(* The leader resigns: from now on it relies on no lease. Without leases there is nothing to     *)
+(* give up, and the models leave it out.                                                         *)
 Resign(l) ==
     /\ Leasing
     /\ leads[l] # NONE
@@ -464,8 +465,8 @@ Resign(l) ==
 (***************************************************************************)
 (* Stores, truncation, snapshots.                                          *)
 (***************************************************************************)
-(* The store writes what was applied to the disk; what is applied is committed.  What the code   *)
-(* does then besides are steps of their own: to cut the log (see Truncate) and ConfirmToLeader.*)
+(* The store flushes applied entries, all of which are committed. The code then also truncates   *)
+(* the log and notifies the leader, which are separate steps here: Truncate and ConfirmToLeader. *)
 OnFlushed(r, lsn) ==
     /\ Stores
     /\ r \in Storage
@@ -480,9 +481,8 @@ FlushedByTwo ==
         reached == {lsn \in 0..MaxLsn : Cardinality({r \in Storage : flushed[r] >= lsn}) >= needed}
     IN  CHOOSE lsn \in reached : \A other \in reached : other <= lsn
 
-(* The leader lets the log be cut, members that lag notwithstanding. Where its own store lags,   *)
-(* it cuts the rest of its own log later: the same step once more. So does a follower, for which *)
-(* that is an Accept that comes again.                                                           *)
+(* The leader allows truncation, even if members lag. If its own store lags, it truncates the    *)
+(* rest of its log later, by repeating this step. A follower does so on a duplicate Accept.      *)
 Truncate(l, lsn) ==
     LET b == leads[l]
     IN  /\ Stores
@@ -494,7 +494,7 @@ Truncate(l, lsn) ==
         /\ UNCHANGED <<promised, log, committed, held, disks, flushed, leaderships,
                        prepared, promises, proposed, announced, accepted, acknowledged>>
 
-(* One record with all there is, so that older ones can go: now what was cut is gone for good.   *)
+(* One record with the whole state replaces the older ones, which makes the truncation durable.  *)
 Checkpoint(r) ==
     /\ Stores
     /\ base[r] > DurableBase(r)
@@ -502,11 +502,10 @@ Checkpoint(r) ==
     /\ UNCHANGED <<acceptors, flushed, leaderships, prepared, sending, acknowledged>>
     /\ Persist(r, [promised |-> promised[r], log |-> log[r], base |-> base[r]], held[r])
 
-(* Whether a snapshot is wanted: not by a leader, not one that this replica has got past, nor    *)
-(* one that ends below what its log has cut.                                                     *)
+(* A snapshot is useful only to a non-leader, above its commit LSN and not below its log's base. *)
 Helps(r, lsn) == leads[r] = NONE /\ lsn >= base[r] /\ lsn > committed[r]
 
-(* A snapshot that the leader of b made of what it had applied is in the store, durably.         *)
+(* A snapshot of what the leader of b had applied is durably installed.                          *)
 OnSnapshotInstalled(r, b, lsn) ==
     LET content == Prefix(proposed[b], lsn)
         keepsLog == lsn >= base[r] /\ lsn <= Len(log[r]) /\ log[r][lsn] = content[lsn]
@@ -515,7 +514,7 @@ OnSnapshotInstalled(r, b, lsn) ==
     IN  /\ Stores
         /\ r \in Storage
         /\ lsn \in 1..announced[b]
-        /\ truncateLsns[b] > 0 \* else the log reaches back to everybody
+        /\ truncateLsns[b] > 0 \* otherwise every member can catch up from the log
         /\ Helps(r, lsn)
         /\ MayWrite(r)
         /\ log' = [log EXCEPT ![r] = newLog]
@@ -531,7 +530,8 @@ OnSnapshotInstalled(r, b, lsn) ==
 (***************************************************************************)
 (* The behaviour.                                                          *)
 (***************************************************************************)
-(* A leader may send any of its log, also what it has cut: its node may have kept that in files. *)
+(* A leader may send any of its log, also what it has truncated: its node may have kept that in  *)
+(* files.                                                                                        *)
 Acceptance(r) == \E b \in Ballot :
     \E previous \in 0..Min(Len(proposed[b]), Len(log[r])) :
         \E count \in 0..1 : OnAccept(r, b, previous, count)
@@ -558,7 +558,7 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 (***************************************************************************)
-(* What must hold.                                                         *)
+(* Properties.                                                             *)
 (***************************************************************************)
 TypeOK ==
     /\ \A r \in Replica :
@@ -570,14 +570,14 @@ TypeOK ==
          /\ disk[r].base <= Len(disk[r].log)
          /\ holds[r] \subseteq Replica \ {r}
 
-(* Only what is in the log can be committed, and only what is in the store can be cut.           *)
+(* Only what is in the log can be committed, and only what is in the store can be truncated.     *)
 CommittedIsHeld ==
     \A r \in Replica :
         /\ committed[r] <= Len(log[r])
         /\ base[r] <= committed[r]
         /\ r \in Storage => base[r] <= flushed[r]
 
-(* A replica holds no entry of a ballot above its promise.  With five voters, Agreement needs it. *)
+(* A replica holds no entry of a ballot above its promise. With five voters, Agreement needs it. *)
 LogIsPromised == \A r \in Replica : \A lsn \in 1..Len(log[r]) : log[r][lsn] <= promised[r]
 
 (* No two entries are committed at one LSN.                                                      *)
@@ -587,21 +587,20 @@ Agreement ==
          IN  Prefix(log[r], both) = Prefix(log[s], both)
     /\ \A x, y \in acknowledged : x[1] = y[1] => x = y
 
-(* The log below an entry, at whoever holds it, is the log on which its proposer evaluated it.   *)
+(* At every replica, the log below an entry is the log on which its proposer evaluated it.       *)
 PrefixEvaluation ==
     \A r \in Replica : \A lsn \in 1..Len(log[r]) :
         Prefix(log[r], lsn) = Prefix(proposed[log[r][lsn]], lsn)
 
-(* Whatever is powered off: every quorum of disks has every acknowledged entry in one of its     *)
-(* logs.                                                                                         *)
+(* Every quorum of disks has every acknowledged entry, so no power failure loses one.            *)
 NoAcknowledgedWriteLost ==
     \A Q \in Quorum : \A entry \in acknowledged :
         \E r \in Q :
             \/ Len(disk[r].log) >= entry[1] /\ disk[r].log[entry[1]] = entry[2]
             \/ flushed[r] >= entry[1]
 
-(* And its effects can be had from that quorum's disks: some store, and above what that store    *)
-(* has flushed an unbroken log.                                                                  *)
+(* Every quorum of disks can also recover the entry's effects: from one store, and log entries   *)
+(* without a hole above what that store has flushed.                                             *)
 Recoverable ==
     \A Q \in Quorum : \A entry \in acknowledged :
         \E s \in Q \cap Storage : \A lsn \in (flushed[s] + 1)..entry[1] :
@@ -618,7 +617,7 @@ LeaseExcludesElection ==
     \A l \in Replica : HoldsLease(l) =>
         \A b \in Ballot : b > leads[l] => {p.from : p \in PromisesFor(b)} \notin Quorum
 
-(* A read at whoever serves sees every write that was acknowledged before it.                    *)
+(* A read at a serving leader sees every write that was acknowledged before it.                  *)
 LinearizableReads ==
     \A l \in Replica : MayServe(l) =>
         \A entry \in acknowledged : committed[l] >= entry[1] /\ log[l][entry[1]] = entry[2]

@@ -1,12 +1,12 @@
 -------------------------- MODULE ReplicationModel --------------------------
-(* The root of the models of Replication: what a configuration names and cannot write itself.    *)
+(* The root of the models of Replication: definitions that a .cfg file cannot express.           *)
 EXTENDS Replication, Owners
 
-(* In the place of Restart, where a model is about something else.                               *)
+(* Replaces Restart, in models that do not need it.                                              *)
 Never(r) == FALSE
 
-(* In the place of Init.  1 has proposed two entries, and it and 3 have flushed and cut the      *)
-(* first.  2 holds that one, and does not know that it is committed.                             *)
+(* Replaces Init. 1 has proposed two entries, and it and 3 have flushed and truncated the first. *)
+(* 2 holds that one, and does not know that it is committed.                                     *)
 SecondMissedTheCommit ==
     LET logs == <<<<1, 1>>, <<1>>, <<1, 1>>>>
         truncatedTo == <<1, 0, 1>>

@@ -1,13 +1,13 @@
 ------------------------ MODULE ReplicationMutations ------------------------
 (***************************************************************************)
-(* Mistakes one could make, each in the place of one definition of         *)
-(* Replication.  A configuration in mutations/ makes one of them, and TLC  *)
+(* Mutations: deliberate bugs, each replacing one definition of            *)
+(* Replication. A configuration in mutations/ enables one of them, and TLC *)
 (* must reject it.                                                         *)
 (***************************************************************************)
 EXTENDS ReplicationModel
 
-(* In the place of Init, where a mistake shows late: two leaders wrote something to their own    *)
-(* disks, in ballots 1 and 2, and left it at that.                                               *)
+(* Replaces Init for bugs that take many steps to show: the leaders of ballots 1 and 2 wrote     *)
+(* entries only to their own disks.                                                              *)
 TwoHaveLed(firstLog, secondLog) ==
     LET logs == <<firstLog, secondLog, <<>>>>
         promisedTo == IF secondLog = <<>> THEN <<1, 1, NONE>> ELSE <<1, 2, 2>>
@@ -61,7 +61,7 @@ AdoptsEntryByEntry(r, previous, entries) ==
             ELSE IF lsn > Len(log[r]) THEN entries[lsn - previous]
             ELSE Max(log[r][lsn], entries[lsn - previous])]
 
-(* Persist: answers leave before what they say is on disk.                                       *)
+(* Persist: answers are sent before the state is durable.                                        *)
 AnswersBeforeTheDisk(r, state, lsn) ==
     /\ unsynced' = [unsynced EXCEPT ![r] = Append(@, [state |-> state, held |-> lsn])]
     /\ SendDurable(r, state, lsn)
@@ -70,13 +70,13 @@ AnswersBeforeTheDisk(r, state, lsn) ==
 (* MayServe: a leader reads before an entry of its own ballot is committed.                      *)
 ServesBeforeItsBallotStart(l) == leads[l] # NONE /\ HoldsLease(l)
 
-(* BoundByLease: a member promises whomever asks.                                                *)
+(* BoundByLease: a member promises to any candidate.                                             *)
 PromisesDespiteItsLease(r, candidate) == FALSE
 
-(* TruncateTo: the log is cut up to what was applied, flushed or not.                                *)
+(* TruncateTo: the log is truncated up to what was applied, flushed or not.                      *)
 TruncatesWhatIsNotFlushed(r, lsn, committedLsn) == Max(base[r], Min(lsn, committedLsn))
 
-(* FlushedByTwo: one flushed store is enough to cut all logs.                                    *)
+(* FlushedByTwo: one flushed store is enough to truncate all logs.                               *)
 TruncatesWhatOneHasFlushed == CHOOSE lsn \in {flushed[r] : r \in Storage} :
     \A r \in Storage : flushed[r] <= lsn
 

@@ -2,20 +2,19 @@
 (***************************************************************************)
 (* Whether a recorded history of the code is a behaviour of Replication.   *)
 (*                                                                         *)
-(* The simulator records what passes the ports of one group's replicas     *)
-(* (ProtocolStep): records written and synced, messages that leave,        *)
-(* Accepts that arrive, restarts, and where the replica stands after each  *)
-(* event.  A step of the history is explained if the specification can     *)
-(* take it, or, where it only shows what was done before, if the state     *)
-(* agrees with it.  Between two recorded steps the specification may catch *)
-(* up with what was not seen by itself (CatchUp), and with nothing else.   *)
+(* The simulator records the events at the ports of one group's replicas   *)
+(* (ProtocolStep): records written and synced, messages sent, Accepts      *)
+(* received, restarts, and the replica's state after each event. A         *)
+(* recorded step is explained if the specification can take it or, for a   *)
+(* mere observation, if the state agrees with it. Between two recorded     *)
+(* steps the specification may take only the unrecorded steps of CatchUp.  *)
 (*                                                                         *)
 (* TLC looks for a behaviour that explains all steps: the history is       *)
 (* accepted if it VIOLATES NotYetExplained, and rejected if all behaviours *)
-(* get stuck before.  The history's properties are checked on the way.     *)
+(* get stuck before. The history's properties are checked on the way.      *)
 (*                                                                         *)
-(* An Accept says here exactly what was in the message.  Snapshots are not *)
-(* traced: a history ends before the first one.                            *)
+(* An Accept has exactly the fields of the recorded message. Snapshots are *)
+(* not traced: a history ends before the first one.                        *)
 (***************************************************************************)
 EXTENDS Replication, TraceSteps, TLC
 
@@ -44,7 +43,7 @@ Follow(r) ==
     number' = [number EXCEPT ![r] =
         @ \o [i \in 1..(Len(unsynced'[r]) - Len(unsynced[r])) |-> 0]]
 
-(* The specification does something that no step shows by itself.                                *)
+(* A step of the specification that has no recorded step of its own.                             *)
 CatchUp(r, action) == action /\ Follow(r) /\ UNCHANGED step
 
 Shows == UNCHANGED <<vars, number>> /\ Explained
@@ -61,7 +60,7 @@ Unwritten(r) == {i \in 1..Len(number[r]) : number[r][i] = 0}
 
 WrittenBy(e) == {i \in Unwritten(e.r) : IsWrittenBy(unsynced[e.r][i].state, e)}
 
-(* A record that brings nothing new: all that is known, once more.                               *)
+(* A record that only repeats the current state.                                                 *)
 IsRedundant(e) ==
     /\ Unwritten(e.r) = {}
     /\ IsWrittenBy(IF unsynced[e.r] = <<>> THEN disk[e.r] ELSE LastWritten(e.r).state, e)
@@ -115,8 +114,8 @@ Flushed(e) == IF e.lsn <= flushed[e.r] THEN Shows ELSE OnFlushed(e.r, e.lsn) /\ 
 (***************************************************************************)
 (* Messages.                                                               *)
 (***************************************************************************)
-(* A promise may be said again as long as nothing else was promised; once the ballot has a       *)
-(* leader, late promises are of no interest.                                                     *)
+(* A Promise may be resent until another ballot is promised. Once the ballot has a leader, late  *)
+(* promises do not matter.                                                                       *)
 IsPromised(e) ==
     \/ [from |-> e.r, ballot |-> e.ballot, lastLsn |-> e.lastLsn, lastBallot |-> e.lastBallot,
         truncatedLsn |-> e.truncated] \in promises
@@ -141,7 +140,7 @@ SentAccepted(e) ==
 (* An entry is committed by its leader, or known to be; it goes to the store, and to clients.    *)
 Commits(r, lsn) == CatchUp(r, AdvanceCommit(r)) /\ committed'[r] = lsn
 
-(* What is proposed may leave before its record is handed to the log.                            *)
+(* What is proposed may be sent before its record is handed to the log.                          *)
 SentAccept(e) ==
     LET r == e.r
         b == e.ballot
@@ -164,7 +163,7 @@ Received(e) ==
         ELSE accept(e.count) /\ Follow(r) /\ Explained
 
 (***************************************************************************)
-(* Where a replica stands after an event.                                  *)
+(* A replica's state after an event.                                       *)
 (***************************************************************************)
 Settled(e) ==
     LET r == e.r
@@ -193,7 +192,7 @@ TraceNext ==
 TraceSpec == TraceInit /\ [][TraceNext]_<<vars, traceVars>>
 
 (***************************************************************************)
-(* Violated by the behaviour that is looked for.  Says how far others got. *)
+(* Violated once all steps are explained. Prints how many are so far.      *)
 (***************************************************************************)
 NotYetExplained ==
     /\ TLCGet(1) < step => TLCSet(1, step) /\ PrintT(<<"explained", step - 1>>)

@@ -6,32 +6,32 @@
 (*   LOG      votes and keeps the recent log; needs no items               *)
 (*   ABSENT   has no vote, and is given the log and the items              *)
 (*                                                                         *)
-(* A log replica is added in the place of a member that is away.  It gets  *)
-(* no snapshot, only a place from where its log goes on (LogStart).  Later *)
-(* it is removed, or it gets the items and becomes a storage member.  A    *)
-(* storage member that becomes a log replica gives up its items as soon as *)
-(* its log ends below the cut.  Logs are cut all the while.                *)
+(* A log replica is added for a member that is down. It gets no snapshot,  *)
+(* only the LSN from which its log continues (LogStart). Later it is       *)
+(* removed, or it gets the items and becomes a storage member. A storage   *)
+(* member that becomes a log replica discards its items as soon as its log *)
+(* ends below the truncation point. Truncation continues throughout.       *)
 (*                                                                         *)
 (* Two things must hold: all that is committed can be rebuilt from some    *)
-(* store and the logs, and some member with items can be elected.  These   *)
-(* rules see to that:                                                      *)
+(* store and the logs, and some member with items can be elected. These    *)
+(* rules ensure that:                                                      *)
 (*                                                                         *)
 (*  - A leader refuses members of whom none is a storage member.           *)
 (*  - A member becomes a storage member only after it has reported items.  *)
 (*    Items that a LogStart may take away do not count.                    *)
 (*  - In a joint configuration the storage members of both sets may lead,  *)
 (*    and keep their items: the successors may not have received it.       *)
-(*  - A leader that is no storage member afterwards proposes the last      *)
+(*  - A leader that is not a storage member afterwards proposes the last   *)
 (*    configuration, and commits it, only when a storage member could take *)
-(*    over.  From that proposal on it cuts nothing.                        *)
-(*  - Logs are cut below what two stores have flushed, one of them at a    *)
-(*    member that may lead.                                                *)
+(*    over. From that proposal on it truncates nothing.                    *)
+(*  - Logs are truncated below what two stores have flushed, one of them   *)
+(*    at a member that may lead.                                           *)
 (*                                                                         *)
 (* Joint configurations and removals are those of module Reconfiguration.  *)
-(* Disks are as fast as memory, and none is lost.  An election is one      *)
-(* step, and so is a snapshot.  Accepts and LogStarts arrive late, again   *)
-(* or never; reports of flushes are lost, but not overtaken.  A restart is *)
-(* no step: it leaves a replica with what its store has flushed.           *)
+(* Writes are durable at once, and no disk is lost. An election is one     *)
+(* step, and so is a snapshot. Accepts and LogStarts arrive late, again or *)
+(* never; reports of flushes are lost, but not overtaken. A restart is not *)
+(* a step: it leaves a replica with what its store has flushed.            *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets
 
@@ -40,9 +40,9 @@ CONSTANTS
     First,      \* the members at the start: the role of each node, or "NONE"
     Ballot,     \* 1..n
     Owner(_),
-    Wanted,     \* bound of the model: the members that leaders are asked for, in any order
-    MaxLsn,     \* bound of the model: the longest log
-    MaxCommands \* bound of the model: the commands in a log
+    Wanted,     \* model bound: the members that leaders are asked for, in any order
+    MaxLsn,     \* model bound: the longest log
+    MaxCommands \* model bound: the commands in a log
 
 NONE == 0
 
@@ -68,8 +68,8 @@ RoleOf(r, configuration) ==
 
 MayLead(r, configuration) == \E voterSet \in DOMAIN configuration : configuration[voterSet][r] = "STORAGE"
 
-(* Commands and the first entry of a ballot have no configuration.  Logs are written whole, as   *)
-(* in module Replication; only what lies above `base' is held.                                   *)
+(* Commands and the first entry of a ballot have no configuration. Logs are written whole, as in *)
+(* module Replication; only what lies above `base' is held.                                      *)
 Entry(b, configuration) == [ballot |-> b, configuration |-> configuration]
 BallotAt(entries, lsn) == IF lsn = 0 THEN NONE ELSE entries[lsn].ballot
 ConfigurationLsn(entries) ==
@@ -92,13 +92,13 @@ VARIABLES
     flushed,      \* up to where that is on disk
     \* ---- leaders
     leads,        \* the ballot in which a replica leads, or NONE
-    wanted,       \* the members that it is to bring about
-    reported,     \* by follower: what the leader takes for flushed there
+    wanted,       \* the members that it was asked to change to
+    reported,     \* by follower: its flushed LSN, as the leader knows it
     startedAt,    \* by follower: the highest LSN of a LogStart that the leader has sent to it
     \* ---- messages
     proposed,     \* by ballot: the log of its leader, empty before there was one
     announced,    \* by ballot: up to where its leader has committed
-    truncateLsns, \* by ballot: up to where its leader lets logs be cut
+    truncateLsns, \* by ballot: up to where its leader lets logs be truncated
     accepted,     \* by node and ballot: the highest LSN confirmed
     starts,       \* LogStart messages: <<to, ballot, lsn>>
     \* ----
@@ -157,7 +157,7 @@ IsBetter(a, b) == \/ BallotAt(a, Len(a)) > BallotAt(b, Len(b))
 SharedLsn(c, best, committedLsn) ==
     IF BallotAt(log[c], Len(log[c])) = Last(log[best]).ballot THEN Len(log[c]) ELSE committedLsn
 
-(* A candidate needs a quorum, and the right to lead, by its own log and by the best one.  It    *)
+(* A candidate needs a quorum, and the right to lead, by its own log and by the best one. It     *)
 (* must be able to fetch what it lacks of that one.                                              *)
 IsElected(c, Q, best, committedLsn) ==
     /\ hasItems[c]
@@ -187,7 +187,7 @@ Lead(c, b, Q) ==
     /\ UNCHANGED <<membership, base, store, starts, chosen>>
 
 (***************************************************************************)
-(* What a leader knows of its followers: the members, and those to be.     *)
+(* A leader's view of its followers: the current and future members.       *)
 (***************************************************************************)
 Followers(l, configuration, members) ==
     {r \in Replica \ {l} : members[r] # "NONE" \/ RoleOf(r, configuration) # "NONE"}
@@ -199,19 +199,19 @@ RemoveFormerMembers(l, configuration, members) ==
     IN  /\ reported' = [reported EXCEPT ![l] = Reset(@, others, 0)]
         /\ startedAt' = [startedAt EXCEPT ![l] = Reset(@, others, 0)]
 
-(* Who may lead keeps its items, whatever it is to become: the change may be given up.           *)
+(* A member that may lead keeps its items, whatever its next role: the change may be abandoned.  *)
 KeepsItems(l, r) == MayLead(r, Configuration(log[l]))
 
 StoresItems(l, r) ==
     \/ KeepsItems(l, r)
     \/ (IF wanted[l][r] = "NONE" THEN RoleOf(r, Configuration(log[l])) ELSE wanted[l][r]) # "LOG"
 
-(* A LogStart that is still on its way takes the items that end below it.                        *)
+(* A LogStart in flight will discard a store that ends below it.                                 *)
 ValidFlushedLsn(l, r) == IF flushed[r] < startedAt[l][r] THEN 0 ELSE flushed[r]
 
 Reported(l, r) == Max(IF StoresItems(l, r) THEN reported[l][r] ELSE 0, ValidFlushedLsn(l, r))
 
-(* A follower says what its store has flushed; 0 where it has no items.                          *)
+(* A follower reports what its store has flushed; 0 where it has no items.                       *)
 Report(l, r) ==
     /\ leads[l] # NONE
     /\ votes[r]
@@ -233,8 +233,8 @@ Appends(l, configuration) ==
         /\ log' = [log EXCEPT ![l] = own]
         /\ proposed' = [proposed EXCEPT ![leads[l]] = own]
         /\ accepted' = [accepted EXCEPT ![l][leads[l]] = Len(own)]
-        /\ UNCHANGED <<membership, promised, base, store, leads, wanted, announced, truncateLsns, starts,
-                       chosen>>
+        /\ UNCHANGED <<membership, promised, base, store, leads, wanted, announced, truncateLsns,
+                       starts, chosen>>
 
 Commands(entries) ==
     {lsn \in 2..Len(entries) : entries[lsn] = Entry(entries[lsn - 1].ballot, <<>>)}
@@ -247,7 +247,7 @@ Propose(l) ==
 
 HasStorageMember(members) == \E r \in Replica : members[r] = "STORAGE"
 
-(* The leader is asked for other members, at any time: also to give a change up.                 *)
+(* The leader may be asked for other members at any time, also to abandon a change.              *)
 ChangeMembers(l, members) ==
     /\ leads[l] # NONE
     /\ HasStorageMember(members)
@@ -257,13 +257,15 @@ ChangeMembers(l, members) ==
 
 HasReportedItems(l, r) == reported[l][r] > 0
 
-(* Who is to vote in a new role has the present configuration, and the items if it needs them.   *)
+(* Before a member votes in a new role, it has the current configuration, and the items if it    *)
+(* needs them.                                                                                   *)
 CatchesUp(l, r) ==
     r \in Voters(wanted[l]) /\ Configuration(log[l])[1][r] # wanted[l][r] =>
         /\ accepted[r][leads[l]] >= Max(ConfigurationLsn(log[l]), 1)
         /\ wanted[l][r] = "STORAGE" => HasReportedItems(l, r)
 
-(* A storage member knows that it is one.  Its log ends in this ballot, and not below the cut.   *)
+(* A storage member knows that it is one. Its log ends in this ballot, and not below the         *)
+(* truncation point.                                                                             *)
 MayTakeOver(l, r) ==
     LET b == leads[l]
     IN  accepted[r][b] >= Highest({ConfigurationLsn(log[l]), BallotStart(b), truncateLsns[b]})
@@ -289,8 +291,8 @@ Follows(r, b) ==
     /\ promised' = [promised EXCEPT ![r] = b]
     /\ EndLeadership(r)
 
-(* An Accept brings the log up to some entry of the leader's.  What the leader has cut may come  *)
-(* as well: late, or from its files.                                                             *)
+(* An Accept brings the log up to some entry of the leader's. What the leader has truncated may  *)
+(* come as well: late, or from its files.                                                        *)
 OnAccept(r, b, lsn) ==
     /\ votes[r]
     /\ lsn <= Len(proposed[b])
@@ -299,7 +301,7 @@ OnAccept(r, b, lsn) ==
     /\ accepted' = [accepted EXCEPT ![r][b] = Max(@, lsn)]
     /\ UNCHANGED <<membership, base, store, sending, chosen>>
 
-(* Once the last configuration is committed, former members forget their replicas.  A successor  *)
+(* Once the last configuration is committed, former members forget their replicas. A successor   *)
 (* that had only the joint one would still need their votes.                                     *)
 MayCommit(l) == MayLead(l, Configuration(log[l])) \/ HasNextLeader(l)
 
@@ -312,11 +314,11 @@ AdvanceCommit(l, lsn) ==
         /\ MayCommit(l)
         /\ announced' = [announced EXCEPT ![b] = lsn]
         /\ chosen' = IF lsn > Len(chosen) THEN Prefix(log[l], lsn) ELSE chosen
-        /\ UNCHANGED <<membership, promised, log, base, store, leadership, proposed, truncateLsns, starts,
-                       accepted>>
+        /\ UNCHANGED <<membership, promised, log, base, store, leadership, proposed, truncateLsns,
+                       starts, accepted>>
 
-(* A node hears that it is no member at some place of the committed log, and knows no later      *)
-(* configuration.  Its items go with its log.                                                    *)
+(* A node learns that it is not a member at some committed LSN, and knows no later               *)
+(* configuration. It deletes its log and its items.                                              *)
 Forget(r, lsn) ==
     LET own == ConfigurationLsn(log[r])
     IN  /\ votes[r]
@@ -335,7 +337,7 @@ Forget(r, lsn) ==
         /\ UNCHANGED <<promised, sending, chosen>>
 
 (***************************************************************************)
-(* Stores, and the cut of the logs.                                        *)
+(* Stores and log truncation.                                              *)
 (***************************************************************************)
 OnFlushed(r, lsn) ==
     /\ hasItems[r]
@@ -354,7 +356,7 @@ FlushedByTwo(l) ==
                              /\ \E r \in reached : MayLead(r, Configuration(log[l]))
     IN  Highest({0} \cup {lsn \in {at(r) : r \in stores} : isEnough({r \in stores : at(r) >= lsn})})
 
-(* The leader lets logs be cut, members that lag notwithstanding.                                *)
+(* The leader allows truncation, even if members lag.                                            *)
 Truncate(l, lsn) ==
     /\ leads[l] # NONE
     /\ lsn > truncateLsns[leads[l]]
@@ -364,7 +366,8 @@ Truncate(l, lsn) ==
     /\ UNCHANGED <<membership, promised, log, base, store, leadership, proposed, announced, starts,
                    accepted, chosen>>
 
-(* A replica with items cuts no more than it has flushed; one without relies on those of others. *)
+(* A replica with items truncates no more than it has flushed; one without relies on those of    *)
+(* others.                                                                                       *)
 TruncatableLsn(r) ==
     Min(Highest({truncateLsns[b] : b \in Ballot}), IF hasItems[r] THEN flushed[r] ELSE CommittedAt(r))
 
@@ -375,9 +378,10 @@ TruncateTo(r, lsn) ==
     /\ UNCHANGED <<membership, promised, log, store, leadership, sending, accepted, chosen>>
 
 (***************************************************************************)
-(* Followers that have no log, or one that ends below the cut.             *)
+(* Followers that have no log, or one that ends below the truncation       *)
+(* point.                                                                  *)
 (***************************************************************************)
-(* A log replica is told where its log goes on.                                                  *)
+(* The leader sends a log replica the LSN from which its log continues.                          *)
 StartLog(l, r, lsn) ==
     /\ leads[l] # NONE
     /\ r \in FollowersOf(l)
@@ -386,10 +390,10 @@ StartLog(l, r, lsn) ==
     /\ starts' = starts \cup {<<r, leads[l], lsn>>}
     /\ reported' = [reported EXCEPT ![l][r] = 0]
     /\ startedAt' = [startedAt EXCEPT ![l][r] = Max(@, lsn)]
-    /\ UNCHANGED <<membership, promised, log, base, store, leads, wanted, proposed, announced, truncateLsns,
-                   accepted, chosen>>
+    /\ UNCHANGED <<membership, promised, log, base, store, leads, wanted, proposed, announced,
+                   truncateLsns, accepted, chosen>>
 
-(* The log goes on above a committed entry; what it holds above that entry stays.                *)
+(* The log continues above a committed entry; what it holds above that entry stays.              *)
 ContinueAbove(r, b, lsn) ==
     /\ lsn >= Max(base[r], needed[r])
     /\ hasItems[r] => lsn > flushed[r]
@@ -401,7 +405,7 @@ ContinueAbove(r, b, lsn) ==
     /\ accepted' = [accepted EXCEPT ![r][b] = Max(@, lsn)]
     /\ UNCHANGED <<sending, chosen>>
 
-(* Items that the log cannot bring up to date any more are given up.                             *)
+(* Items that the log cannot bring up to date any more are discarded.                            *)
 OnLogStart(r, b, lsn) ==
     /\ <<r, b, lsn>> \in starts
     /\ ContinueAbove(r, b, lsn)
@@ -419,9 +423,9 @@ OnSnapshotInstalled(r, b, lsn) ==
     /\ flushed' = [flushed EXCEPT ![r] = lsn]
 
 (***************************************************************************)
-(* The behaviour.  In the models a replica flushes all that it can, and    *)
-(* cuts as soon as it may.  Only one that lags is sent a LogStart or a     *)
-(* snapshot.  No member to be hears of an earlier removal: module          *)
+(* The behaviour. In the models a replica flushes all that it can, and     *)
+(* truncates as soon as it may. Only one that lags is sent a LogStart or a *)
+(* snapshot. No future member learns of an earlier removal: module         *)
 (* Reconfiguration shows that this is safe, but it costs a vote, as if the *)
 (* node were down.                                                         *)
 (***************************************************************************)
@@ -453,7 +457,7 @@ Next ==
 Spec == Init /\ [][Next]_vars
 
 (***************************************************************************)
-(* What must hold.                                                         *)
+(* Properties.                                                             *)
 (***************************************************************************)
 Agreement ==
     \A l \in Replica : leads[l] # NONE => Reaches(log[l], chosen, announced[leads[l]])
@@ -467,15 +471,16 @@ CanRebuild(nodes) ==
 
 Recoverable == CanRebuild(Replica)
 
-(* Of a group that has two storage members at all times, and loses no store by a change.         *)
+(* Holds for a group that always has two storage members, and loses no store by a change.        *)
 SurvivesOneDiskLoss == \A lost \in Replica : CanRebuild(Replica \ {lost})
 
-(* If all nodes restart and hear each other, one that has the items can be elected.              *)
+(* If all nodes restart and reach each other, one that has the items can be elected.             *)
 SomeMemberCanLead ==
     \E c \in Replica : \E others \in SUBSET (Replica \ {c}) : \E best \in others \cup {c} :
         IsElected(c, others \cup {c}, best, flushed[c])
 
-(* Who holds a configuration by which it is and stays a storage member has the items.            *)
+(* A replica has the items if it holds a configuration in which it is and stays a storage        *)
+(* member.                                                                                       *)
 StorageMembersHaveItems ==
     \A l \in Replica : leads[l] # NONE =>
         \A r \in Replica :

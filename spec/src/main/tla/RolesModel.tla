@@ -1,5 +1,5 @@
 ----------------------------- MODULE RolesModel -----------------------------
-(* The root of the models of Roles, and mistakes one could make, each in the place of one        *)
+(* The root of the models of Roles, and its mutations: deliberate bugs, each replacing one       *)
 (* definition.                                                                                   *)
 EXTENDS Roles, Owners
 
@@ -21,8 +21,8 @@ ToThirdLogs == {ThirdLogs}
 ToThirdStores == {ThirdStores}
 ToFirstIsGone == {FirstIsGone}
 
-(* In the place of Init.  1 leads, and has cut two entries that it and 2 have flushed.  The log  *)
-(* and the store of 3 end with the first.                                                        *)
+(* Replaces Init. 1 leads, and has truncated two entries that it and 2 have flushed. The log and *)
+(* the store of 3 end with the first.                                                            *)
 ThirdLags ==
     LET entries == <<Entry(1, <<>>), Entry(1, <<>>)>>
         had == <<2, 2, 1>>
@@ -53,7 +53,7 @@ GivesUpItemsInTheJoint(l, r) == RoleOf(r, Configuration(log[l])) = "STORAGE"
 (* Reported: the highest flush that a follower has ever reported counts.                         *)
 KeepsEarlierReports(l, r) == Max(reported[l][r], flushed[r])
 
-(* ValidFlushedLsn: a report counts although a LogStart is on its way.                                    *)
+(* ValidFlushedLsn: a report counts although a LogStart is in flight.                            *)
 IgnoresItsLogStart(l, r) == flushed[r]
 
 (* HasReportedItems: a log replica becomes a storage member as soon as it has the log.           *)
@@ -68,9 +68,10 @@ LeavesWithoutASuccessor(l) == TRUE
 (* MayCommit: log replicas commit the configuration that removes the leader.                     *)
 CommitsWithoutASuccessor(l) == TRUE
 
-(* SharedLsn: a candidate adopts no log that is cut above what it knows to be committed.         *)
+(* SharedLsn: a candidate adopts no log that is truncated above what it knows to be committed.   *)
 AdoptsOnlyFromItsStore(c, best, committedLsn) == committedLsn
 
-(* Stores: the log is cut below what the leader has flushed, as if its store were the only one.  *)
+(* Stores: the log is truncated below what the leader has flushed, as if its store were the only *)
+(* one.                                                                                          *)
 TruncatesByItsOwnStore(l) == {l}
 =============================================================================

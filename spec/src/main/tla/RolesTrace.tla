@@ -3,8 +3,8 @@
 (* Whether a recorded history of the code is a behaviour of Roles.         *)
 (*                                                                         *)
 (* As in module ReplicationTrace, the history is accepted if TLC finds a   *)
-(* behaviour that VIOLATES NotYetExplained.  The steps (RoleStep) are      *)
-(* coarser here, and go on through snapshots and changes of members.  A    *)
+(* behaviour that VIOLATES NotYetExplained. The steps (RoleStep) are       *)
+(* coarser here, and continue through snapshots and changes of members. A  *)
 (* record counts when it is written, and an election when it is won.       *)
 (***************************************************************************)
 EXTENDS Roles, RoleSteps, TLC
@@ -86,7 +86,7 @@ Explains(e) ==
 
 TraceSpec == TraceInit /\ [][step <= Len(Steps) /\ Explains(Steps[step])]_<<vars, step>>
 
-(* Violated by the behaviour that is looked for.  Says how far others got.                       *)
+(* Violated once all steps are explained. Prints how many are so far.                            *)
 NotYetExplained ==
     /\ TLCGet(1) < step => TLCSet(1, step) /\ PrintT(<<"explained", step - 1>>)
     /\ step <= Len(Steps)

@@ -1,7 +1,7 @@
 ----------------------------- MODULE Sectioning -----------------------------
-(* How large manifests share sections. Each table is a section, and each log object one record.   *)
-(* A manifest stores the sections that have a new entry, and one more. A routine mark waits for   *)
-(* its section's turn, and a successor reads it again. Module Archiving has the fencing.          *)
+(* How large manifests share sections. Each table is a section, and each log object one record. A *)
+(* manifest stores the sections that have a new entry, and one more. A routine watermark waits    *)
+(* for its section's turn, and a successor reads it again. Module Archiving has the fencing.      *)
 EXTENDS Naturals, Sequences
 
 CONSTANTS Table, MaxRecords, MaxManifests
@@ -11,13 +11,14 @@ VARIABLES
     objects,    \* the indexes of those that the store still has
     chunks,     \* the sections that the store has
     manifest,   \* the latest
-    draft       \* the archivist's memory
+    draft       \* the archiver's memory
 
 vars == <<log, objects, chunks, manifest, draft>>
 
 Opened(m) ==
     LET pending(t) == {i \in objects : i <= m.compacted /\ log[i] = [table |-> t, isWatermark |-> TRUE]}
-    IN [compacted |-> m.compacted, has |-> [t \in Table |-> m.sections[t].has \cup pending(t)], changed |-> Table]
+    IN [compacted |-> m.compacted, has |-> [t \in Table |-> m.sections[t].has \cup pending(t)],
+        changed |-> Table]
 
 Init ==
     /\ log = <<>>
@@ -83,19 +84,19 @@ Spec == Init /\ [][Next]_vars
 ------------------------------------------------------------------------------
 SectionsAreStored == \A t \in Table : manifest.sections[t] \in chunks
 
-(* A successor goes on after the manifest's log objects, and must find no hole.                   *)
+(* A successor continues after the manifest's log objects, and must find no hole.                 *)
 CompactedEntriesAreInSections == \A i \in 1..manifest.compacted : log[i].isWatermark \/ IsInSection(i)
 
-(* A successor, and the last fold of a lost cluster, find every mark.                             *)
+(* A successor, and the final compaction of a lost cluster, find every watermark.                 *)
 WatermarksAreStored == \A i \in 1..Len(log) : IsInSection(i) \/ i \in objects
 
 ------------------------------------------------------------------------------
-(* Mistakes, each in the place of one definition; see mutations/.                                 *)
+(* Mutations: deliberate bugs, each replacing one definition; see mutations/.                     *)
 
 (* IsRoutine: entries wait for their section's turn too.                                          *)
 SharesChangedSections(record) == TRUE
 
-(* MayDeleteChunk: a section goes with the manifest that has stored it.                           *)
+(* MayDeleteChunk: a section is deleted with the manifest that has stored it.                     *)
 DeletesSharedSections(chunk) == chunk.number < manifest.number
 
 (* MayDeleteObject: as under a small manifest.                                                    *)

@@ -1,15 +1,16 @@
 ------------------------------- MODULE Splitting -------------------------------
 (***************************************************************************)
 (* A partition, the parent, gives its upper key to a child by an entry of  *)
-(* its log.  No row moves: both groups share the store of each node.       *)
+(* its log. No row moves: both groups share the store of each node.        *)
 (*                                                                         *)
-(* Logs are committed sequences; Replication says how.  The parent's       *)
-(* leader knows of an entry only once it has applied it, and others may do *)
-(* so first.  A node comes to the split by the entry, or goes past it by   *)
-(* snapshots of the two groups, in any order.  Any node may send one: it   *)
-(* may have led once.  One node may begin without the parent's items.      *)
+(* Logs are committed sequences (see Replication). The parent's leader     *)
+(* knows of an entry only once it has applied it, and others may apply it  *)
+(* first. A node reaches the split by applying the entry, or skips it by   *)
+(* snapshots of the two groups, in any order. Any node may send a          *)
+(* snapshot, since it may once have led. One node may start without the    *)
+(* parent's items.                                                         *)
 (*                                                                         *)
-(* A crash takes what the store has not flushed, and a child's replica     *)
+(* A crash loses what the store has not flushed, and a child's replica     *)
 (* that the WAL has not synced.                                            *)
 (***************************************************************************)
 EXTENDS Integers, Sequences, FiniteSets
@@ -22,7 +23,7 @@ CONSTANTS
 
 VARIABLES
     log,      \* of each group; the child's is the parent's up to the split
-    base,     \* up to where each log is cut
+    base,     \* up to where each log is truncated
     leader,   \* of the parent
     phase,    \* "proposed" from the split until the leader has applied it, else "idle"
     memory,   \* each node's store as it is read: rows, and a position of each group
@@ -145,7 +146,7 @@ Apply(n, g) ==
                                   !.rows[NextEntry(n, g)] = memory[n].at[g] + 1])
     /\ UNCHANGED <<log, base, leader, phase, child, part, shards>>
 
-(* Its parent comes to the entry, or another member asks for it.           *)
+(* The parent reaches the split entry, or another member requests the replica.                    *)
 HostChild(n) ==
     /\ IsSplit /\ child[n] = "none"
     /\ child' = [child EXCEPT ![n] = IF n \in Crashing THEN "hosted" ELSE "logged"]
@@ -158,8 +159,8 @@ SyncWal(n) ==
 
 IsLogged(n) == child[n] = "logged"
 
-(* One batch has both positions.  A child whose log is cut above the split *)
-(* may have no use for the rows.                                           *)
+(* One batch has both positions. A child whose log is truncated above the split may have no use   *)
+(* for the rows.                                                                                  *)
 ApplySplit(n) ==
     /\ NextEntry(n, Parent) = SplitOff /\ IsLogged(n)
     /\ \/ Batch(n, [memory[n] EXCEPT !.at = [g \in Group |-> SplitLsn]])
@@ -181,7 +182,7 @@ Crash(n) ==
     /\ UNCHANGED <<log, base, disk, shards>>
 
 --------------------------------------------------------------------------------
-(* Snapshots.  Copying says how the rows get into the store.               *)
+(* Snapshots. Copying says how the rows get into the store.                                       *)
 
 AwaitsSecondStore(sender) ==
     /\ memory[sender].at[Parent] >= SplitLsn /\ base[Parent] < SplitLsn
@@ -244,7 +245,7 @@ HeldRowsAreCorrect ==
     \A store \in Stores, g \in Group : \A k \in Held(store, g) :
         store.rows[k] = RowAt(g, k, store.at[g])
 
-(* Up to where no log has the writes of a key any more.                    *)
+(* The LSN up to which a key's writes are truncated from all logs.                                *)
 TruncatedLsn(k) ==
     IF k = High /\ base[Child] > SplitLsn THEN base[Child]
     ELSE IF k = High /\ base[Parent] > SplitLsn THEN SplitLsn
@@ -257,8 +258,8 @@ Keeps(n, k) ==
 
 TruncatedIsInTwoStores == \A k \in Key : TruncatedLsn(k) > 0 => Cardinality({n \in Node : Keeps(n, k)}) >= 2
 
-(* What follows the split waits for the record: the parent tells a reader  *)
-(* of the first shard where that has ended.                                *)
+(* Records after the split wait for the table's record: the parent reports the end of the first   *)
+(* shard to its readers.                                                                          *)
 EveryRecordIsInOneShard ==
     \A g \in Group : \A i \in Writes(g) :
         IsNoted \/ i < SplitLsn =>

@@ -1,19 +1,19 @@
 ------------------------------ MODULE Spooling ------------------------------
 (* How the entries of one group reach the archive. Every replica spools what it applies. The      *)
-(* leader uploads it with a mark. A follower holds its copy until a published manifest has the    *)
-(* entry, and uploads it at any time before that, since time-outs are not specified.              *)
-(* The store may lose an object that is not folded, and a node its disk.                          *)
+(* leader uploads it with a watermark. A follower holds its copy until a published manifest has   *)
+(* the entry, and uploads it at any time before that, since time-outs are not specified. The      *)
+(* store may lose an object that is not compacted, and a node its disk.                           *)
 EXTENDS Naturals, FiniteSets, TLC
 
 CONSTANTS Node, MaxLsn
 
 VARIABLES
-    leader,     \* the node that gives marks
+    leader,     \* the node that gives watermarks
     applied,    \* for each node, its last entry
     spool,      \* for each node, the entries on its disk
     objects,    \* the log objects in the store, each a set of entries with its node
-    watermark,  \* the highest LSN of an uploaded mark
-    compacted,  \* the entries in the layers of the published manifest
+    watermark,  \* the highest LSN of an uploaded watermark
+    compacted,  \* the entries in the sorted runs of the published manifest
     losses      \* how many objects and disks were lost
 
 vars == <<leader, applied, spool, objects, watermark, compacted, losses>>
@@ -51,7 +51,7 @@ UploadWatermark(n) ==
 
 UploadDue(n) == Upload(n, spool[n]) /\ UNCHANGED <<leader, applied, watermark, compacted, losses>>
 
-(* The manifest only gains entries, so old news of it allow no more than this does.               *)
+(* The manifest only gains entries, so a stale view of it allows no more than this.               *)
 MayDrop(lsn) == 1..lsn \subseteq compacted
 
 Drop(n) ==
@@ -89,15 +89,15 @@ NoSpooledEntryIsLost ==
     \A lsn \in 1..MaxLsn :
         (\A n \in Node : applied[n] >= lsn) => lsn \in Stored \cup UNION {spool[n] : n \in Node}
 
-(* If the whole cluster is lost, the store alone gives the group up to its last mark.             *)
+(* If the whole cluster is lost, the store alone restores the group up to its last watermark.     *)
 EntriesUpToWatermarkAreStored == losses = 0 => 1..watermark \subseteq Stored
 
 ------------------------------------------------------------------------------
-(* Mistakes, each in the place of one definition; see mutations/.                                 *)
+(* Mutations: deliberate bugs, each replacing one definition; see mutations/.                     *)
 
 (* MayDrop: the answer to the leader's upload is enough.                                          *)
 DropsWhatIsOnlyUploaded(lsn) == lsn \in Stored
 
-(* BeforeWatermark: a new leader leaves the entries before its own to the old one.                     *)
+(* BeforeWatermark: a new leader leaves the entries before its own to the old one.                *)
 SetsWatermarkAboveHeldCopies(n) == spool[n] \cap {applied[n]}
 =============================================================================

@@ -1,10 +1,10 @@
 ------------------------------ MODULE StreamRepair -------------------------------
-(* How the stream records of one group return to a member whose disk was replaced. The member has *)
-(* its items again at once, and searches: it asks each other member for all that it lacks, and    *)
-(* asks them once more after a round in which it has found something. An operator replaces a disk *)
-(* only while the group is healthy; a disk may also fail at any time.                             *)
-(* A change log may also lose its end. The replica's own log gives back what lies above its cut,  *)
-(* and its checkpoint says how far the change log reached below.                                  *)
+(* How a member whose disk was replaced recovers its group's stream records. The member regains   *)
+(* its items at once, and then searches: it asks each other member for all records that it lacks, *)
+(* and asks again after a round that found some. An operator replaces a disk only while the group *)
+(* is healthy; a disk may also fail at any time. A change log may also lose its tail. The         *)
+(* replica's own log restores the records above its truncation point, and its checkpoint records  *)
+(* how far the change log reached below that.                                                     *)
 EXTENDS Naturals
 
 CONSTANTS Node, MaxLsn, MaxLosses
@@ -13,7 +13,7 @@ VARIABLES
     written,    \* the last record
     truncated,  \* the replicas' own logs have no record up to this one
     has,        \* for each member, the records in its change log
-    searching,  \* the members that say that they lack records
+    searching,  \* the members that report that they lack records
     finished,   \* for each member, those that have given it all they had
     again,      \* the members that are to ask the others once more
     losses,     \* how many disks and ends of change logs were lost
@@ -112,11 +112,11 @@ HealthyIsComplete == IsHealthy => \A n \in Node : has[n] = Anywhere
 
 SingleLossesLoseNoRecord == oneAtATime => Anywhere = 1..written
 
-(* Nobody waits for ever, not even for records that no member has.                                *)
+(* Every search ends, even for records that no member has.                                        *)
 HealthReturns == <>[]IsHealthy
 
 ------------------------------------------------------------------------------
-(* Mistakes, each in the place of one definition; see mutations/.                                 *)
+(* Mutations: deliberate bugs, each replacing one definition; see mutations/.                     *)
 
 (* IsHealthy: a member that has its items is complete.                                            *)
 IsHealthyWithItemsAlone == TRUE
@@ -124,6 +124,6 @@ IsHealthyWithItemsAlone == TRUE
 (* MayEnd: one round is enough.                                                                   *)
 AsksMembersOnce(n) == Left(n) = {}
 
-(* EndsEarly: a change log is whole wherever it ends.                                             *)
+(* EndsEarly: a change log is intact wherever it ends.                                            *)
 TrustsItsEnd(lsn) == FALSE
 =============================================================================

@@ -5,26 +5,26 @@
 (* timestamps, without locks, without versions.                            *)
 (*                                                                         *)
 (* A coordinator notes a transaction in the ledger, gives it a timestamp   *)
-(* of its own clock, and asks the partition of each item to prepare it.    *)
-(* A prepared item carries the transaction's mark: nobody else writes it   *)
-(* until the transaction is decided.  The decision is one conditional      *)
-(* write of the ledger; then the partitions commit or cancel.              *)
+(* of its own clock, and asks the partition of each item to prepare it. A  *)
+(* prepared item carries the transaction's intent: nothing else writes it  *)
+(* until the transaction is decided. The decision is one conditional write *)
+(* of the ledger; then the partitions commit or cancel.                    *)
 (*                                                                         *)
-(*  - Coordinators keep nothing.  One that crashes is one that takes no    *)
-(*    step any more; any other one goes on with what the ledger says, even *)
-(*    while the first one lives.  So who takes a step is left open here.   *)
+(*  - Coordinators are stateless. A crashed one takes no more steps. Any   *)
+(*    other may continue from the ledger, even while the first is alive.   *)
+(*    So steps do not name their coordinator.                              *)
 (*  - Messages arrive late, often, in any order, or never: a Prepare at    *)
 (*    any time after the transaction was begun, a Commit or Cancel at any  *)
 (*    time after it was decided.                                           *)
-(*  - Clocks are of no account: a timestamp is any number.                 *)
-(*  - A partition does each of its steps as an entry of its log, which     *)
-(*    module Replication is about: it is never lost and done once.  The    *)
-(*    ledger is a table like others.                                       *)
+(*  - Clocks do not matter: a timestamp is any number.                     *)
+(*  - Each step of a partition is an entry of its log (module              *)
+(*    Replication), so it is durable and applied once. The ledger is an    *)
+(*    ordinary table.                                                      *)
 (*                                                                         *)
-(* Writes of single items pass by the coordinators; they are in the same   *)
-(* order.  What is written does not matter here: an image is named by who  *)
-(* made it.  Whether a condition holds is open, so that a prepare may be   *)
-(* refused at any time; what it was evaluated on is kept.                  *)
+(* Single-item writes bypass the coordinators, but are in the same         *)
+(* timestamp order. Values do not matter here: an image is identified by   *)
+(* its writer. Conditions are not modelled, so a prepare may be refused at *)
+(* any time; the image that it was evaluated on is recorded.               *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets
 
@@ -36,7 +36,7 @@ CONSTANTS
     SingleWrite,     \* names of writes of a single item
     SingleAction(_), \* "PUT" or "DELETE"
     Reader,          \* names of read transactions; each reads all items
-    MaxTime          \* bound of the model: the latest timestamp
+    MaxTime          \* model bound: the latest timestamp
 
 NONE == "NONE"     \* no transaction
 ABSENT == "ABSENT" \* no image: there is no such item
@@ -51,10 +51,10 @@ ItemsOf(t) == {i \in Item : Action(t, i) # "NOTHING"}
 
 VARIABLES
     \* ---- partitions
-    image,      \* by item: who made it, or ABSENT
+    image,      \* by item: its last writer, or ABSENT
     timestamp,  \* by item: of the last write, or of the last transaction that checked it
     intent,     \* by item: the transaction that has prepared it, or NONE
-    maxDelete,  \* by partition: the latest timestamp of what left no item behind
+    maxDelete,  \* by partition: the latest timestamp of an operation that left no item
     highest,    \* by partition: no item has a later timestamp
     \* ---- the ledger
     ledger,     \* by transaction: NONE, "BEGUN", "COMMITTED" or "CANCELED"
@@ -62,11 +62,11 @@ VARIABLES
     finished,   \* transactions of which nothing is left to do, and whose clients were answered: the
                 \* state FINISHED, or no record any more
     \* ---- answers
-    prepared,   \* <<t, i>>: the item's partition said that it has prepared; until t is decided
+    prepared,   \* <<t, i>>: the item's partition reported that it has prepared; until t is decided
     reads,      \* by reader: [stage, first, second]: what each round has read of each item
     \* ---- for the properties
     seen,       \* by transaction and item: the image that it was evaluated on, while it is prepared
-    history     \* by item: what took effect on it, in order: [by, time, seen, made]
+    history     \* by item: what took effect on it, in order: [by, time, seen, result]
 
 items == <<image, timestamp, intent, maxDelete, highest>>
 vars == <<items, ledger, stamp, finished, prepared, reads, seen, history>>
@@ -89,21 +89,21 @@ Init ==
 (***************************************************************************)
 (* Partitions.                                                             *)
 (***************************************************************************)
-(* What no later write may be below: the item's own timestamp, and where there is no item, that  *)
-(* of whatever was deleted.                                                                      *)
+(* The lower bound for later writes: the item's timestamp or, without an item, the partition's   *)
+(* latest delete.                                                                                *)
 Floor(i) == IF image[i] = ABSENT THEN maxDelete[Partition(i)] ELSE timestamp[i]
 
 (* An item that was only checked gets the transaction's timestamp as well: nothing may take      *)
 (* effect before the check any more.                                                             *)
 MovesTime(action) == TRUE
 
-(* What leaves no item behind raises the time of deletes, since nothing else could remember it.  *)
+(* An operation that leaves no item raises maxDelete, since no item can keep its timestamp.      *)
 MaxDeleteAfter(i, action, time) == Max(maxDelete[Partition(i)], time)
 
-(* Whatever leaves an item behind raises the partition's highest timestamp.                      *)
+(* An operation that leaves an item raises the partition's highest timestamp.                    *)
 RaisesHighest(by) == TRUE
 
-(* An item is now what `by' made of it at that time.                                             *)
+(* The action of `by' takes effect on the item at the given timestamp.                           *)
 TakesEffect(i, by, action, time, evaluatedOn) ==
     LET result == CASE action = "PUT" -> by
                     [] action = "DELETE" -> ABSENT
@@ -125,8 +125,8 @@ IsFree(i) == intent[i] = NONE
 
 IsLater(t, i) == stamp[t] > Floor(i)
 
-(* A Prepare arrives, perhaps long after all is over.  Where there is no item, the mark stands   *)
-(* alone.  A refusal needs no step: a coordinator may give up at any time.                       *)
+(* A Prepare arrives, perhaps long after the transaction has ended. An intent may exist without  *)
+(* an item. A refusal needs no step: a coordinator may cancel at any time.                       *)
 OnPrepare(t, i) ==
     /\ ledger[t] # NONE
     /\ IsFree(i)
@@ -136,8 +136,8 @@ OnPrepare(t, i) ==
     /\ prepared' = IF ledger[t] = "BEGUN" THEN prepared \cup {<<t, i>>} ELSE prepared
     /\ UNCHANGED <<image, timestamp, maxDelete, highest, ledger, stamp, finished, reads, history>>
 
-(* Whether an item is still the transaction's to change.  A Commit or Cancel that comes again    *)
-(* finds that it is not, does nothing, and is told so: that is as good an answer as the first.   *)
+(* Whether the item still has the transaction's intent. A duplicate Commit or Cancel finds none  *)
+(* and does nothing; its answer counts like the first.                                           *)
 HasIntent(t, i) == intent[i] = t
 
 OnCommit(t, i) ==
@@ -148,8 +148,8 @@ OnCommit(t, i) ==
     /\ seen' = [seen EXCEPT ![t][i] = ABSENT]
     /\ UNCHANGED <<ledger, stamp, finished, prepared, reads>>
 
-(* Also where the transaction was finished: the mark is that of a Prepare which came later       *)
-(* still.  What is in the ledger no more is as if it were canceled.                              *)
+(* A finished transaction's intent comes from a late Prepare, and is canceled too. A transaction *)
+(* that is no longer in the ledger counts as canceled.                                           *)
 MayCancel(t) == ledger[t] = "CANCELED" \/ t \in finished
 
 OnCancel(t, i) ==
@@ -160,9 +160,9 @@ OnCancel(t, i) ==
     /\ UNCHANGED <<image, timestamp, maxDelete, highest>>
     /\ UNCHANGED <<ledger, stamp, finished, prepared, reads, history>>
 
-(* A write of one item is refused where there is a mark, and is later than all before it.  A     *)
-(* leader that has read the item goes by its timestamp, and logs no delete of what is not there. *)
-(* A blind write knows nothing of the item, and goes by the partition's highest timestamp.       *)
+(* A single-item write is refused if the item has an intent, and gets a timestamp above all      *)
+(* earlier ones. A leader that has read the item uses its timestamp, and logs no delete of a     *)
+(* missing item. A blind write uses the partition's highest timestamp.                           *)
 MayPass(i) == intent[i] = NONE
 
 Earliest(i) == 1 + Max(timestamp[i], maxDelete[Partition(i)])
@@ -187,8 +187,7 @@ Begin(t, time) ==
     /\ stamp' = [stamp EXCEPT ![t] = time]
     /\ UNCHANGED <<items, finished, prepared, reads, seen, history>>
 
-(* The one point where a transaction is decided: a write of the ledger on condition that nobody  *)
-(* has decided it.                                                                               *)
+(* The commit point: a write of the ledger, on condition that the transaction is undecided.      *)
 MayDecide(t) == ledger[t] = "BEGUN"
 
 ArePrepared(t) == \A i \in ItemsOf(t) : <<t, i>> \in prepared
@@ -201,13 +200,13 @@ Decide(t, outcome) ==
 
 DecideCommit(t) == ArePrepared(t) /\ Decide(t, "COMMITTED")
 
-(* A prepare was refused, or it takes too long, or this is another coordinator, which found the  *)
-(* transaction in the ledger or was told of a mark that is old.                                  *)
+(* A prepare was refused or timed out, or another coordinator found the transaction in the       *)
+(* ledger or was notified of an old intent.                                                      *)
 DecideCancel(t) == Decide(t, "CANCELED")
 
-(* All partitions have said that they have committed: the client is answered.  Of a transaction  *)
-(* that was canceled it may be answered before, since nothing has taken effect: whatever mark    *)
-(* is left, a late Prepare could bring it back anyway.                                           *)
+(* The client is answered once all partitions have confirmed the commit. After a cancellation it *)
+(* may be answered earlier: nothing has taken effect, and a late Prepare could recreate an       *)
+(* intent anyway.                                                                                *)
 IsDoneEverywhere(t) == ledger[t] = "CANCELED" \/ \A i \in ItemsOf(t) : intent[i] # t
 
 Finish(t) ==
@@ -218,7 +217,7 @@ Finish(t) ==
     /\ UNCHANGED <<items, ledger, stamp, prepared, reads, seen, history>>
 
 (***************************************************************************)
-(* Read transactions: two rounds without a write.  A single read is        *)
+(* Read transactions: two rounds without a write. A single read is         *)
 (* answered always, with the image; it needs no step here.                 *)
 (***************************************************************************)
 (* What a reader compares: the timestamp of the item, or where there is none, of deletes.        *)
@@ -226,7 +225,7 @@ Version(i) == Floor(i)
 
 Found(i) == [image |-> image[i], version |-> Version(i), read |-> TRUE]
 
-(* Both rounds read only what nobody has prepared.                                               *)
+(* Both rounds read only items without an intent.                                                *)
 MayRead(i) == intent[i] = NONE
 
 ReadFirst(r, i) ==
@@ -269,7 +268,7 @@ Next ==
 
 Spec == Init /\ [][Next]_vars
 
-(* Somebody looks after marks, and after what the ledger has as not finished.                    *)
+(* Recovery resolves intents and the ledger's unfinished transactions.                           *)
 Resolve(t, i) == OnCommit(t, i) \/ OnCancel(t, i)
 
 FairSpec ==
@@ -280,7 +279,7 @@ FairSpec ==
          /\ \A i \in Item : WF_vars(Resolve(t, i))
 
 (***************************************************************************)
-(* What must hold.                                                         *)
+(* Properties.                                                             *)
 (***************************************************************************)
 TypeOK ==
     /\ \A i \in Item :
@@ -289,8 +288,8 @@ TypeOK ==
          /\ intent[i] # NONE => i \in ItemsOf(intent[i])
     /\ \A t \in Transaction : stamp[t] \in 0..MaxTime
 
-(* Whatever has taken effect, done in the order of its timestamps, would have been evaluated on  *)
-(* exactly what it was evaluated on.                                                             *)
+(* Run serially in timestamp order, every operation that took effect would see the image that it *)
+(* was evaluated on.                                                                             *)
 Serializability ==
     \A i \in Item : \A n \in 1..Len(history[i]) :
         /\ n > 1 => history[i][n].time > history[i][n - 1].time
@@ -299,14 +298,14 @@ Serializability ==
 Effects(t, i) == {n \in 1..Len(history[i]) : history[i][n].by = t}
 TookEffect(t) == {i \in Item : Effects(t, i) # {}}
 
-(* All of it once, or nothing: what has begun to take effect can end only as a whole.            *)
+(* A transaction takes effect exactly once on all of its items, or on none.                      *)
 Atomicity ==
     \A t \in Transaction :
         /\ \A i \in Item : Cardinality(Effects(t, i)) <= 1
         /\ TookEffect(t) # {} =>
              \A i \in ItemsOf(t) \ TookEffect(t) : intent[i] = t /\ ledger[t] = "COMMITTED"
 
-(* What a client was told has taken effect has; what it was told has not, never will.            *)
+(* A transaction reported as committed has taken effect; one reported as canceled never will.    *)
 NoAcknowledgedTransactionLost ==
     \A t \in finished :
         /\ ledger[t] = "COMMITTED" => TookEffect(t) = ItemsOf(t)
@@ -316,8 +315,8 @@ HasRead(r) == \A i \in Item : reads[r].second[i] # Unread
 
 Shows(i, n, found) == found = IF n = 0 THEN ABSENT ELSE history[i][n].result
 
-(* The reader fits between what took effect: there is a point in the history of each item, where *)
-(* it shows what was read, such that what is before these points is closed under coming before.  *)
+(* The reader sees a consistent cut: each item's history has a point with the image that was     *)
+(* read, and the operations before these points are closed under precedence.                     *)
 Before(S) == S \cup {x \in Transaction \cup SingleWrite : \E i \in Item :
     \E n, m \in 1..Len(history[i]) : n < m /\ history[i][n].by = x /\ history[i][m].by \in S}
 
@@ -338,6 +337,6 @@ ReadsAreSerializable ==
 (* No item stays prepared.                                                                       *)
 NothingStaysPrepared == \A i \in Item : []<>(intent[i] = NONE)
 
-(* Whoever began a transaction is told how it ended.                                             *)
+(* Every transaction that begins is eventually answered.                                         *)
 EveryTransactionEnds == \A t \in Transaction : ledger[t] = "BEGUN" ~> t \in finished
 =============================================================================

@@ -1,5 +1,5 @@
 -------------------------- MODULE TransactionsModel --------------------------
-(* The root of the models of Transactions: what a configuration names and cannot write itself.   *)
+(* The root of the models of Transactions: definitions that a .cfg file cannot express.          *)
 EXTENDS Transactions
 
 OfItsOwn(i) == i

@@ -1,24 +1,24 @@
 ------------------------ MODULE TransactionsMutations ------------------------
 (***************************************************************************)
-(* Mistakes one could make, each in the place of one definition of         *)
-(* Transactions.  A configuration in mutations/ makes one of them, and TLC *)
-(* must reject it.                                                         *)
+(* Mutations: deliberate bugs, each replacing one definition of            *)
+(* Transactions. A configuration in mutations/ enables one of them, and    *)
+(* TLC must reject it.                                                     *)
 (***************************************************************************)
 EXTENDS TransactionsModel
 
 (* IsLater: a transaction is prepared however old it is.                                         *)
 PreparesInThePast(t, i) == TRUE
 
-(* IsFree: and in spite of another one's mark.                                                   *)
+(* IsFree: a transaction is prepared despite another one's intent.                               *)
 PreparesOverAnIntent(i) == TRUE
 
-(* MayPass: a single write passes by a mark.                                                     *)
+(* MayPass: a single write ignores an intent.                                                    *)
 WritesIgnoreIntents(i) == TRUE
 
-(* Earliest: a single write goes by its clock alone.                                             *)
+(* Earliest: a single write uses only its clock.                                                 *)
 WritesGoByTheClock(i) == 1
 
-(* EarliestUnread: so does a blind one, but for deletes.                                         *)
+(* EarliestUnread: a blind write uses only its clock and the latest delete.                      *)
 BlindWritesGoByTheClock(i) == 1 + maxDelete[Partition(i)]
 
 (* RaisesHighest: the highest timestamp is that of single writes.                                *)
@@ -31,31 +31,31 @@ ChecksLeaveNoTime(action) == action # "CHECK"
 DeletesLeaveNoTime(i, action, time) ==
     IF action = "DELETE" THEN maxDelete[Partition(i)] ELSE Max(maxDelete[Partition(i)], time)
 
-(* And so is that a transaction has relied on an item's absence.                                 *)
+(* MaxDeleteAfter: the check of a missing item leaves no timestamp.                              *)
 AbsenceLeavesNoTime(i, action, time) ==
     IF action = "CHECK" THEN maxDelete[Partition(i)] ELSE Max(maxDelete[Partition(i)], time)
 
-(* HasIntent: a Commit that comes again takes effect again.                                       *)
+(* HasIntent: a Commit that is duplicated takes effect again.                                    *)
 CommitsWithoutAnIntent(t, i) == <<t, i>> \notin prepared
 
-(* ArePrepared: one partition's word is taken for all.                                           *)
+(* ArePrepared: one prepared item is enough.                                                     *)
 CommitsWhenOneIsPrepared(t) == \E i \in ItemsOf(t) : <<t, i>> \in prepared
 
-(* MayDecide: a coordinator that takes over does not look whether it was decided.                *)
+(* MayDecide: a coordinator that takes over ignores an earlier decision.                         *)
 DecidesTwice(t) == ledger[t] # NONE /\ t \notin finished
 
 (* IsDoneEverywhere: the client is answered as soon as it is decided.                            *)
 AnswersWhenDecided(t) == TRUE
 
-(* MayRead: a read transaction takes what is prepared for what it is.                            *)
+(* MayRead: a read transaction ignores intents.                                                  *)
 ReadsWhatIsPrepared(i) == TRUE
 
-(* IsUnchanged: and does not look again.                                                         *)
+(* IsUnchanged: the second round compares nothing.                                               *)
 ReadsOnce(r, i) == TRUE
 
-(* Version: what is not there looks the same whatever came and went.                             *)
+(* Version: a missing item keeps its version across a put and a delete.                          *)
 ForgetsWhatCameAndWent(i) == IF image[i] = ABSENT THEN 0 ELSE timestamp[i]
 
-(* Resolve: nobody looks after marks that a coordinator left behind.                             *)
+(* Resolve: the intents that a coordinator left behind are never resolved.                       *)
 LeavesIntentsBehind(t, i) == FALSE
 =============================================================================

@@ -1,7 +1,7 @@
 ----------------------------- MODULE Versioning -----------------------------
-(* The versions of the keys of one partition of a global table, beside clocks that jump and       *)
-(* return. A write's version depends on its region's clock and on its own key, and on nothing     *)
-(* else. So a wrong clock harms only the keys that are written under it.                          *)
+(* The versions of the keys of one partition of a global table, with clocks that jump and return. *)
+(* A write's version depends on its region's clock and on its own key, and on nothing else. So a  *)
+(* wrong clock harms only the keys that are written under it.                                     *)
 (*                                                                                                *)
 (* Right clocks agree here, and two writes are further apart than a version can rise by steps of  *)
 (* one. The table is global from its first write. For streams and rounds see module Global.       *)
@@ -37,7 +37,7 @@ Init ==
     /\ last = [k \in Key |-> None]
     /\ spoiled = {}
 
-(* Transactions need a timestamp above the latest delete. Only a mistake reads it here.           *)
+(* Transactions need a timestamp above the latest delete. Only a mutation reads it here.          *)
 Timestamp(r, clock) == Max(clock, latestDelete[r] + 1)
 TimeOf(r, k, clock) == Max(clock, held[r][k].time + 1)
 
@@ -71,7 +71,7 @@ Next ==
 
 Spec == Init /\ [][Next]_vars
 
-(* For a model: states that differ only in what nothing reads are one.                            *)
+(* A view for models: it merges states that differ only in a variable that nothing reads.         *)
 WithoutTimestamps == <<writes, held, last, spoiled>>
 
 ------------------------------------------------------------------------------
@@ -83,7 +83,7 @@ LaterWriteWins == \A k \in Key \ spoiled, r \in Region : ~IsAbove(held[r][k], la
 VersionsAreInThePast == \A k \in Key \ spoiled : last[k].time < Now
 
 ------------------------------------------------------------------------------
-(* Mistakes, each in the place of one definition; see mutations/.                                 *)
+(* Mutations: deliberate bugs, each replacing one definition; see mutations/.                     *)
 
 (* TimeOf: a version is the partition's timestamp.                                                *)
 FollowsTheLatestDelete(r, k, clock) == Max(Timestamp(r, clock), held[r][k].time + 1)
