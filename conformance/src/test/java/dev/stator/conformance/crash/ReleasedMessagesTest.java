@@ -31,11 +31,11 @@ class ReleasedMessagesTest {
 
     /** A message of level 1 carries these values only once a later level is in force. */
     private static final Pattern LATER_VALUE =
-            Pattern.compile("Role\\.ABSENT|Kind\\.CONFIGURATION|unswept=\\[[^]]");
+            Pattern.compile("Role\\.ABSENT|Kind\\.CONFIGURATION|cleanupRange=\\[[^]]");
 
     /** A message of level 9 carries these values only once level 10 is in force. */
     private static final Pattern VALUE_OF_LEVEL_10 =
-            Pattern.compile("Backup\\.(Lost|GivenUp)\\(|Finding\\.Kind\\.(COPY|STORE_UNFIT)>");
+            Pattern.compile("Backup\\.(Lost|LossAccepted)\\(|Finding\\.Kind\\.(COPY|STORE_UNFIT)>");
 
     private record Example(String text, byte[] bytes) {
         int level() {

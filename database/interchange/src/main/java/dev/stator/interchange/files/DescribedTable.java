@@ -16,7 +16,7 @@ import java.util.List;
  * A table whose definition comes with its items.
  *
  * @param definition a document: a CreateTable request for a NoSQL Workbench model, and the member
- *     {@code PowerOffTable} of a DescribeTable answer for a dynamodump folder
+ *     {@code Table} of a DescribeTable answer for a dynamodump folder
  * @param source the file that has the definition
  * @param files hold its items; {@link ItemFile} reads them with the table's name as the target
  */

@@ -23,44 +23,44 @@ class FeatureLevelTest {
             List.of(
                     "DescribeStream ListStreams StreamSetting ExpirySetting ReadChanges Expire"
                             + " LogLost Readmission ChangesRead AdminResponse.Stream StreamNames",
-                    "ChangeMembers TellRemoved JoinGroup Removed Left ListNodes DrainNode"
+                    "ChangeMembers NotifyRemoved JoinGroup Removed Left ListNodes DrainNode"
                             + " AdminResponse.Nodes",
-                    "EndStreamShard StreamShardEnded PushNodes ProgressTold Unfilled LogStart FindKeptChanges"
+                    "EndStreamShard StreamShardEnded PushNodes ProgressReported StoreEmpty LogStart FindKeptChanges"
                             + " AddNode RemoveNode ListGroups ListEvents KeptChanges NodeAdded"
                             + " AdminResponse.Groups AdminResponse.Events",
-                    "HandedOver SnapshotOffer SnapshotWanted Span AskUsage UsageTold ReplaceNode",
-                    "SenderBusy SnapshotRefused PushPieces DescribeStreamShards FindGroup GroupFound"
-                            + " CompareRoutes RoutesCompared FindingsTold SplitPartition"
+                    "LeadershipTransfer SnapshotOffer SnapshotWanted Span AskUsage UsageReported ReplaceNode",
+                    "SenderBusy SnapshotRefused PushChunks DescribeStreamShards FindGroup GroupFound"
+                            + " CompareRoutes RoutesCompared FindingsReported SplitPartition"
                             + " SplitDecided HostChild ListPartitions Moved"
                             + " AdminResponse.Partitions",
                     "GroupsEnded PushSplits",
-                    "Bundle AskLog LogTold ListEntries EntriesListed",
-                    "CountReplicas DescribeReplicas NoteEvent ReplicaCounts AdminResponse.Replicas"
-                            + " DigestWanted DigestFound NoDigest HealWanted HealEnded FindEntries DescribeScrubs AdminResponse.Scrubs"
+                    "MessageBatch AskLog LogEntries ListEntries EntriesListed",
+                    "CountReplicas DescribeReplicas RecordEvent ReplicaCounts AdminResponse.Replicas"
+                            + " DigestWanted DigestFound NoDigest RepairWanted RepairEnded FindEntries DescribeScrubs AdminResponse.Scrubs"
                             + " OrderSpool SpoolReported DescribeArchive AdminResponse.Archive"
                             + " Change.Load DescribeRecovery ChangeRecovery RestoreTable RestoreArchivedTable RestoreCluster ClusterPlan ListJobs CancelJob AdminResponse.Recovery AdminResponse.Jobs"
                             + " DescribeHistory ListAlarms AdminResponse.History AdminResponse.Alarms"
-                            + " StartTransfer ListTransfers AdminResponse.Transfers"
+                            + " StartImportExport ListImportExports AdminResponse.ImportExports"
                             + " PushThrottling PeaksSeen DescribeThrottling ChangeThrottling ThrottlingInForce"
                             + " DescribeHeat AdminResponse.Heat"
-                            + " Presence Objection"
+                            + " CanaryStatus WithdrawalVote"
                             + " AskTokens GrantTokens"
                             + " OverCap InsightsSetting ListInsights InsightsList DescribeConsumption AdminResponse.Consumed"
                             + " CreateBackup DescribeBackup ListBackups DeleteBackup RestoreBackup AdminResponse.Backups"
                             + " RowsWanted RowsFound DiskFull Overloaded NamedStream AdminResponse.Tags ListStreamTags ChangeStreamTags DescribeStreamPolicy ChangeStreamPolicy",
                     "DescribeDiagnostics AdminResponse.Diagnostics ForwardedRead ForwardedWrite AdminResponse.Answered"
-                            + " CredentialsDigest RecordsWanted RecordsFound AskNeed NeedTold DescribeAccess AdminResponse.Access"
+                            + " CredentialsDigest RecordsWanted RecordsFound AskNeed NeedReported DescribeAccess AdminResponse.Access"
                             + " ChangeReplicas ListGroupsOf ListPartitionsOf ListGlobalTables IsGlobal AdminResponse.GlobalTables DisassociationProtection"
                             + " DescribeNodeMetrics DescribeTableMetrics AdminResponse.NodeMetrics AdminResponse.TableMetrics",
-                    "ObjectImport StreamWithEnds AuditSettings CheckArchive ArchiveChecked AskArchiveSettings ArchiveSettingsTold"
+                    "ObjectImport StreamWithEnds AuditSettings CheckArchive ArchiveChecked AskArchiveSettings ArchiveSettingsReported"
                             + " Probe ProbeAnswer RelayTo RelayedFrom NotRelayed");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);
         if (Stream.of(
-                        "Intend",
+                        "StoreIntent",
                         "DeleteFor",
-                        "Note",
+                        "RecordObservation",
                         "ChangeAlone",
                         "RemoveLost",
                         "FollowRemoval",
@@ -94,7 +94,7 @@ class FeatureLevelTest {
         if (text.contains("timeLeftMillis=")) {
             return FeatureLevel.DEADLINES;
         }
-        if (Stream.of("Backup.Lost(", "Backup.GivenUp(").anyMatch(text::contains)) {
+        if (Stream.of("Backup.Lost(", "Backup.LossAccepted(").anyMatch(text::contains)) {
             return FeatureLevel.LOSSES;
         }
         if (Stream.of("Finding.Kind.COPY", "Finding.Kind.STORE_UNFIT").anyMatch(text::contains)) {

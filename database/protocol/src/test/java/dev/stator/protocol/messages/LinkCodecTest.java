@@ -73,7 +73,7 @@ class LinkCodecTest {
         for (int i = 0; i < lines.size(); i += 2) {
             byte[] bytes = HexFormat.of().parseHex(lines.get(i + 1));
             Object read =
-                    lines.get(i).startsWith("PeerCall.")
+                    lines.get(i).startsWith("RemoteCall.")
                             ? LinkCodec.decodeCall(bytes)
                             : DerivedCodec.readRemoteAnswer(
                                     new BinaryReader(bytes, 2, bytes.length));
@@ -131,7 +131,7 @@ class LinkCodecTest {
     void anUnknownCallIsRefusedWithBothVersions() {
         assertThat(refusalOf(framed(1, 99)).toString())
                 .contains(
-                        "link version 2 cannot read this call of link version 1: unknown tag of PeerCall: 99");
+                        "link version 2 cannot read this call of link version 1: unknown tag of RemoteCall: 99");
     }
 
     @Test

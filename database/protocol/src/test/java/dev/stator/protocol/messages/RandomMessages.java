@@ -175,7 +175,7 @@ public final class RandomMessages {
             case "TableDescriptor" -> table();
             case "TableSchema" -> table().schema();
             case "StreamDescriptor" -> stream();
-            case "ArchivedMoments" -> RestorableSpans.NONE; // It is not sent.
+            case "RestorableSpans" -> RestorableSpans.NONE; // It is not sent.
             case "Global" -> // Neither its placement nor a vector schema is sent.
                     new SecondaryIndex.Global(
                             text(),
