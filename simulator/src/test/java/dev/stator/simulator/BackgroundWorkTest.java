@@ -60,7 +60,7 @@ class BackgroundWorkTest {
     private static final int READERS = 16;
 
     /** A cluster with a table of one partition. */
-    private static final class OnePartition extends CalmCluster {
+    private static final class OnePartition extends FaultFreeCluster {
         /** The ranges that the scrub has compared, by their first keys. */
         final Set<Bytes> scrubbed = new HashSet<>();
 
@@ -195,13 +195,14 @@ class BackgroundWorkTest {
         Latency sync = Latency.micros(syncMicros, syncMicros + 1);
         one.cluster
                 .nodes()
-                .forEach(node -> node.setConditions(CalmCluster.USUAL.machines().withSync(sync)));
+                .forEach(node ->
+                        node.setConditions(FaultFreeCluster.USUAL.machines().withSync(sync)));
         if (isBusy) {
             one.saturate(true);
         }
         one.send(
                 one.cluster.nodes().getFirst(),
-                new UpdateTimeToLiveRequest(CalmCluster.TABLE, true, WorkloadItems.COUNT),
+                new UpdateTimeToLiveRequest(FaultFreeCluster.TABLE, true, WorkloadItems.COUNT),
                 () -> {});
 
         one.secondsUntil(() -> one.items() <= items - round);
@@ -232,7 +233,7 @@ class BackgroundWorkTest {
 
     @ParameterizedTest
     @CsvSource({"false, 25", "true, 6.25"})
-    void basesOfTheArchive(boolean isBusy, double mibPerSecond) {
+    void fullCopiesOfTheArchive(boolean isBusy, double mibPerSecond) {
         OnePartition one = new OnePartition();
         one.cluster.addArchive(
                 new SimulatedArchive(
@@ -251,7 +252,7 @@ class BackgroundWorkTest {
         }
         one.send(
                 one.cluster.nodes().getFirst(),
-                new UpdateContinuousBackupsRequest(CalmCluster.TABLE, 1),
+                new UpdateContinuousBackupsRequest(FaultFreeCluster.TABLE, 1),
                 () -> {});
 
         one.secondsUntil(one::readsView);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CopiedClusterTest {
     private static final int ITEMS = 20;
 
-    private static final class ArchivedCluster extends CalmCluster {
+    private static final class ArchivedCluster extends FaultFreeCluster {
         final SimulatedArchive archive;
         final Violations violations = new Violations(simulation);
         final ArchiveChecker checker;
@@ -54,7 +54,7 @@ class CopiedClusterTest {
             for (int i = 0; i < ITEMS; i++) {
                 write(cluster.nodes().getFirst(), written++);
             }
-            simulation.runUntil(() -> underWay == 0, 10 * SECOND);
+            simulation.runUntil(() -> inFlight == 0, 10 * SECOND);
             simulation.runFor(SECOND);
             simulation.runUntil(() -> obstacle().isEmpty(), 30 * SECOND);
             assertThat(obstacle()).isEmpty();

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Nodes form a cluster, join it and replace their disks, by the server's code and among faults. */
 class EntryTest {
     private static final int SEEDS = Integer.getInteger("stator.seeds", 30);
-    private static final long SECOND = CalmCluster.SECOND;
+    private static final long SECOND = FaultFreeCluster.SECOND;
 
     /** Three founders, and one machine that may join. */
     private static final class World {
@@ -63,7 +63,7 @@ class EntryTest {
             world.cluster.nodes().forEach(SimulatedNode::start);
             world.simulation.runFor(SECOND);
             Workload workload = new Workload(world.cluster, world.checkers);
-            workload.createTable(CalmCluster.TABLE, false);
+            workload.createTable(FaultFreeCluster.TABLE, false);
             world.await("the table is created", workload::tablesReady);
             world.simulation.runFor(2 * SECOND);
             return world;
@@ -122,7 +122,7 @@ class EntryTest {
     }
 
     @Test
-    void aFounderThatLosesItsDiskBeforeTheGenesisEntersUnderItsNewIdentity() {
+    void anInitialNodeThatLosesItsDiskBeforeTheFormationEntersUnderItsNewIdentity() {
         World world = new World(1, PlantedBug.NONE);
         NodeId former = world.second.id();
         world.first.start();
@@ -164,7 +164,7 @@ class EntryTest {
 
         for (int i = 0; i < 1_000 && !node.lost(); i++) {
             assertThat(node.isUp()).isFalse();
-            world.simulation.runFor(CalmCluster.MILLIS / 10);
+            world.simulation.runFor(FaultFreeCluster.MILLIS / 10);
         }
         assertThat(node.lost()).isTrue();
     }
@@ -172,11 +172,11 @@ class EntryTest {
     @Test
     void aDiskIsReplacedOnlyWhenAllOtherNodesHaveAnswered() {
         World world = World.withTable(PlantedBug.NONE);
-        SimulatedNode newcomer = world.cluster.nonMembers().getFirst();
-        world.cluster.join(newcomer);
-        world.await("the fourth node runs", newcomer::isRunning);
+        SimulatedNode joiningNode = world.cluster.nonMembers().getFirst();
+        world.cluster.join(joiningNode);
+        world.await("the fourth node runs", joiningNode::isRunning);
         NodeId former = world.first.id();
-        SimulatedNetwork.Cut cut = world.cutOff(newcomer);
+        SimulatedNetwork.Cut cut = world.cutOff(joiningNode);
         world.empty(world.first);
         world.first.replaceDisk();
         world.first.start();
@@ -211,15 +211,15 @@ class EntryTest {
     @MethodSource("writesOfJoin")
     void aJoinGoesOnAfterACrashInEachWrite(int passing) {
         World world = World.withTable(PlantedBug.NONE);
-        SimulatedNode newcomer = world.cluster.nonMembers().getFirst();
-        world.cluster.join(newcomer);
+        SimulatedNode joiningNode = world.cluster.nonMembers().getFirst();
+        world.cluster.join(joiningNode);
 
-        assertThat(world.crashesInWrite(newcomer, SimulatedDisk.Fault.DIRECTORY_SYNC, passing))
+        assertThat(world.crashesInWrite(joiningNode, SimulatedDisk.Fault.DIRECTORY_SYNC, passing))
                 .isTrue();
     }
 
     @Test
-    void aSecondGenesisIsCaught() {
+    void aSecondInitialClusterIsCaught() {
         World world = World.withTable(PlantedBug.HIDE_GENESIS_FROM_STRANGERS);
         world.empty(world.first);
         world.first.start();

@@ -29,12 +29,12 @@ class ExpiringItemsTest {
                         .withClients(1)
                         .withFaults(List.of())
                         .withBug(bug);
-        SeedRunner sweep = new SeedRunner(options, 1, true, verdict -> {});
+        SeedRunner runner = new SeedRunner(options, 1, true, verdict -> {});
         // In some histories another check sees a consequence first.
         boolean isCaught =
                 LongStream.range(firstSeed, firstSeed + SEEDS_MAX)
                         .boxed()
-                        .flatMap(seed -> sweep.run(seed, seed, () -> true).stream())
+                        .flatMap(seed -> runner.run(seed, seed, () -> true).stream())
                         .map(verdict -> verdict.violations().getFirst().toString())
                         .anyMatch(text ->
                                 text.contains(Property.TIME_TO_LIVE.text())

@@ -47,7 +47,7 @@ class FairSharesTest {
     private static final int QUERIED_ITEMS = 12;
 
     /** A cluster whose first node is the only one that takes time. */
-    private static final class Tenants extends CalmCluster {
+    private static final class Tenants extends FaultFreeCluster {
         final List<Tenant> all = new ArrayList<>();
         final CostModel model;
 
@@ -99,7 +99,7 @@ class FairSharesTest {
                         @Override
                         public void failed(ApiError error) {
                             errors.add(error);
-                            tenants.simulation.after(100 * CalmCluster.MILLIS, then);
+                            tenants.simulation.after(100 * FaultFreeCluster.MILLIS, then);
                         }
 
                         @Override
@@ -179,32 +179,33 @@ class FairSharesTest {
         Tenant reader = tenants.add();
         Tenant querier = tenants.add();
         Tenant small = tenants.add();
-        tenants.simulation.runFor(5 * CalmCluster.SECOND);
+        tenants.simulation.runFor(5 * FaultFreeCluster.SECOND);
         for (int i = 0; i < KEYS * QUERIED_ITEMS; i++) {
             querier.send(put(i % KEYS, i / KEYS, 4_000), () -> {});
         }
-        tenants.simulation.runFor(CalmCluster.SECOND);
+        tenants.simulation.runFor(FaultFreeCluster.SECOND);
         assertThat(tenants.all).allSatisfy(tenant -> assertThat(tenant.errors).isEmpty());
         small.slowestNanos = 0;
 
         tenants.cluster.addCostModel(tenants.model);
-        flood.every(2 * CalmCluster.MILLIS, key -> put(key, 0, 100));
+        flood.every(2 * FaultFreeCluster.MILLIS, key -> put(key, 0, 100));
         writer.loop(16, key -> put(key, 0, 100));
         largeWriter.loop(6, key -> put(key, 0, 30_000));
         reader.loop(32, FairSharesTest::get);
         querier.loop(8, FairSharesTest::query);
-        small.every(100 * CalmCluster.MILLIS, key -> key % 2 == 0 ? put(key, 0, 100) : get(key));
-        tenants.simulation.runFor(SECONDS * CalmCluster.SECOND);
+        small.every(
+                100 * FaultFreeCluster.MILLIS, key -> key % 2 == 0 ? put(key, 0, 100) : get(key));
+        tenants.simulation.runFor(SECONDS * FaultFreeCluster.SECOND);
 
         List<Tenant> wanting = List.of(flood, writer, largeWriter, reader, querier);
-        long share = (SECONDS * CalmCluster.SECOND - small.usedNanos()) / wanting.size();
+        long share = (SECONDS * FaultFreeCluster.SECOND - small.usedNanos()) / wanting.size();
         assertThat(wanting)
                 .as("-Dstator.seed=%d", SEED)
                 .extracting(Tenant::usedNanos)
                 .allSatisfy(used -> assertThat(used).isCloseTo(share, withinPercentage(20)));
         assertThat(flood.errors).isNotEmpty();
         assertThat(small.errors).isEmpty();
-        assertThat(small.slowestNanos).isLessThan(250 * CalmCluster.MILLIS);
+        assertThat(small.slowestNanos).isLessThan(250 * FaultFreeCluster.MILLIS);
         assertThat(tenants.failures).isEmpty();
     }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Gray failures (ATC'22, section 6.2): all messages over some links are lost for long, and
  * everything else arrives.
  */
-class GrayFailureTest extends CalmCluster {
+class GrayFailureTest extends FaultFreeCluster {
     private static final long LOST_NANOS = 30 * SECOND;
     private static final long FAILOVER_NANOS = 4 * SECOND;
 
@@ -30,7 +30,7 @@ class GrayFailureTest extends CalmCluster {
     /** Until leaderships are back at their preferred members. */
     private static final long RETURN_NANOS = 20 * SECOND;
 
-    private static final int DEAF = 0b0101;
+    private static final int NO_INBOUND = 0b0101;
     private static final int CUT_OFF = 0b1111;
     private static final long WRITE_EVERY_NANOS = 250 * MILLIS;
 
@@ -60,7 +60,7 @@ class GrayFailureTest extends CalmCluster {
             }
         }
         assertThat(failures).isEmpty();
-        assertThat(underWay).as("writes without an answer").isZero();
+        assertThat(inFlight).as("writes without an answer").isZero();
     }
 
     /** Each bit cuts one of the four links of a node: to and from each of the other two. */
@@ -81,20 +81,20 @@ class GrayFailureTest extends CalmCluster {
             cut.repair();
             simulation.runFor(RETURN_NANOS);
         }
-        assertThat(underWay).as("writes without an answer").isZero();
+        assertThat(inFlight).as("writes without an answer").isZero();
     }
 
     /** The node receives for a tenth of a second now and then. */
     @ParameterizedTest
     @ValueSource(ints = {500, 1_100, 1_500, 2_000})
-    void everyGroupIsServedWhileANodeIsDeafMostOfTheTime(int deafMillis) {
+    void everyGroupIsServedWhileANodeReceivesNothingMostOfTheTime(int noInboundMillis) {
         createTable(4);
         int groups = leaders().size();
         long servedNanos = simulation.nowNanos();
         for (int round = 0; round < 8; round++) {
-            SimulatedNetwork.Cut cut = cut(cluster.nodes().getFirst(), DEAF);
-            for (int millis = 0; millis < deafMillis + 100; millis += 100) {
-                if (millis == deafMillis) {
+            SimulatedNetwork.Cut cut = cut(cluster.nodes().getFirst(), NO_INBOUND);
+            for (int millis = 0; millis < noInboundMillis + 100; millis += 100) {
+                if (millis == noInboundMillis) {
                     cut.repair();
                 }
                 simulation.runFor(100 * MILLIS);
@@ -106,14 +106,14 @@ class GrayFailureTest extends CalmCluster {
 
     /** No cut is long enough to end a lease. */
     @Test
-    void leadershipsLeaveANodeWhoseLinksFlickerAndStayAway() {
+    void leadershipsLeaveANodeWhoseLinksFlapAndDoNotReturn() {
         createTable(4);
         SimulatedNode sick = cluster.nodes().getFirst();
         SortedMap<GroupId, Ballot> before = leaders();
-        flickerFor(FAILOVER_NANOS, sick);
+        flapFor(FAILOVER_NANOS, sick);
         SortedMap<GroupId, Ballot> after = leaders();
 
-        flickerFor(RETURN_NANOS, sick);
+        flapFor(RETURN_NANOS, sick);
 
         assertThat(before.values()).map(Ballot::owner).contains(sick.id());
         assertThat(after.values()).map(Ballot::owner).doesNotContain(sick.id());
@@ -186,7 +186,7 @@ class GrayFailureTest extends CalmCluster {
         }
     }
 
-    private void flickerFor(long nanos, SimulatedNode node) {
+    private void flapFor(long nanos, SimulatedNode node) {
         for (long end = simulation.nowNanos() + nanos; simulation.nowNanos() < end; ) {
             SimulatedNetwork.Cut cut = cut(node, CUT_OFF);
             simulation.runFor(250 * MILLIS);
@@ -197,14 +197,14 @@ class GrayFailureTest extends CalmCluster {
 
     @Test
     @Tag("soak")
-    void thousandsOfGroupsLeaveADeafLeader() {
+    void thousandsOfGroupsLeaveALeaderThatReceivesNothing() {
         Workload workload = createTable(4);
         var _ = new ManyPartitions(workload, 3_000);
         simulation.runUntil(workload::tablesReady, 600 * SECOND);
         simulation.runFor(RETURN_NANOS);
         int groups = leaders().size();
 
-        cut(cluster.nodes().getFirst(), DEAF);
+        cut(cluster.nodes().getFirst(), NO_INBOUND);
         simulation.runFor(FAILOVER_NANOS);
 
         assertThat(leaders().size()).isEqualTo(groups).isGreaterThan(3_000);
@@ -231,7 +231,7 @@ class GrayFailureTest extends CalmCluster {
 
     @Override
     void writeFailed(String how) {
-        underWay--;
+        inFlight--;
         super.writeFailed(how);
     }
 

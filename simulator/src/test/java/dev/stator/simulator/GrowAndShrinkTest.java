@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 
 /** Three nodes become six, and six three, while clients write. */
 class GrowAndShrinkTest {
-    private static final long SECOND = CalmCluster.SECOND;
+    private static final long SECOND = FaultFreeCluster.SECOND;
     private static final int PARTITIONS = 12;
 
-    private static final class Busy extends CalmCluster {
+    private static final class Busy extends FaultFreeCluster {
         private static final int ITEMS = 100;
-        private static final long PATIENCE_NANOS = 120 * SECOND;
+        private static final long TIMEOUT_NANOS = 120 * SECOND;
 
         /** The nodes whose routers take the writes, in turn. */
         private List<SimulatedNode> routers = cluster.nodes();
@@ -36,7 +36,7 @@ class GrowAndShrinkTest {
         }
 
         void writeUntil(String what, BooleanSupplier done) {
-            long endNanos = simulation.nowNanos() + PATIENCE_NANOS;
+            long endNanos = simulation.nowNanos() + TIMEOUT_NANOS;
             while (!done.getAsBoolean()) {
                 assertThat(simulation.nowNanos()).as(what).isLessThan(endNanos);
                 write(routers.get(written % routers.size()), written / routers.size() % ITEMS);
@@ -71,16 +71,16 @@ class GrowAndShrinkTest {
     @Test
     void replicasSpreadOverNewNodesAndLeaveDrainedOnesAndNoWriteFails() {
         Busy busy = new Busy();
-        List<SimulatedNode> founders = busy.cluster.nodes();
-        List<String> zones = founders.stream().map(node -> node.descriptor().zone()).toList();
-        List<SimulatedNode> newcomers =
+        List<SimulatedNode> initialNodes = busy.cluster.nodes();
+        List<String> zones = initialNodes.stream().map(node -> node.descriptor().zone()).toList();
+        List<SimulatedNode> joiningNodes =
                 busy.cluster.nonMembers().stream()
                         .filter(node -> zones.contains(node.descriptor().zone()))
                         .toList();
         int groups = busy.leaders().size();
         assertThat(groups).isGreaterThan(PARTITIONS);
 
-        newcomers.forEach(busy::join);
+        joiningNodes.forEach(busy::join);
         busy.routers = busy.cluster.nodes();
         assertThat(busy.routers).hasSize(6);
         busy.writeUntil(
@@ -89,8 +89,8 @@ class GrowAndShrinkTest {
                         busy.routers.stream()
                                 .allMatch(node -> Math.abs(2 * wholeReplicas(node) - groups) <= 1));
 
-        busy.routers = newcomers;
-        for (SimulatedNode node : founders) {
+        busy.routers = joiningNodes;
+        for (SimulatedNode node : initialNodes) {
             busy.administer(new ForwardedWrite(new DrainNode(node.name(), true)));
             busy.writeUntil(node.name() + " has no replica", () -> node.replicas().isEmpty());
             // Auto-admin's records may name the node a little longer than it has replicas.
@@ -104,10 +104,10 @@ class GrowAndShrinkTest {
         busy.writeEachItemByEachRouter();
         busy.simulation.runFor(SECOND);
 
-        assertThat(busy.cluster.nodes()).isEqualTo(newcomers);
-        assertThat(newcomers).allMatch(node -> wholeReplicas(node) == groups);
+        assertThat(busy.cluster.nodes()).isEqualTo(joiningNodes);
+        assertThat(joiningNodes).allMatch(node -> wholeReplicas(node) == groups);
         assertThat(busy.leaders()).hasSize(groups);
         assertThat(busy.failures).isEmpty();
-        assertThat(busy.underWay).isZero();
+        assertThat(busy.inFlight).isZero();
     }
 }

@@ -36,9 +36,9 @@ class MainTest {
 
     @Test
     void withoutCutsNoSeedDrawsAGrayFailure() {
-        RunOptions calm = RunOptions.DEFAULT.withFaults(List.of());
+        RunOptions faultFree = RunOptions.DEFAULT.withFaults(List.of());
         for (long seed = 1; seed <= 50; seed++) {
-            assertThat(calm.featuresOf(seed)).doesNotContain(Feature.GRAY_FAILURE);
+            assertThat(faultFree.featuresOf(seed)).doesNotContain(Feature.GRAY_FAILURE);
         }
     }
 

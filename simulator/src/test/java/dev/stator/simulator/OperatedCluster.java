@@ -13,8 +13,8 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 
 /** A simulated cluster that an operator changes, and whose groups are to become whole again. */
-abstract class OperatedCluster extends CalmCluster {
-    private static final long PATIENCE_NANOS = 180 * SECOND;
+abstract class OperatedCluster extends FaultFreeCluster {
+    private static final long TIMEOUT_NANOS = 180 * SECOND;
 
     final Random random;
     private final int groups;
@@ -43,7 +43,7 @@ abstract class OperatedCluster extends CalmCluster {
     }
 
     void await(String what, BooleanSupplier done) {
-        long endNanos = simulation.nowNanos() + PATIENCE_NANOS;
+        long endNanos = simulation.nowNanos() + TIMEOUT_NANOS;
         while (!done.getAsBoolean()) {
             assertThat(simulation.nowNanos())
                     .as(() -> what + ": " + members())
@@ -75,15 +75,15 @@ abstract class OperatedCluster extends CalmCluster {
     }
 
     /** Whether all groups have their items in three zones, on none of these nodes. */
-    boolean isWholeWithout(List<SimulatedNode> gone) {
+    boolean isIntactWithout(List<SimulatedNode> gone) {
         return cluster.nodes().stream()
                         .flatMap(node -> node.replicas().stream())
-                        .filter(leader -> leader.serves() && isWhole(leader, gone))
+                        .filter(leader -> leader.serves() && isIntact(leader, gone))
                         .count()
                 == groups;
     }
 
-    private boolean isWhole(ReplicaStatus leader, List<SimulatedNode> gone) {
+    private boolean isIntact(ReplicaStatus leader, List<SimulatedNode> gone) {
         List<Member> members = leader.configuration().all();
         return members.size() == 3
                 && members.stream()

@@ -73,17 +73,17 @@ class RecoveryHistoryTest {
     }
 
     @Test
-    void aTableThatWasCreatedWhileClocksWereAheadKeepsTheMomentsOfEarlierEpochs() {
+    void aTableThatWasCreatedWhileClocksWereAheadKeepsThePointsInTimeOfEarlierEpochs() {
         passes(547, RunOptions.DEFAULT.with(Feature.RECOVERY));
     }
 
     @Test
-    void aTableThatWasDeletedWhileClocksWereAheadTakesNoMomentsFromItsEpoch() {
+    void aTableThatWasDeletedWhileClocksWereAheadTakesNoPointsInTimeFromItsEpoch() {
         passes(85, beginningWith(RecoveryIncident.CLOCK_AHEAD).withFaultsMax(2));
     }
 
     @Test
-    void aTenureWhoseClocksWereAheadGivesTheOriginalNoMomentsOfItsCopy() {
+    void aTermWhoseClocksWereAheadGivesTheOriginalNoPointsInTimeOfItsCopy() {
         passes(11, beginningWith(RecoveryIncident.RUN_AHEAD).withFaultsMax(2));
     }
 

@@ -267,7 +267,7 @@ class SecondFaultTest {
                                 SimulatedNode node = cluster.node(voter.node());
                                 return node != victim
                                         && !dead.contains(node)
-                                        && !isUnfilled(node, group);
+                                        && !isAwaitingRebuild(node, group);
                             })
                             .toList();
             return members.isEmpty()
@@ -276,7 +276,7 @@ class SecondFaultTest {
                                     .anyMatch(voter -> voter.role() == Member.Role.STORAGE));
         }
 
-        private boolean isUnfilled(SimulatedNode node, GroupId group) {
+        private boolean isAwaitingRebuild(SimulatedNode node, GroupId group) {
             return emptied.contains(node)
                     && node.replica(group).filter(ReplicaStatus::hasItems).isEmpty();
         }
@@ -292,7 +292,7 @@ class SecondFaultTest {
                     join(spare);
                 }
             }
-            await(story + ", and all groups are to be whole", () -> isWholeWithout(gone));
+            await(story + ", and all groups are to be whole", () -> isIntactWithout(gone));
         }
     }
 
@@ -304,7 +304,7 @@ class SecondFaultTest {
     @Execution(ExecutionMode.CONCURRENT)
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void everyGroupIsWholeInTheEnd(long seed) {
+    void everyGroupIsIntactInTheEnd(long seed) {
         History history = new History(seed);
         history.beginRepair(First.values()[Math.floorMod(seed, First.values().length)]);
         history.interruptRepair();

@@ -23,7 +23,7 @@ class SeedRunnerTest {
     @Test
     void aLongHistoryHoldsUpOnlyTheVerdictsOfLaterSeeds() {
         CompletableFuture<Boolean> lastHasEnded = new CompletableFuture<>();
-        SeedRunner sweep =
+        SeedRunner runner =
                 new SeedRunner(
                         seed -> {
                             if (seed == 1) {
@@ -39,16 +39,16 @@ class SeedRunnerTest {
                         false,
                         verdict -> reported.add(verdict.seed()));
 
-        assertThat(sweep.run(1, 5, () -> true).map(Verdict::seed)).contains(1L);
+        assertThat(runner.run(1, 5, () -> true).map(Verdict::seed)).contains(1L);
         assertThat(ended).containsExactly(2L, 3L, 4L, 5L, 1L);
         assertThat(reported).containsExactly(1L, 2L, 3L, 4L, 5L);
     }
 
     @Test
     void oneJobBeginsNoHistoryAfterAFailure() {
-        SeedRunner sweep = new SeedRunner(this::end, 1, true, verdict -> {});
+        SeedRunner runner = new SeedRunner(this::end, 1, true, verdict -> {});
 
-        assertThat(sweep.run(1, 5, () -> true)).isPresent();
+        assertThat(runner.run(1, 5, () -> true)).isPresent();
         assertThat(ended).containsExactly(1L);
     }
 }

@@ -144,7 +144,7 @@ class SimulationTest {
     }
 
     @Test
-    void theScrubRaisesNoFalseAlarmAndHealsAWrongRow() {
+    void theScrubRaisesNoFalseAlarmAndRepairsAWrongRow() {
         Verdict verdict = pass(1, RunOptions.DEFAULT.withFaultSeconds(3).withOnly(SCRUB));
         assertThat(verdict.statistics().events().times(RareEvent.SCRUB_HEALED)).isPositive();
     }

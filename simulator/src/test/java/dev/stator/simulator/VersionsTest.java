@@ -11,20 +11,20 @@ import org.junit.jupiter.api.Test;
 class VersionsTest {
     @Test
     void theLevelDoesNotRiseWhileAMemberIsDown() {
-        CalmCluster calm = new CalmCluster(3) {};
-        NodeVersions versions = calm.cluster.versions();
+        FaultFreeCluster faultFree = new FaultFreeCluster(3) {};
+        NodeVersions versions = faultFree.cluster.versions();
         versions.beginAt(9);
-        calm.createTable(1);
-        for (SimulatedNode node : calm.cluster.nodes()) {
+        faultFree.createTable(1);
+        for (SimulatedNode node : faultFree.cluster.nodes()) {
             versions.install(node);
             node.crash(SimulatedNode.Crash.POWER);
         }
-        calm.cluster.nodes().stream().skip(1).forEach(SimulatedNode::start);
-        calm.simulation.runFor(15 * CalmCluster.SECOND);
+        faultFree.cluster.nodes().stream().skip(1).forEach(SimulatedNode::start);
+        faultFree.simulation.runFor(15 * FaultFreeCluster.SECOND);
         assertThat(versions.hasRisenTo(FeatureLevel.STREAM_REPAIRS)).isFalse();
 
-        calm.cluster.nodes().getFirst().start();
-        calm.simulation.runFor(15 * CalmCluster.SECOND);
+        faultFree.cluster.nodes().getFirst().start();
+        faultFree.simulation.runFor(15 * FaultFreeCluster.SECOND);
 
         assertThat(versions.hasRisenTo(FeatureLevel.STREAM_REPAIRS)).isTrue();
         assertThat(versions.isInForce(FeatureLevel.TRIGGERS)).isTrue();

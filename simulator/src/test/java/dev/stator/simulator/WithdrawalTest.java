@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes whose endpoints fail their canaries. A probe is a write through the node's router. */
 class WithdrawalTest {
-    private static final long SECOND = CalmCluster.SECOND;
+    private static final long SECOND = FaultFreeCluster.SECOND;
     private static final int PARTITIONS = 4;
 
-    private static final class Watched extends CalmCluster {
+    private static final class Watched extends FaultFreeCluster {
         /** Their port for clients is broken. All else of them works. */
         final Set<SimulatedNode> sick = new HashSet<>();
 
@@ -132,7 +132,7 @@ class WithdrawalTest {
         assertThat(leads(node)).isZero();
         assertThat(world.leaders()).hasSize(PARTITIONS + 1);
         assertThat(world.failures).isEmpty();
-        assertThat(world.underWay).isZero();
+        assertThat(world.inFlight).isZero();
 
         // The last member that can lead does so, and the withdrawal ends.
         other.crash(SimulatedNode.Crash.POWER);
@@ -190,6 +190,6 @@ class WithdrawalTest {
         world.runFor(seconds);
         node.start();
         network.heal();
-        network.setConditions(CalmCluster.USUAL.network());
+        network.setConditions(FaultFreeCluster.USUAL.network());
     }
 }

@@ -37,7 +37,7 @@ final class ChangingGroup implements ClusterObserver {
     private static final int NODES = 4;
     private static final long MILLIS = 1_000_000;
     private static final long SECOND = 1_000 * MILLIS;
-    private static final long PATIENCE_NANOS = 120 * SECOND;
+    private static final long TIMEOUT_NANOS = 120 * SECOND;
 
     private final RoleRecorder recorder = new RoleRecorder(GroupId.SYSTEM);
     private final Simulation simulation;
@@ -125,7 +125,7 @@ final class ChangingGroup implements ClusterObserver {
     }
 
     private void await(String what, BooleanSupplier done) {
-        long endNanos = simulation.nowNanos() + PATIENCE_NANOS;
+        long endNanos = simulation.nowNanos() + TIMEOUT_NANOS;
         while (!done.getAsBoolean()) {
             assertThat(simulation.nowNanos()).as(what).isLessThan(endNanos);
             simulation.runFor(100 * MILLIS);
@@ -134,7 +134,7 @@ final class ChangingGroup implements ClusterObserver {
 
     @Override
     public List<ShardMonitor> monitorsOf(SimulatedNode node, int shard) {
-        return List.of(recorder.watchOf(node.id()));
+        return List.of(recorder.monitorOf(node.id()));
     }
 
     @Override

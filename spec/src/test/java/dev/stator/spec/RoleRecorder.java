@@ -27,7 +27,7 @@ final class RoleRecorder {
     private final GroupId group;
     private final List<RoleStep> steps = new ArrayList<>();
     private final Map<Ballot, Set<NodeId>> promises = new HashMap<>();
-    private final Map<NodeId, Watch> watches = new HashMap<>();
+    private final Map<NodeId, Monitor> watches = new HashMap<>();
 
     RoleRecorder(GroupId group) {
         this.group = group;
@@ -38,11 +38,11 @@ final class RoleRecorder {
     }
 
     /** The same for all runs of a node. */
-    ShardMonitor watchOf(NodeId node) {
-        return watches.computeIfAbsent(node, Watch::new);
+    ShardMonitor monitorOf(NodeId node) {
+        return watches.computeIfAbsent(node, Monitor::new);
     }
 
-    private final class Watch implements ShardMonitor {
+    private final class Monitor implements ShardMonitor {
         private final NodeId self;
         private Ballot promised = Ballot.NONE;
         private boolean hasLog;
@@ -61,9 +61,9 @@ final class RoleRecorder {
         private long ballotStartLsn;
         private long proposedLsn;
         private long committedLsn;
-        private long trimLsn;
+        private long truncateLsn;
 
-        Watch(NodeId self) {
+        Monitor(NodeId self) {
             this.self = self;
         }
 
@@ -127,7 +127,7 @@ final class RoleRecorder {
             led = ballot;
             ballotStartLsn = lsn;
             committedLsn = 0;
-            trimLsn = 0;
+            truncateLsn = 0;
             Set<NodeId> voters = new TreeSet<>(promises.getOrDefault(ballot, Set.of()));
             return new RoleStep.Led(self, ballot, lsn, voters);
         }
@@ -163,9 +163,9 @@ final class RoleRecorder {
                 case GroupMessage.Accept accept -> {
                     commits(accept.committedLsn());
                     proposes(accept.ballot(), accept.entries());
-                    if (accept.truncateLsn() > trimLsn) {
-                        trimLsn = accept.truncateLsn();
-                        steps.add(new RoleStep.AllowedCut(self, trimLsn));
+                    if (accept.truncateLsn() > truncateLsn) {
+                        truncateLsn = accept.truncateLsn();
+                        steps.add(new RoleStep.AllowedCut(self, truncateLsn));
                     }
                 }
                 case GroupMessage.Accepted(Ballot ballot, long lsn, long _, long flushed, long _) ->

@@ -43,30 +43,30 @@ class RolesTraceTest {
         group.drain(member, false);
     }
 
-    private static void standInUntilBack(ChangingGroup group, SimulatedNode member) {
-        SimulatedNode standIn = group.spare();
+    private static void replaceUntilBack(ChangingGroup group, SimulatedNode member) {
+        SimulatedNode logReplica = group.spare();
         member.crash(SimulatedNode.Crash.POWER);
-        group.awaitRole(standIn, Role.LOG);
+        group.awaitRole(logReplica, Role.LOG);
         member.start();
         group.awaitRole(member, Role.STORAGE);
-        group.awaitRemoval(standIn);
+        group.awaitRemoval(logReplica);
     }
 
-    private static void standInForGood(ChangingGroup group, SimulatedNode member) {
-        SimulatedNode standIn = group.spare();
+    private static void replaceForGood(ChangingGroup group, SimulatedNode member) {
+        SimulatedNode logReplica = group.spare();
         member.crash(SimulatedNode.Crash.POWER);
-        group.awaitRole(standIn, Role.LOG);
+        group.awaitRole(logReplica, Role.LOG);
         group.drain(member, true);
-        group.awaitRole(standIn, Role.STORAGE);
+        group.awaitRole(logReplica, Role.STORAGE);
     }
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void aLogReplicaThatComesGoesAndGetsTheItemsIsExplained(long seed) throws Exception {
         ChangingGroup group = new ChangingGroup(seed, PlantedBug.NONE);
-        standInUntilBack(group, group.leader());
+        replaceUntilBack(group, group.leader());
         exchange(group, group.leader());
-        standInForGood(group, group.follower());
+        replaceForGood(group, group.follower());
         List<RoleStep> steps = group.steps();
 
         ModelChecker.Result result = explain(group, steps);
@@ -108,7 +108,7 @@ class RolesTraceTest {
     @Test
     void aPromotionWithoutItemsIsNot() throws Exception {
         ChangingGroup group = new ChangingGroup(1, PlantedBug.NONE);
-        standInForGood(group, group.follower());
+        replaceForGood(group, group.follower());
         List<RoleStep> steps = new ArrayList<>(group.steps());
         RoleStep installed =
                 steps.stream()

@@ -268,7 +268,7 @@ final class ScaleCluster implements AutoCloseable {
         return real.values().stream()
                 .allMatch(node -> {
                     CompletableFuture<Boolean> isCurrent = new CompletableFuture<>();
-                    node.askMemDs(isCurrent::complete);
+                    node.probeMemDs(isCurrent::complete);
                     return isCurrent.completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
                 });
     }

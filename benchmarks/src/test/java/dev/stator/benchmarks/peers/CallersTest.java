@@ -52,13 +52,13 @@ class CallersTest {
 
     @Test
     void everyAnswerIsCountedAsRightOrByItsError() throws Exception {
-        RequestStats tally =
+        RequestStats stats =
                 callers(number -> number == 0 ? "ItemMissing" : null)
                         .run(Workload.A, 50, Duration.ofMillis(300).toNanos());
-        assertThat(tally.errors()).containsOnlyKeys("ItemMissing");
-        assertThat(tally.successes()).isEqualTo(sent.get() - 1).isEqualTo(answered.size());
+        assertThat(stats.errors()).containsOnlyKeys("ItemMissing");
+        assertThat(stats.successes()).isEqualTo(sent.get() - 1).isEqualTo(answered.size());
         assertThat(answered).allMatch(request -> request.key() >= 0 && request.key() < 50);
-        assertThat(tally.latencyMicrosByOperation().keySet())
+        assertThat(stats.latencyMicrosByOperation().keySet())
                 .isSubsetOf(Operation.GET_STRONG, Operation.UPDATE);
     }
 }

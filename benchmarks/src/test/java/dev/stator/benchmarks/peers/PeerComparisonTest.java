@@ -35,7 +35,7 @@ class PeerComparisonTest {
     private List<Long> keys = List.of(100L);
     private List<Workload> workloads = List.of(Workload.WRITE);
 
-    private record Outcome(String report, boolean isSound) {}
+    private record Outcome(String report, boolean isValid) {}
 
     private interface Load {
         void of(SystemKind kind) throws InterruptedException, BenchException;
@@ -78,12 +78,12 @@ class PeerComparisonTest {
             if (nanos == Duration.ofSeconds(1).toNanos()) {
                 turns.add(kind);
             }
-            RequestStats tally = new RequestStats();
+            RequestStats stats = new RequestStats();
             for (int i = 0; i < RATES.getOrDefault(kind, 0); i++) {
-                tally.success(Operation.PUT, 1_000_000);
+                stats.success(Operation.PUT, 1_000_000);
             }
-            tally.elapsed(nanos);
-            return tally;
+            stats.elapsed(nanos);
+            return stats;
         }
 
         @Override
@@ -101,10 +101,10 @@ class PeerComparisonTest {
         PeersPlan.Size size = new PeersPlan.Size(keys.getLast(), 900, ValueText.WORDS, 4, 256);
         StringJoiner report = new StringJoiner("\n");
         try (Workspace workspace = new Workspace(kept)) {
-            boolean isSound =
+            boolean isValid =
                     new PeerComparison(plan, size, workspace, _ -> {}, report::add)
                             .run((kind, members, _) -> new Fixed(kind, members, load));
-            return new Outcome(report.toString(), isSound);
+            return new Outcome(report.toString(), isValid);
         }
     }
 
@@ -130,7 +130,7 @@ class PeerComparisonTest {
                         "| write | etcd | 200 |",
                         "| 3.00 (3.00 to 3.00) |",
                         "| 2.00 (2.00 to 2.00) |");
-        assertThat(outcome.isSound()).isTrue();
+        assertThat(outcome.isValid()).isTrue();
         assertThat(clusters).hasSize(3).allMatch(members -> members.exitReport().isPresent());
         assertThat(clusters.getFirst().directory().getParent()).doesNotExist();
     }
@@ -154,7 +154,7 @@ class PeerComparisonTest {
         assertThat(outcome.report())
                 .contains("etcd is left out", "space exceeded", "| write | mongodb")
                 .doesNotContain("| write | etcd");
-        assertThat(outcome.isSound()).isTrue();
+        assertThat(outcome.isValid()).isTrue();
 
         loaded.clear();
         outcome =
@@ -195,7 +195,7 @@ class PeerComparisonTest {
         Outcome outcome =
                 run(Optional.empty(), _ -> new CountDownLatch(1).await(), SystemKind.STATOR);
         assertThat(outcome.report()).contains("stator is left out", "the limit of");
-        assertThat(outcome.isSound()).isFalse();
+        assertThat(outcome.isValid()).isFalse();
     }
 
     @Test
@@ -203,6 +203,6 @@ class PeerComparisonTest {
         Outcome outcome =
                 run(Optional.empty(), _ -> clusters.getLast().stop(Duration.ZERO), SystemKind.ETCD);
         assertThat(outcome.report()).contains("the figures of etcd do not hold");
-        assertThat(outcome.isSound()).isFalse();
+        assertThat(outcome.isValid()).isFalse();
     }
 }

@@ -14,8 +14,8 @@ class ClosedLoopTest {
     private static final int MILLIS = 50;
 
     private final ClosedLoop loop = new ClosedLoop(new WriteLoad(WRITERS, ITEMS));
-    private final AtomicInteger underWay = new AtomicInteger();
-    private final AtomicInteger underWayMax = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicInteger inFlightMax = new AtomicInteger();
 
     /** Acknowledges on a thread of its own, but for the writes of one writer. */
     private final class Obedient implements Contender {
@@ -28,10 +28,10 @@ class ClosedLoopTest {
 
         @Override
         public void write(int writer, int item) {
-            underWayMax.accumulateAndGet(underWay.incrementAndGet(), Math::max);
+            inFlightMax.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
             assertThat(item).isBetween(0, ITEMS - 1);
             thread.execute(() -> {
-                underWay.decrementAndGet();
+                inFlight.decrementAndGet();
                 if (writer == failing) {
                     loop.failed(writer, "lost");
                 } else {
@@ -47,15 +47,15 @@ class ClosedLoopTest {
     }
 
     @Test
-    void everyWriterHasOneWriteUnderWay() throws InterruptedException {
+    void everyWriterHasOneWriteInFlight() throws InterruptedException {
         try (Obedient contender = new Obedient(WRITERS)) {
-            RoundResult slice = loop.run(contender, 0, MILLIS);
-            assertThat(slice.failures()).isEmpty();
-            assertThat(slice.nanos().getTotalCount()).isGreaterThan(WRITERS);
-            assertThat(slice.elapsedNanos()).isGreaterThanOrEqualTo(MILLIS * 1_000_000L);
-            assertThat(slice.writesPerSecond()).isPositive();
-            assertThat(underWayMax).hasValueLessThanOrEqualTo(WRITERS);
-            assertThat(underWay).as("at the end").hasValue(0);
+            RoundResult round = loop.run(contender, 0, MILLIS);
+            assertThat(round.failures()).isEmpty();
+            assertThat(round.nanos().getTotalCount()).isGreaterThan(WRITERS);
+            assertThat(round.elapsedNanos()).isGreaterThanOrEqualTo(MILLIS * 1_000_000L);
+            assertThat(round.writesPerSecond()).isPositive();
+            assertThat(inFlightMax).hasValueLessThanOrEqualTo(WRITERS);
+            assertThat(inFlight).as("at the end").hasValue(0);
         }
     }
 
@@ -69,7 +69,7 @@ class ClosedLoopTest {
 
     @Test
     void writesThatAreNeverAnsweredAreCounted() throws InterruptedException {
-        Contender silent =
+        Contender unresponsive =
                 new Contender() {
                     @Override
                     public void write(int writer, int item) {}
@@ -77,7 +77,7 @@ class ClosedLoopTest {
                     @Override
                     public void close() {}
                 };
-        RoundResult slice = loop.run(silent, 0, 1, 1);
-        assertThat(slice.failures()).containsEntry("not answered", (long) WRITERS);
+        RoundResult round = loop.run(unresponsive, 0, 1, 1);
+        assertThat(round.failures()).containsEntry("not answered", (long) WRITERS);
     }
 }

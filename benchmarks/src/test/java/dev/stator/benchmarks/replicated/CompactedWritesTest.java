@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class CompactedWritesTest {
     @Test
-    void whatWasFoldedIsReadBack() throws IOException {
+    void whatWasCompactedIsReadBack() throws IOException {
         CompactedWrites.Result result =
                 new CompactedWrites(new MemoryObjectStore(), new WriteLoad(1, 100), 7).run(9_000);
         assertThat(result.timesWritten()).isBetween(1.0, 1.1);

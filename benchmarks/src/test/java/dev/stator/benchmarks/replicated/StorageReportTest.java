@@ -16,14 +16,14 @@ class StorageReportTest {
     private static final long SECOND = 1_000_000_000L;
 
     /** So many writes in one second, of one millisecond and ten microseconds of processor each. */
-    private static RoundResult slice(int writes, Map<String, Long> failures) {
+    private static RoundResult round(int writes, Map<String, Long> failures) {
         Histogram nanos = new Histogram(3);
         nanos.recordValueWithCount(1_000_000, writes);
         return new RoundResult(nanos, SECOND, writes * 10_000L, failures);
     }
 
     private static List<RoundResult> slices(int... writes) {
-        return java.util.Arrays.stream(writes).mapToObj(n -> slice(n, Map.of())).toList();
+        return java.util.Arrays.stream(writes).mapToObj(n -> round(n, Map.of())).toList();
     }
 
     @Test
@@ -47,7 +47,7 @@ class StorageReportTest {
         SequencedMap<ContenderKind, List<RoundResult>> all = new LinkedHashMap<>();
         all.put(
                 ContenderKind.parse("stator-64"),
-                List.of(slice(8, Map.of("Indeterminate", 2L)), slice(8, Map.of("lost", 1L))));
+                List.of(round(8, Map.of("Indeterminate", 2L)), round(8, Map.of("lost", 1L))));
         assertThat(StorageReport.of(all))
                 .contains("| 10.0 | 3 |")
                 .contains("stator-64, not acknowledged: 2 Indeterminate\n")

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ScaleRunTest {
     @Test
-    void aClusterIsListedHealedAndTakenOver(@TempDir Path directory) throws Exception {
+    void aClusterIsListedRepairedAndTakenOver(@TempDir Path directory) throws Exception {
         StringWriter printed = new StringWriter();
         try (ScaleCluster cluster = new ScaleCluster(directory, 90, 0)) {
             ScaleRun run = new ScaleRun(cluster, 64, new PrintWriter(printed));

@@ -177,7 +177,7 @@ public final class AccountContents {
      *
      * @param json what {@code stator admin archive --json} prints
      */
-    public static boolean hasReached(String json, Instant moment) {
+    public static boolean hasReached(String json, Instant time) {
         List<Instant> latest =
                 Pattern.compile("\"Latest\\w*\":\"([^\"]+)\"")
                         .matcher(json)
@@ -186,7 +186,7 @@ public final class AccountContents {
                         .toList();
         return !latest.isEmpty()
                 && latest.size() == Pattern.compile("\"Days\":").matcher(json).results().count()
-                && latest.stream().allMatch(moment.plusMillis(1)::isBefore);
+                && latest.stream().allMatch(time.plusMillis(1)::isBefore);
     }
 
     /** Creates a backup, and returns its ARN once it is available. */

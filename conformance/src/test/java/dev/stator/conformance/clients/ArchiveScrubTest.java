@@ -44,7 +44,7 @@ class ArchiveScrubTest extends ScrubbedCluster {
     }
 
     /** Returns them all, because some are replaced already, and only wait for their deletion. */
-    private List<Path> layerObjects() throws IOException {
+    private List<Path> runFiles() throws IOException {
         try (Stream<Path> files = Files.walk(archive)) {
             return files.filter(Files::isRegularFile)
                     .filter(file -> archive.relativize(file).toString().contains("layers"))
@@ -73,7 +73,7 @@ class ArchiveScrubTest extends ScrubbedCluster {
             awaitEqual(stator);
             assertThat(admin(stator, "archive").text()).contains("contradicted in partition");
 
-            for (Path object : layerObjects()) {
+            for (Path object : runFiles()) {
                 flipBit(object);
             }
             assertThat(scrubNow(stator, 1))
@@ -85,7 +85,7 @@ class ArchiveScrubTest extends ScrubbedCluster {
                         scrubNow(stator, 0);
                     });
 
-            for (Path object : layerObjects()) {
+            for (Path object : runFiles()) {
                 Files.deleteIfExists(object);
             }
             assertThat(scrubNow(stator, 1)).contains("object missing", " in the archive; ");

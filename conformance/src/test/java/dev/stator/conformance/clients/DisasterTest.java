@@ -58,11 +58,11 @@ class DisasterTest {
             AccountContents.writeOrders(second, "early");
             earlyItems = AccountContents.items(second, AccountContents.ORDERS, null);
             backup = AccountContents.backUp(second, AccountContents.ORDERS, "nightly");
-            early = settle(old, first);
+            early = awaitArchived(old, first);
             AccountContents.writeOrders(second, "late");
             AccountContents.writeOrders(first, "late");
             LATE.createAndWait(first);
-            var _ = settle(old, first);
+            var _ = awaitArchived(old, first);
             await().until(() ->
                     AccountContents.items(first, AccountContents.ORDERS, "global").size()
                             == earlyItems.size());
@@ -80,7 +80,7 @@ class DisasterTest {
     }
 
     /** Returns the present, once the archive has it. Asking for a window makes the nodes upload. */
-    private static Instant settle(Stator old, DynamoDbClient client) {
+    private static Instant awaitArchived(Stator old, DynamoDbClient client) {
         Instant now = Instant.now().plusMillis(1);
         await().atMost(Duration.ofMinutes(1))
                 .until(() -> {
@@ -142,7 +142,7 @@ class DisasterTest {
     }
 
     @Test
-    void chosenTablesComeBackAtTheirMomentsAndASecondRunKeepsThem() throws IOException {
+    void chosenTablesComeBackAtTheirPointsInTimeAndASecondRunKeepsThem() throws IOException {
         List<Path> before = files(archive);
         try (DynamoDbClient first = stator.client();
                 DynamoDbClient second = AccountContents.client(stator.endpoint(), SECOND)) {
@@ -220,7 +220,7 @@ class DisasterTest {
     }
 
     @Test
-    void backupsAndMomentsInAnEarlierPlaceCountWhileItIsReadable() throws Exception {
+    void backupsAndPointsInTimeInAnEarlierLocationCountWhileItIsReadable() throws Exception {
         Path former = directory.resolve("former");
         Path present = directory.resolve("present");
         String arn;
@@ -236,7 +236,7 @@ class DisasterTest {
             LATE.createAndWait(client);
             client.putItem(request ->
                     request.tableName("late").item(Map.of("p", AttributeValue.fromS("kept"))));
-            good = settle(moved, client);
+            good = awaitArchived(moved, client);
             client.deleteTable(request -> request.tableName("late"));
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> !client.listTables().tableNames().contains("late"));
@@ -245,7 +245,7 @@ class DisasterTest {
         try (Stator moved = start("moved", present);
                 DynamoDbClient client = moved.client()) {
             awaitStatus(client, arn, "CREATING");
-            var _ = settle(moved, client);
+            var _ = awaitArchived(moved, client);
             assertThat(verify(1, present, keyFlag()))
                     .containsPattern("lost .* backup left .* is not in");
             assertThat(restore(1, present, "--dry-run"))
@@ -294,7 +294,7 @@ class DisasterTest {
     }
 
     @Test
-    void verifyPassesASoundArchiveAndNeedsItsKey() throws Exception {
+    void verifyPassesAnIntactArchiveAndNeedsItsKey() throws Exception {
         assertThat(verify(0, archive, keyFlag()))
                 .contains("table late", "backup nightly of orders", "The archive is intact");
         assertThat(verify(0, archive, keyFlag(), "--backup=" + backup))

@@ -111,7 +111,7 @@ class ExplainTest {
     }
 
     @Test
-    void eachMemberOfATransactionIsToldWithItsKeysAndItsStatement() {
+    void eachMemberOfATransactionIsReportedWithItsKeysAndItsStatement() {
         assertThat(
                         explain(
                                 IAM + "user/ann",

@@ -32,7 +32,7 @@ import software.amazon.awssdk.services.dynamodb.model.ResourceInUseException;
 class FullDiskTest {
     private static final String TABLE = "orders";
     private static final Map<String, AttributeValue> ITEM = Map.of("id", AttributeValue.fromS("1"));
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /** Within it every store would write what it has in memory, which finds no room. */
     private static final Duration FULL_FOR = Duration.ofSeconds(33);
@@ -96,7 +96,7 @@ class FullDiskTest {
     }
 
     @Test
-    void itStartsOnAFullDiskWhereADeletedTableGivesRoomForWrites() throws Exception {
+    void itStartsOnAFullDiskWhereADeletedTableFreesSpaceForWrites() throws Exception {
         Path data = directory.resolve("data");
         try (Stator stator = Stator.start(data);
                 DynamoDbClient client = stator.client()) {
@@ -129,7 +129,7 @@ class FullDiskTest {
     }
 
     private static void awaitWrite(DynamoDbClient client) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(DynamoDbException.class)
                 .until(() -> {
                     write(client);
@@ -138,7 +138,7 @@ class FullDiskTest {
     }
 
     @Test
-    void readsGoOnAndWritesComeBackWithTheRoom() throws Exception {
+    void readsGoOnAndWritesComeBackWithTheSpace() throws Exception {
         Path filling = directory.resolve("of-another-program");
         try (Stator stator = Stator.start(directory.resolve("data"));
                 DynamoDbClient client = stator.client()) {
@@ -146,7 +146,7 @@ class FullDiskTest {
             write(client);
             fill(filling);
             long began = System.nanoTime();
-            await().atMost(FULL_FOR.plus(PATIENCE))
+            await().atMost(FULL_FOR.plus(TIMEOUT))
                     .until(() -> {
                         assertThat(read(client)).isEqualTo(ITEM);
                         return System.nanoTime() - began > FULL_FOR.toNanos();

@@ -165,7 +165,7 @@ class JavaSdkOtherClientsTest {
     }
 
     @Test
-    void theAsyncClientHasManyRequestsUnderWay() throws Exception {
+    void theAsyncClientHasManyRequestsInFlight() throws Exception {
         try (DynamoDbAsyncClient async =
                 DynamoDbAsyncClient.builder()
                         .endpointOverride(stator.endpoint())

@@ -29,7 +29,7 @@ class LostBackupTest {
     private final Path directory;
     private final Stator stator;
     private final DynamoDbClient client;
-    private final Map<Path, byte[]> away = new TreeMap<>();
+    private final Map<Path, byte[]> removed = new TreeMap<>();
 
     LostBackupTest(@TempDir Path directory) throws Exception {
         this.directory = directory;
@@ -43,7 +43,7 @@ class LostBackupTest {
         stator.close();
     }
 
-    private static ConditionFactory patiently() {
+    private static ConditionFactory awaitLong() {
         return await().atMost(Duration.ofMinutes(1));
     }
 
@@ -74,8 +74,8 @@ class LostBackupTest {
     }
 
     /** A merge may replace the objects meanwhile, so this repeats until the backup is lost. */
-    private void takeObjectsAway() {
-        patiently()
+    private void removeObjects() {
+        awaitLong()
                 .ignoreExceptions()
                 .until(() -> {
                     try (Stream<Path> files = Files.walk(directory)) {
@@ -83,7 +83,7 @@ class LostBackupTest {
                                 files.filter(Files::isRegularFile)
                                         .filter(each -> each.toString().contains("/layers/"))
                                         .toList()) {
-                            away.put(file, Files.readAllBytes(file));
+                            removed.put(file, Files.readAllBytes(file));
                             Files.delete(file);
                         }
                     }
@@ -93,10 +93,10 @@ class LostBackupTest {
     }
 
     @Test
-    void aLossIsToldUntilTheObjectsAreBackOrItIsAccepted() throws Exception {
+    void aLossIsReportedUntilTheObjectsAreBackOrItIsAccepted() throws Exception {
         String arn = backUpAndDelete();
 
-        takeObjectsAway();
+        removeObjects();
         assertThat(admin(stator, "health").text())
                 .contains("unhealthy", "backups are lost", "'yearly'");
         assertThat(admin(stator, "health", "--replicas", "--wait", "60").exitCode()).isZero();
@@ -104,34 +104,34 @@ class LostBackupTest {
         assertThat(admin(stator, "accept-loss").exitCode()).isOne();
         assertThatThrownBy(() -> AccountContents.restore(client, arn, "none"))
                 .hasMessageContainingAll("has lost items", "layers/");
-        patiently().until(() -> stator.metric(LOST) == 1);
-        patiently().until(() -> admin(stator, "alarms").text().contains("BackupsLost"));
+        awaitLong().until(() -> stator.metric(LOST) == 1);
+        awaitLong().until(() -> admin(stator, "alarms").text().contains("BackupsLost"));
 
-        for (var object : away.entrySet()) {
+        for (var object : removed.entrySet()) {
             // The archivist may delete the folder of a replaced layer between the two calls.
-            patiently()
+            awaitLong()
                     .ignoreExceptions()
                     .untilAsserted(() -> {
                         Files.createDirectories(object.getKey().getParent());
                         Files.write(object.getKey(), object.getValue());
                     });
         }
-        patiently().until(() -> admin(stator, "scrub", "--now").exitCode() == 0);
+        awaitLong().until(() -> admin(stator, "scrub", "--now").exitCode() == 0);
         assertThat(status()).isEqualTo("AVAILABLE");
         AccountContents.restore(client, arn, "again");
         assertThat(AccountContents.items(client, "again", null)).hasSize(1);
 
-        takeObjectsAway();
+        removeObjects();
         assertThat(admin(stator, "accept-loss", arn).text())
                 .contains("given up: the backup 'yearly'");
         assertThat(status()).isEqualTo("DELETED");
         // A check that is still running may find a further loss.
-        patiently()
+        awaitLong()
                 .until(
                         () -> admin(stator, "accept-loss", "--all").text(),
                         text -> text.contains("no loss is left"));
         assertThat(admin(stator, "health", "--wait", "60").text()).startsWith("healthy");
-        patiently().until(() -> stator.metric(LOST) == 0);
+        awaitLong().until(() -> stator.metric(LOST) == 0);
     }
 
     @Test
@@ -139,7 +139,7 @@ class LostBackupTest {
         backUpAndDelete();
         long deletedNanos = System.nanoTime();
 
-        patiently()
+        awaitLong()
                 .until(() ->
                         (System.nanoTime() - deletedNanos) / 1e9
                                 > stator.metric("stator_archive_lag_seconds") + 1);

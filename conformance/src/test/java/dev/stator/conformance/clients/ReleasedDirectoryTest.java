@@ -47,7 +47,7 @@ class ReleasedDirectoryTest {
     private static final String CENTURY_SECONDS = Long.toString(TimeUnit.DAYS.toSeconds(36_500));
     private static final String TABLE = "released";
     private static final int ITEMS = 40;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** Written by the released commit 1df0cc7d. Its table has a time to live and a tag, too. */
     private static final String RELEASED_EIGHT = "format-8-1df0cc7d";
@@ -150,7 +150,7 @@ class ReleasedDirectoryTest {
             String arn = client.describeTable(it -> it.tableName(TABLE)).table().latestStreamArn();
             List<String> changes = new ArrayList<>(List.of("INSERT 50", "REMOVE 50"));
             IntStream.range(0, ITEMS).forEach(i -> changes.add("INSERT " + i));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(changesIn(streams, arn))
                                     .containsExactlyInAnyOrderElementsOf(changes));
@@ -169,7 +169,7 @@ class ReleasedDirectoryTest {
                     .isEqualTo("{\"eventName\":[\"INSERT\"]}");
 
             client.putItem(put -> put.tableName(TABLE).item(item(ITEMS)));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(receiver.recordsOf("notify"))
                                     .map(record ->

@@ -61,10 +61,10 @@ class RestoreTest {
     private final Stator stator;
     private final DynamoDbClient client;
 
-    /** The source's items at {@link #moment}; it has others since. */
+    /** The source's items at {@link #restoreTime}; it has others since. */
     private final Set<Map<String, AttributeValue>> before;
 
-    private final Instant moment;
+    private final Instant restoreTime;
 
     RestoreTest(@TempDir Path directory) throws Exception {
         stator = Stator.start(directory);
@@ -89,7 +89,7 @@ class RestoreTest {
         client.transactWriteItems(
                 request -> request.transactItems(transacted(4), transacted(ITEMS)));
         before = scan(SOURCE, null);
-        moment = recovery(SOURCE).latestRestorableDateTime();
+        restoreTime = recovery(SOURCE).latestRestorableDateTime();
         changeSource();
     }
 
@@ -238,7 +238,7 @@ class RestoreTest {
                         more.accept(
                                 request.sourceTableName(SOURCE)
                                         .targetTableName(target)
-                                        .restoreDateTime(moment)))
+                                        .restoreDateTime(restoreTime)))
                 .tableDescription();
     }
 
@@ -264,11 +264,11 @@ class RestoreTest {
     }
 
     @Test
-    void aRestoredTableHasTheItemsOfTheMomentAndRebuiltIndexes() {
+    void aRestoredTableHasTheItemsOfThePointInTimeAndRebuiltIndexes() {
         TableDescription begun = restore("whole", _ -> {});
         assertThat(begun.tableStatus()).isEqualTo(TableStatus.CREATING);
         assertThat(begun.restoreSummary().restoreInProgress()).isTrue();
-        assertThat(begun.restoreSummary().restoreDateTime()).isEqualTo(moment);
+        assertThat(begun.restoreSummary().restoreDateTime()).isEqualTo(restoreTime);
         assertThat(begun.restoreSummary().sourceTableArn()).endsWith(":table/" + SOURCE);
 
         TableDescription table = await("whole");
@@ -404,11 +404,11 @@ class RestoreTest {
         assertRefused(
                 "InvalidRestoreTimeException",
                 "must be within",
-                request -> request.restoreDateTime(moment.minus(Duration.ofHours(1))));
+                request -> request.restoreDateTime(restoreTime.minus(Duration.ofHours(1))));
         assertRefused(
                 "InvalidRestoreTimeException",
                 "must be within",
-                request -> request.restoreDateTime(moment.plus(Duration.ofHours(1))));
+                request -> request.restoreDateTime(restoreTime.plus(Duration.ofHours(1))));
         assertRefused(
                 "TableAlreadyExistsException",
                 "Table already exists: orders",
@@ -477,12 +477,12 @@ class RestoreTest {
                                 "--to",
                                 "%d.%03d9"
                                         .formatted(
-                                                moment.getEpochSecond(),
-                                                moment.toEpochMilli() % 1_000),
+                                                restoreTime.getEpochSecond(),
+                                                restoreTime.toEpochMilli() % 1_000),
                                 "--as",
                                 "by-operator",
                                 "--wait"))
-                .contains("done", "100%", "restore orders to " + moment + " as by-operator");
+                .contains("done", "100%", "restore orders to " + restoreTime + " as by-operator");
         assertThat(scan("by-operator", null)).isEqualTo(before);
         assertThat(admin(0, "jobs", "--json"))
                 .contains("\"Target\":\"by-operator\"", "\"Items\":" + ITEMS);
@@ -496,7 +496,7 @@ class RestoreTest {
                                 "restore",
                                 SOURCE,
                                 "--to",
-                                moment.toString(),
+                                restoreTime.toString(),
                                 "--as",
                                 "refused",
                                 "--account",
@@ -526,7 +526,7 @@ class RestoreTest {
                 client.restoreTableToPointInTime(request ->
                         request.sourceTableArn(table)
                                 .targetTableName("far")
-                                .restoreDateTime(moment)
+                                .restoreDateTime(restoreTime)
                                 .sseSpecificationOverride(sse -> sse.enabled(false)));
         assertThat(far.tableDescription().restoreSummary().sourceTableArn()).isEqualTo(table);
         await("far");

@@ -25,7 +25,7 @@ class ScrubTest extends ScrubbedCluster {
     }
 
     @Test
-    void wrongRowsAreKeptAsEvidenceAndHealedAndAWrongIndexIsReported() throws Exception {
+    void wrongRowsAreKeptAsEvidenceAndRepairedAndAWrongIndexIsReported() throws Exception {
         spoil(
                 "zone-b",
                 false,

@@ -274,7 +274,7 @@ class TransactionsTest {
     }
 
     @Test
-    void singleWritesAndTransactionsOfOneItemAreAllDoneOrTold() throws Exception {
+    void singleWritesAndTransactionsOfOneItemAreAllDoneOrRefused() throws Exception {
         put("contended", 0);
         int expected = 0;
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -35,7 +35,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  */
 class ArchivedClusterTest {
     private static final KeyedTable TABLE = new KeyedTable("songs", "p");
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String PLACE = "s3://" + Minio.BUCKET + "/here";
     private static final String ACCOUNT = "222222222222";
     private static final int KEYS = 12;
@@ -46,26 +46,27 @@ class ArchivedClusterTest {
 
     private final Map<String, String> items = new HashMap<>();
 
-    private record Moment(Instant time, Map<String, String> items) {}
+    private record PointInTime(Instant time, Map<String, String> items) {}
 
     @Test
-    void momentsOfAnOutageAreRestoredAndSoIsTheWholeClusterWhenEveryDiskIsGone() throws Exception {
+    void pointsInTimeOfAnOutageAreRestoredAndSoIsTheWholeClusterWhenEveryDiskIsGone()
+            throws Exception {
         ThreeProcesses cluster = clusterIn("old");
         try (Minio minio = new Minio(directory.resolve("minio"));
                 DynamoDbClient client = cluster.client("beta");
                 DynamoDbClient other = AccountContents.client(cluster.endpoint("beta"), ACCOUNT)) {
             start(cluster, minio);
             cluster.createTable(TABLE);
-            patiently()
+            awaitLong()
                     .until(() -> cluster.tool("admin", "archive").matches("(?s).*songs +1 +2.*"));
             AccountContents.createOrders(other, ACCOUNT);
-            Moment before = write(client, 1);
+            PointInTime before = write(client, 1);
 
             minio.kill();
             cluster.kill("alpha"); // The first member runs the archivist.
-            Moment during = write(client, 2);
+            PointInTime during = write(client, 2);
             write(client, 3);
-            patiently().until(() -> cluster.tool("admin", "health").contains("beta cannot upload"));
+            awaitLong().until(() -> cluster.tool("admin", "health").contains("beta cannot upload"));
             minio.start();
 
             assertRestores(cluster, client, before, "before");
@@ -73,10 +74,10 @@ class ArchivedClusterTest {
             assertThat(cluster.tool("admin", "archive")).doesNotContain("gap", "was left");
 
             AccountContents.writeOrders(other, "last");
-            Moment backedUp = write(client, 4);
+            PointInTime backedUp = write(client, 4);
             String backup = AccountContents.backUp(client, TABLE.name(), "nightly");
             Instant last = write(client, 5).time();
-            patiently()
+            awaitLong()
                     .until(() ->
                             AccountContents.hasReached(
                                     cluster.tool("admin", "archive", "--json"), last));
@@ -122,7 +123,7 @@ class ArchivedClusterTest {
      * @param contents of the default account and of the other one
      */
     private void assertRestoresCluster(
-            Minio minio, List<List<String>> contents, String backup, Moment backedUp)
+            Minio minio, List<List<String>> contents, String backup, PointInTime backedUp)
             throws Exception {
         ObjectStore store = minio.store(Minio.BUCKET, "here/");
         List<ObjectStore.Listed> objects = store.list("", "", ObjectStore.LIST_MAX);
@@ -131,7 +132,7 @@ class ArchivedClusterTest {
         try (DynamoDbClient client = AccountContents.client(cluster.endpoint("gamma"), "any");
                 DynamoDbClient other = AccountContents.client(cluster.endpoint("gamma"), ACCOUNT)) {
             start(cluster, minio);
-            patiently()
+            awaitLong()
                     .untilAsserted(() ->
                             assertThat(cluster.tool("admin", "archive", "--json"))
                                     .as(
@@ -154,12 +155,12 @@ class ArchivedClusterTest {
         }
     }
 
-    private static ConditionFactory patiently() {
-        return await().atMost(PATIENCE).ignoreExceptionsInstanceOf(SdkException.class);
+    private static ConditionFactory awaitLong() {
+        return await().atMost(TIMEOUT).ignoreExceptionsInstanceOf(SdkException.class);
     }
 
     /** Deletes a third of the items and changes the others. */
-    private Moment write(DynamoDbClient client, int round) {
+    private PointInTime write(DynamoDbClient client, int round) {
         for (int i = 0; i < KEYS; i++) {
             String key = "key-" + i;
             if ((i + round) % 3 == 0) {
@@ -167,11 +168,11 @@ class ArchivedClusterTest {
             } else {
                 items.put(key, "in the clear " + round);
             }
-            patiently().pollDelay(Duration.ZERO).untilAsserted(() -> store(client, key));
+            awaitLong().pollDelay(Duration.ZERO).untilAsserted(() -> store(client, key));
         }
         Instant time = Instant.now().truncatedTo(ChronoUnit.MILLIS).plusMillis(10);
         await().until(() -> Instant.now().isAfter(time.plusMillis(10)));
-        return new Moment(time, Map.copyOf(items));
+        return new PointInTime(time, Map.copyOf(items));
     }
 
     private void store(DynamoDbClient client, String key) {
@@ -186,18 +187,18 @@ class ArchivedClusterTest {
     }
 
     private static void assertRestores(
-            ThreeProcesses cluster, DynamoDbClient client, Moment moment, String target) {
+            ThreeProcesses cluster, DynamoDbClient client, PointInTime point, String target) {
         String[] restore = {
-            "admin", "restore", TABLE.name(), "--to", moment.time().toString(), "--as", target
+            "admin", "restore", TABLE.name(), "--to", point.time().toString(), "--as", target
         };
-        patiently()
+        awaitLong()
                 .until(() -> {
                     cluster.tool(restore);
                     return client.listTables().tableNames().contains(target);
                 });
         Map<String, String> restored =
-                patiently().until(() -> scan(client, target), Objects::nonNull);
-        assertThat(restored).isEqualTo(moment.items());
+                awaitLong().until(() -> scan(client, target), Objects::nonNull);
+        assertThat(restored).isEqualTo(point.items());
     }
 
     /** Fails until the table is whole. */
@@ -213,13 +214,13 @@ class ArchivedClusterTest {
     }
 
     private static void assertEncrypted(ObjectStore store) throws IOException {
-        List<ObjectStore.Listed> layers =
+        List<ObjectStore.Listed> runFiles =
                 store.list("", "", ObjectStore.LIST_MAX).stream()
                         .filter(object -> object.name().contains("/layers/"))
                         .toList();
-        assertThat(layers).isNotEmpty();
-        for (ObjectStore.Listed layer : layers) {
-            assertThat(store.read(layer.name()))
+        assertThat(runFiles).isNotEmpty();
+        for (ObjectStore.Listed runFile : runFiles) {
+            assertThat(store.read(runFile.name()))
                     .asString(ISO_8859_1)
                     .doesNotContain("in the clear", ZSTANDARD_MAGIC);
         }

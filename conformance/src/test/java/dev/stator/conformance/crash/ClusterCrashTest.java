@@ -27,7 +27,7 @@ import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterCrashTest {
     private static final KeyedTable TABLE = new KeyedTable("crashes", "p");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int WRITES = 50;
 
     private final ThreeProcesses cluster;
@@ -92,7 +92,7 @@ class ClusterCrashTest {
             assertThat(error.statusCode()).as(error.getMessage()).isIn(500, 503);
 
             cluster.start("alpha");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(SdkException.class)
                     .untilAsserted(() ->
                             assertThat(TABLE.storedKeys(client))

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What load balancers and operators are told while nodes of an idle cluster fail. */
 class ClusterHealthTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final ThreeProcesses cluster;
 
@@ -48,7 +48,7 @@ class ClusterHealthTest {
     }
 
     private void awaitHealthy() {
-        Printed health = admin("health", "--wait", Long.toString(PATIENCE.toSeconds()));
+        Printed health = admin("health", "--wait", Long.toString(TIMEOUT.toSeconds()));
         assertThat(health.text().lines()).singleElement().asString().startsWith("healthy: ");
         assertThat(health.exitCode()).isZero();
     }
@@ -64,7 +64,7 @@ class ClusterHealthTest {
             cluster.start(name);
         }
         cluster.createTable(new KeyedTable("health", "p"));
-        await().atMost(PATIENCE).until(() -> cluster.status("alpha", "/ready") == 200);
+        await().atMost(TIMEOUT).until(() -> cluster.status("alpha", "/ready") == 200);
         awaitHealthy();
         assertThat(admin("health", "--json").text()).startsWith("{\"Status\":");
 
@@ -75,7 +75,7 @@ class ClusterHealthTest {
 
         cluster.kill("gamma");
         assertUnhealthy(admin("health"), "node gamma does not answer");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(admin("groups").text().lines().skip(1))
                                 .isNotEmpty()
@@ -85,12 +85,12 @@ class ClusterHealthTest {
         checkWithoutQuorum();
 
         cluster.start("beta");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
                         admin("events")
                                 .text()
                                 .contains("node 'alpha' has a quorum of the control plane again"));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(admin("availability").text())
                                 .containsPattern("no answer from node beta at .*: it was killed"));
@@ -102,11 +102,11 @@ class ClusterHealthTest {
             Future<Printed> health = threads.submit(() -> admin("health"));
             Future<Printed> nodes =
                     threads.submit(() ->
-                            await().atMost(PATIENCE)
+                            await().atMost(TIMEOUT)
                                     .until(
                                             () -> admin("nodes"),
                                             printed -> printed.exitCode() == 1));
-            await().atMost(PATIENCE).until(() -> cluster.status("alpha", "/ready") == 503);
+            await().atMost(TIMEOUT).until(() -> cluster.status("alpha", "/ready") == 503);
             assertThat(cluster.status("alpha", "/")).isEqualTo(200);
             assertUnhealthy(
                     health.get(), "node beta does not answer", "node gamma does not answer");
@@ -114,7 +114,7 @@ class ClusterHealthTest {
                     .containsPattern("alpha +a +active +\\d+ +\\d+ +0 ")
                     .contains("node alpha reaches no other node; it cannot reach beta, gamma");
         }
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(cluster.output("alpha"))
                                 .containsPattern(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("soak")
 class DeadEndpointTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     /**
      * The canary of zone a has had 200 or more failed reads at gamma, far more than raise an alarm.
@@ -29,11 +29,11 @@ class DeadEndpointTest {
             for (String name : ThreeProcesses.NAMES) {
                 cluster.start(name);
             }
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofSeconds(2))
                     .until(() -> canaries(cluster).contains("a gamma"));
             cluster.kill("gamma");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofSeconds(2))
                     .until(() -> MANY_FAILURES.matcher(canaries(cluster)).find());
             assertThat(cluster.tool("admin", "alarms"))

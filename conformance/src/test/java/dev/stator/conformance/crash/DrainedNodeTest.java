@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 class DrainedNodeTest {
     private static final KeyedTable TABLE = new KeyedTable("drains", "p");
     private static final String SPARE = "giga";
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int WRITES = 50;
 
     private final ThreeProcesses cluster;
@@ -49,38 +49,38 @@ class DrainedNodeTest {
             cluster.createTable(TABLE);
             writers.awaitMore(WRITES, List.of("alpha", "beta"));
             cluster.join(SPARE, "alpha");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> cluster.tool("admin", "nodes").matches("(?s).*giga +g +active.*"));
             assertThat(cluster.tool("admin", "remove", "gamma")).contains("is not drained");
             assertThat(cluster.tool("admin", "drain", "nobody")).contains("no node 'nobody'");
             assertThat(cluster.tool("admin", "replace", "gamma")).contains("'gamma' is alive");
             assertThat(cluster.tool("admin", "nodes"))
                     .containsPattern("alpha .* GiB \\(\\d+%\\) +\\d+%");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() ->
                             cluster.tool("admin", "drain", "gamma")
                                     .matches("(?s).*gamma +g +drain.*"));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() ->
                             cluster.tool("admin", "nodes")
                                     .matches("(?s).*gamma +g +drained +0 .*"));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() ->
                             cluster.tool("admin", "groups")
                                     .matches(
                                             "(?s).*\\n\\d+ +"
                                                     + TABLE.name()
                                                     + " +\\w+ +[^\\n]*alpha.*"));
-            await().atMost(PATIENCE).untilAsserted(this::checkNodes);
-            await().atMost(PATIENCE).untilAsserted(this::checkGroups);
+            await().atMost(TIMEOUT).untilAsserted(this::checkNodes);
+            await().atMost(TIMEOUT).untilAsserted(this::checkGroups);
             assertThat(cluster.tool("admin", "drain", "alpha")).contains("nodes in 2 zones");
             assertThat(cluster.tool("admin", "remove", "gamma")).doesNotContain("gamma");
             assertThat(cluster.ends("gamma")).isTrue();
-            await().atMost(PATIENCE).untilAsserted(() -> checkEvents(began));
+            await().atMost(TIMEOUT).untilAsserted(() -> checkEvents(began));
             writers.awaitMore(WRITES, List.of("alpha", "beta"));
             cluster.kill("alpha");
             assertThat(
-                            await().atMost(PATIENCE)
+                            await().atMost(TIMEOUT)
                                     .until(
                                             () -> cluster.tool("admin", "replace", "alpha"),
                                             answer -> answer.contains("Validation")))
@@ -91,7 +91,7 @@ class DrainedNodeTest {
         }
         try (DynamoDbClient client = cluster.client(SPARE)) {
             assertThat(
-                            await().atMost(PATIENCE)
+                            await().atMost(TIMEOUT)
                                     .ignoreExceptionsInstanceOf(SdkException.class)
                                     .until(() -> TABLE.storedKeys(client), keys -> !keys.isEmpty()))
                     .containsAll(writers.acknowledged());

@@ -169,7 +169,7 @@ class LargeBackupTest {
     /** Kills the node that runs the archivist and the jobs, and starts it again. */
     private void restartLeader() throws IOException, InterruptedException {
         String leader =
-                patiently("a leader")
+                awaitLong("a leader")
                         .until(
                                 () ->
                                         listed("groups", "Groups")
@@ -192,7 +192,7 @@ class LargeBackupTest {
     }
 
     private void awaitHealth() {
-        patiently("health")
+        awaitLong("health")
                 .until(() -> cluster.tool("admin", "health"), it -> it.startsWith("healthy"));
     }
 
@@ -200,14 +200,14 @@ class LargeBackupTest {
         AtomicLong reached = new AtomicLong();
         while (reached.get() < Long.MAX_VALUE) {
             reached.set(
-                    patiently(what)
+                    awaitLong(what)
                             .until(
                                     () -> isDone.call() ? Long.MAX_VALUE : progress.call(),
                                     now -> now > reached.get()));
         }
     }
 
-    private ConditionFactory patiently(String what) {
+    private ConditionFactory awaitLong(String what) {
         return await(what)
                 .atMost(STALL_MAX)
                 .pollInterval(Duration.ofSeconds(1))

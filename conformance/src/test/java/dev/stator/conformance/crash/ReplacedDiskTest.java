@@ -27,7 +27,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 /** A machine of a cluster gets a new disk while clients write, and another one fails after that. */
 class ReplacedDiskTest {
     private static final KeyedTable TABLE = new KeyedTable("disks", "p");
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int WRITES = 50;
     private static final Pattern REPLICAS =
             Pattern.compile("(?m)^stator_replicas(_incomplete)?\\{.*?\\} (\\d+)");
@@ -38,15 +38,15 @@ class ReplacedDiskTest {
     private static long whole(URI metrics) throws InterruptedException {
         long replicas = 0;
         try (HttpClient client = HttpClient.newHttpClient()) {
-            Matcher told =
+            Matcher matcher =
                     REPLICAS.matcher(
                             client.send(
                                             HttpRequest.newBuilder(metrics).build(),
                                             BodyHandlers.ofString())
                                     .body());
-            while (told.find()) {
-                long count = Long.parseLong(told.group(2));
-                replicas += told.group(1) == null ? count : -count;
+            while (matcher.find()) {
+                long count = Long.parseLong(matcher.group(2));
+                replicas += matcher.group(1) == null ? count : -count;
             }
         } catch (IOException notUpYet) {
             return 0;
@@ -63,7 +63,7 @@ class ReplacedDiskTest {
     }
 
     @Test
-    void aNodeWithANewDiskStandsInForAnotherOneOnceItIsFilled() throws Exception {
+    void aNodeWithANewDiskCoversTheLossOfAnotherOnceItIsRebuilt() throws Exception {
         ThreeProcesses cluster = new ThreeProcesses(directory);
         Writers writers = new Writers(TABLE, cluster, 2);
         try {
@@ -76,7 +76,7 @@ class ReplacedDiskTest {
             delete(directory.resolve("gamma"));
             URI metrics = cluster.startWithNewDisk("gamma");
             // The system group, and the partitions of the table.
-            await().atMost(PATIENCE).until(() -> whole(metrics) >= 5);
+            await().atMost(TIMEOUT).until(() -> whole(metrics) >= 5);
             cluster.kill("alpha");
             writers.awaitMore(WRITES, List.of("beta", "gamma"));
         } finally {
@@ -84,7 +84,7 @@ class ReplacedDiskTest {
         }
         try (DynamoDbClient client = cluster.client("gamma")) {
             Set<String> stored =
-                    await().atMost(PATIENCE)
+                    await().atMost(TIMEOUT)
                             .ignoreExceptionsInstanceOf(SdkException.class)
                             .until(() -> TABLE.storedKeys(client), keys -> !keys.isEmpty());
             assertThat(stored).containsAll(writers.acknowledged());
@@ -123,7 +123,7 @@ class ReplacedDiskTest {
                         .startsWith("healthy");
             }
             cluster.join("giga", "beta");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() ->
                             cluster.tool("admin", "drain", "gamma")
                                     .matches("(?s).*gamma +g +drained +0 .*"));
@@ -156,7 +156,7 @@ class ReplacedDiskTest {
             cluster.startWithNewDisk("beta");
             URI metrics = cluster.startWithNewDisk("gamma");
 
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(cluster.output("gamma"))
                                     .containsPattern("ERROR.* of \\[beta] are lost as well")
@@ -166,7 +166,7 @@ class ReplacedDiskTest {
             delete(directory.resolve("beta"));
             Files.move(directory.resolve("found"), directory.resolve("beta"));
             cluster.start("beta");
-            await().atMost(PATIENCE).until(() -> whole(metrics) >= 5);
+            await().atMost(TIMEOUT).until(() -> whole(metrics) >= 5);
         } finally {
             cluster.stop();
         }
@@ -184,18 +184,18 @@ class ReplacedDiskTest {
             cluster.kill("alpha");
             delete(directory.resolve("alpha"));
             cluster.join("giga", "beta");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() ->
                             cluster.tool("admin", "drain", "gamma")
                                     .matches("(?s).*gamma +g +drained +0 .*"));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() ->
                             cluster.tool("admin", "remove", "gamma")
                                     .matches("(?s)(?!.*gamma).*giga.*"));
 
             URI metrics = cluster.startWithNewDisk("alpha");
 
-            await().atMost(PATIENCE).until(() -> whole(metrics) >= 5);
+            await().atMost(TIMEOUT).until(() -> whole(metrics) >= 5);
         } finally {
             cluster.stop();
         }

@@ -35,7 +35,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  */
 @Tag("soak")
 class ReportedOutageTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int TRY_EVERY_MILLIS = 100;
 
     private final ThreeProcesses cluster;
@@ -63,7 +63,7 @@ class ReportedOutageTest {
                             .build());
         }
         cluster.createTable(new KeyedTable("outages", "p"));
-        await().atMost(PATIENCE).during(Duration.ofSeconds(5)).until(this::writes);
+        await().atMost(TIMEOUT).during(Duration.ofSeconds(5)).until(this::writes);
     }
 
     @AfterEach
@@ -96,12 +96,12 @@ class ReportedOutageTest {
     }
 
     private static void letPass(int seconds) {
-        await().atMost(PATIENCE).pollDelay(Duration.ofSeconds(seconds)).until(() -> true);
+        await().atMost(TIMEOUT).pollDelay(Duration.ofSeconds(seconds)).until(() -> true);
     }
 
     private void awaitReady() {
         for (String name : ThreeProcesses.NAMES) {
-            await().atMost(PATIENCE).until(() -> cluster.status(name, "/ready") == 200);
+            await().atMost(TIMEOUT).until(() -> cluster.status(name, "/ready") == 200);
         }
     }
 
@@ -159,7 +159,7 @@ class ReportedOutageTest {
 
         double before = reportedSeconds();
         long beganNanos = freeze("alpha", "gamma");
-        await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(this::writes);
+        await().atMost(TIMEOUT).pollDelay(Duration.ZERO).until(this::writes);
         double seen = (System.nanoTime() - beganNanos) / 1e9;
         awaitReady();
         assertThat(reportedSeconds() - before).as("without clients").isCloseTo(seen, within(2.0));
@@ -167,7 +167,7 @@ class ReportedOutageTest {
 
     @Test
     void aDeadNodeIsOneWarning() throws InterruptedException {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(2))
                 .until(() ->
                         cluster.tool("admin", "availability", "--measure", "canary")

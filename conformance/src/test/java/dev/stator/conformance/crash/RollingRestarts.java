@@ -30,11 +30,11 @@ import software.amazon.awssdk.services.dynamodb.streams.DynamoDbStreamsClient;
  * SDK's default retries and one name for all nodes. No request may fail, and no write be lost.
  */
 final class RollingRestarts {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int WRITES = 10;
 
     /** Between the writes of a client, so that a node that starts has the processors. */
-    private static final Duration PACE = Duration.ofMillis(60);
+    private static final Duration INTERVAL = Duration.ofMillis(60);
 
     /** So that clients go back to a node as soon as it listens again, ready or not. */
     private static final Duration CONNECTION_LIFE = Duration.ofMillis(100);
@@ -71,7 +71,7 @@ final class RollingRestarts {
         @Override
         public void beforeExecution(Context.BeforeExecution call, ExecutionAttributes attributes) {
             if (call.request() instanceof PutItemRequest) {
-                LockSupport.parkNanos(PACE.toNanos());
+                LockSupport.parkNanos(INTERVAL.toNanos());
             }
         }
     }
@@ -116,7 +116,7 @@ final class RollingRestarts {
 
     private void awaitReady(String name) {
         await(name)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(300))
                 .until(() -> cluster.status(name, "/ready") == 200);
@@ -153,7 +153,7 @@ final class RollingRestarts {
     /** Waits until the cluster is healthy, which none below feature level 9 is known to be. */
     void awaitLevelNine() throws IOException {
         await("level 9")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> cluster.tool("admin", "health").startsWith("healthy"));
         awaitWrites();
     }

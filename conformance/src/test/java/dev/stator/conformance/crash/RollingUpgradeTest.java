@@ -34,7 +34,7 @@ class RollingUpgradeTest {
     private static final KeyedTable TABLE = new KeyedTable("upgrades", "p");
     private static final FedTable FED = new FedTable(TABLE);
     private static final String FUNCTION = "notify";
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Path directory;
     private final ThreeProcesses cluster;
@@ -91,7 +91,7 @@ class RollingUpgradeTest {
             restarts.restart(List.of("alpha", "beta"), upgraded);
             assertGo();
             restarts.restart(List.of("gamma"), upgraded);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> cluster.recordedLevel("alpha") == FeatureLevel.HIGHEST);
             backups.backUp(client, "new");
             Set<String> written = restarts.finish();
@@ -141,7 +141,7 @@ class RollingUpgradeTest {
     private static void awaitAll(
             String feed, Set<String> written, Callable<Collection<String>> keys) {
         await(feed)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(() ->
@@ -160,7 +160,7 @@ class RollingUpgradeTest {
                                 "admin",
                                 "upgrade-check",
                                 "--accept",
-                                "--wait=" + PATIENCE.toSeconds(),
+                                "--wait=" + TIMEOUT.toSeconds(),
                                 "--state=" + directory.resolve("upgrade-check.json"),
                                 "--endpoint=" + cluster.endpoint("gamma")))
                 .startsWith("go: ");

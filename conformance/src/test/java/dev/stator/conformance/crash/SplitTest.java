@@ -25,7 +25,7 @@ import software.amazon.awssdk.services.dynamodb.model.UpdateTableRequest;
 class SplitTest {
     private static final KeyedTable TABLE = new KeyedTable("splits", "p");
     private static final FedTable FED = new FedTable(TABLE);
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int WRITES = 100;
 
     @TempDir private Path directory;
@@ -56,15 +56,15 @@ class SplitTest {
             Set<String> acknowledged = write(cluster);
 
             Set<String> stored =
-                    await().atMost(PATIENCE)
+                    await().atMost(TIMEOUT)
                             .ignoreExceptionsInstanceOf(SdkException.class)
                             .until(() -> TABLE.storedKeys(client), keys -> !keys.isEmpty());
             assertThat(stored).containsAll(acknowledged);
             List<String> sorted = stored.stream().sorted().toList();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(SdkException.class)
                     .untilAsserted(() -> assertThat(FED.indexed(client)).isEqualTo(sorted));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(SdkException.class)
                     .untilAsserted(
                             () -> assertThat(FED.streamed(cluster, client)).isEqualTo(sorted));
@@ -82,7 +82,7 @@ class SplitTest {
     private static Set<String> write(ThreeProcesses cluster) throws Exception {
         Writers writers = new Writers(TABLE, cluster, 2);
         try {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() ->
                             partitions(cluster, "splits") > 4
                                     && partitions(cluster, "splits/same") > 4);

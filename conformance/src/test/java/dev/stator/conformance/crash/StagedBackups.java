@@ -30,12 +30,12 @@ final class StagedBackups {
     /** It gets one item at each stage of the upgrade. */
     private static final KeyedTable STAGES = new KeyedTable("stages", "p");
 
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final ThreeProcesses cluster;
     private final Set<String> stages = new HashSet<>();
     private final Map<String, Set<String>> backups = new LinkedHashMap<>();
-    private final Map<Instant, Set<String>> moments = new LinkedHashMap<>();
+    private final Map<Instant, Set<String>> pointsInTime = new LinkedHashMap<>();
     private int restores;
 
     StagedBackups(ThreeProcesses cluster) {
@@ -47,15 +47,15 @@ final class StagedBackups {
         enableRecovery(client, STAGES);
     }
 
-    private static ConditionFactory patiently() {
-        return await().atMost(PATIENCE)
+    private static ConditionFactory awaitLong() {
+        return await().atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(300))
                 .ignoreExceptionsInstanceOf(SdkException.class);
     }
 
     void awaitHealth() {
-        patiently().until(() -> cluster.tool("admin", "health"), it -> it.startsWith("healthy"));
+        awaitLong().until(() -> cluster.tool("admin", "health"), it -> it.startsWith("healthy"));
     }
 
     private static void enableRecovery(DynamoDbClient client, KeyedTable table) {
@@ -75,7 +75,7 @@ final class StagedBackups {
         put(client, STAGES, stage);
         stages.add(stage);
         backups.put(AccountContents.backUp(client, STAGES.name(), stage), Set.copyOf(stages));
-        moments.put(Instant.now(), Set.copyOf(stages));
+        pointsInTime.put(Instant.now(), Set.copyOf(stages));
         awaitHealth();
     }
 
@@ -92,7 +92,7 @@ final class StagedBackups {
         put(client, table, name);
         client.deleteTable(it -> it.tableName(name));
         List<BackupSummary> left =
-                patiently()
+                awaitLong()
                         .until(
                                 () ->
                                         client.listBackups(it ->
@@ -107,18 +107,18 @@ final class StagedBackups {
 
     void assertAllRestore(DynamoDbClient client) {
         backups.forEach((arn, keys) -> assertThat(restored(client, arn)).as(arn).isEqualTo(keys));
-        Instant last = Collections.max(moments.keySet());
-        patiently()
+        Instant last = Collections.max(pointsInTime.keySet());
+        awaitLong()
                 .until(() ->
                         AccountContents.hasReached(
                                 cluster.tool("admin", "archive", "--json"), last));
-        moments.forEach((moment, keys) -> {
+        pointsInTime.forEach((time, keys) -> {
             String target = "restored-" + ++restores;
             client.restoreTableToPointInTime(it ->
                     it.sourceTableName(STAGES.name())
                             .targetTableName(target)
-                            .restoreDateTime(moment));
-            assertThat(keysOf(client, target)).as("at %s", moment).isEqualTo(keys);
+                            .restoreDateTime(time));
+            assertThat(keysOf(client, target)).as("at %s", time).isEqualTo(keys);
         });
         assertThat(cluster.tool("admin", "archive")).doesNotContain("gap", "was left");
         awaitHealth();
@@ -135,7 +135,7 @@ final class StagedBackups {
     }
 
     private static Set<String> keysOf(DynamoDbClient client, String target) {
-        patiently()
+        awaitLong()
                 .until(() ->
                         client.describeTable(it -> it.tableName(target)).table().tableStatus()
                                 == TableStatus.ACTIVE);

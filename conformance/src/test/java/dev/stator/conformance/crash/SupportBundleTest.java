@@ -34,8 +34,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** Every secret, key and value of an item has a mark, which no bundle may have. */
 class SupportBundleTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
-    private static final String MARK = "m4rked";
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final String MARKER = "m4rked";
     private static final String SECRETS =
             """
             credentials:
@@ -47,7 +47,7 @@ class SupportBundleTest {
     @TempDir private Path directory;
     private int bundles;
 
-    private static ServerSocket silentServer() throws IOException {
+    private static ServerSocket unresponsiveServer() throws IOException {
         return new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
     }
 
@@ -78,7 +78,7 @@ class SupportBundleTest {
             }
         }
         assertThat(files.toString() + out.toString(UTF_8))
-                .doesNotContain(MARK, HexFormat.of().formatHex(MARK.getBytes(UTF_8)));
+                .doesNotContain(MARKER, HexFormat.of().formatHex(MARKER.getBytes(UTF_8)));
         assertThat(files.get("README.txt"))
                 .contains(
                         out.toString(UTF_8)
@@ -96,17 +96,17 @@ class SupportBundleTest {
                         directory,
                         "-Dstator.split.writesPerSecond=5",
                         "-Dstator.split.windowMillis=400",
-                        "-Dhttp.proxyPassword=" + MARK);
-        try (ServerSocket silent = silentServer()) {
+                        "-Dhttp.proxyPassword=" + MARKER);
+        try (ServerSocket unresponsive = unresponsiveServer()) {
             for (String name : ThreeProcesses.NAMES) {
                 cluster.startWith(
-                        name, SECRETS.replace("HOST", "127.0.0.1:" + silent.getLocalPort()));
+                        name, SECRETS.replace("HOST", "127.0.0.1:" + unresponsive.getLocalPort()));
             }
             cluster.createTable(new KeyedTable("hot", "p"));
             List<String> bounds = new ArrayList<>();
             String both = cluster.endpoint("gamma") + "," + cluster.endpoint("beta");
             Map<String, String> all =
-                    await().atMost(PATIENCE)
+                    await().atMost(TIMEOUT)
                             .until(
                                     () -> {
                                         bounds.addAll(splitAHotTable(cluster));
@@ -125,7 +125,7 @@ class SupportBundleTest {
             }
 
             cluster.kill("gamma", "alpha");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> {
                         Map<String, String> left = bundle(3, both);
                         assertThat(left)
@@ -146,7 +146,7 @@ class SupportBundleTest {
     private static List<String> splitAHotTable(ThreeProcesses cluster) {
         Pattern bound = Pattern.compile("(?<=\"From\":\")\\p{XDigit}{8,}");
         try (DynamoDbClient client = cluster.client("beta")) {
-            return await().atMost(PATIENCE)
+            return await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(SdkException.class)
                     .until(
                             () -> {
@@ -158,9 +158,9 @@ class SupportBundleTest {
                                             Map.of(
                                                     "p",
                                                     AttributeValue.fromS(
-                                                            MARK + (i % 3 == 0 ? 0 : i)),
-                                                    MARK,
-                                                    AttributeValue.fromS(MARK));
+                                                            MARKER + (i % 3 == 0 ? 0 : i)),
+                                                    MARKER,
+                                                    AttributeValue.fromS(MARKER));
                                     client.putItem(put -> put.tableName("hot").item(item));
                                 }
                                 return bound.matcher(cluster.tool("admin", "partitions", "--json"))
@@ -189,9 +189,9 @@ class SupportBundleTest {
 
     @Test
     void aServerThatNeverAnswersIsGivenUpInTime() throws IOException {
-        try (ServerSocket silent = silentServer()) {
+        try (ServerSocket unresponsive = unresponsiveServer()) {
             Map<String, String> files =
-                    bundle(1, "http://user:m4rked@127.0.0.1:" + silent.getLocalPort(), 1);
+                    bundle(1, "http://user:m4rked@127.0.0.1:" + unresponsive.getLocalPort(), 1);
             assertThat(files).containsOnlyKeys("README.txt", "tool.txt");
             assertThat(files.get("README.txt"))
                     .contains("health.txt: no answer within 1 s", "nodes/: ");

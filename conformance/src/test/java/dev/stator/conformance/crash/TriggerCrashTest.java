@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 @Tag("soak")
 class TriggerCrashTest {
     private static final TriggeredTable TABLE = new TriggeredTable("orders");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int KEYS_PER_WRITER = 20;
     private static final int WRITES = 150;
 
@@ -56,7 +56,7 @@ class TriggerCrashTest {
                     "f \"ParallelizationFactor\":2, \"BatchSize\":10");
             ThreeProcesses.NAMES.forEach(
                     name -> writers.add(Thread.startVirtualThread(() -> write(cluster, name))));
-            await().atMost(PATIENCE).until(() -> SplitTest.partitions(cluster, TABLE.name()) > 4);
+            await().atMost(TIMEOUT).until(() -> SplitTest.partitions(cluster, TABLE.name()) > 4);
 
             for (String name : ThreeProcesses.NAMES) {
                 assertThat(cluster.terminate(name)).isZero();
@@ -73,7 +73,7 @@ class TriggerCrashTest {
             for (Thread writer : writers) {
                 writer.join();
             }
-            await().atMost(PATIENCE).untilAsserted(() -> checkDeliveries(receiver));
+            await().atMost(TIMEOUT).untilAsserted(() -> checkDeliveries(receiver));
         } finally {
             isWriting = false;
             cluster.stop();
@@ -84,11 +84,11 @@ class TriggerCrashTest {
             ThreeProcesses cluster, String name, String functions, Receiver receiver)
             throws Exception {
         int delivered = receiver.recordsOf("f").size();
-        await().atMost(PATIENCE).until(() -> receiver.recordsOf("f").size() > delivered + WRITES);
+        await().atMost(TIMEOUT).until(() -> receiver.recordsOf("f").size() > delivered + WRITES);
         cluster.startWith(name, functions);
-        await().atMost(PATIENCE).until(() -> cluster.status(name, "/ready") == 200);
+        await().atMost(TIMEOUT).until(() -> cluster.status(name, "/ready") == 200);
         int written = writes.get();
-        await().atMost(PATIENCE).until(() -> writes.get() > written + WRITES);
+        await().atMost(TIMEOUT).until(() -> writes.get() > written + WRITES);
     }
 
     /** A write of unknown outcome may take effect late, so its key is not written again. */
@@ -106,7 +106,7 @@ class TriggerCrashTest {
                     writes.incrementAndGet();
                 } catch (SdkException _) {
                     generations[slot]++;
-                    await().atMost(PATIENCE)
+                    await().atMost(TIMEOUT)
                             .until(() -> !isWriting || cluster.status(name, "/ready") == 200);
                 }
             }

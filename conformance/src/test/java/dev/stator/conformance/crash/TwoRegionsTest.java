@@ -75,7 +75,7 @@ class TwoRegionsTest {
         west.cluster.stop();
     }
 
-    private static ConditionFactory patiently() {
+    private static ConditionFactory awaitLong() {
         return await().atMost(Duration.ofSeconds(180 + ITEMS / 200))
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptionsInstanceOf(SdkException.class);
@@ -97,7 +97,7 @@ class TwoRegionsTest {
             startWriters(east);
             addReplica(ofEast);
             restart("alpha");
-            patiently().until(() -> isActive(ofEast) && isActive(ofWest));
+            awaitLong().until(() -> isActive(ofEast) && isActive(ofWest));
             printRate("the replica, with kills", beganNanos);
             startWriters(west);
             restart("beta");
@@ -108,7 +108,7 @@ class TwoRegionsTest {
             }
 
             Set<String> keys = new HashSet<>();
-            patiently().untilAsserted(() -> assertEqual(ofEast, ofWest, keys));
+            awaitLong().untilAsserted(() -> assertEqual(ofEast, ofWest, keys));
             assertThat(acknowledged).isNotEmpty().allMatch(keys::contains);
             assertThat(keys.stream().filter(key -> key.matches("[0-9]+")).count()).isEqualTo(ITEMS);
         }
@@ -137,7 +137,7 @@ class TwoRegionsTest {
     }
 
     private static void awaitHealth(Site site) {
-        patiently()
+        awaitLong()
                 .until(() ->
                         site.cluster.tool("admin", "health", "--replicas").startsWith("healthy"));
     }
@@ -147,7 +147,7 @@ class TwoRegionsTest {
         east.cluster.kill(name);
         west.cluster.kill(name);
         int enough = writes.get() + 300;
-        patiently().until(() -> writes.get() >= enough);
+        awaitLong().until(() -> writes.get() >= enough);
         start(east, name);
         start(west, name);
         awaitHealth(east);

@@ -28,7 +28,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 class UpgradeFromLevelEightTest {
     private static final KeyedTable TABLE = new KeyedTable("upgrades", "p");
     private static final FedTable FED = new FedTable(TABLE);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Path directory;
     private final ThreeProcesses cluster;
@@ -57,10 +57,10 @@ class UpgradeFromLevelEightTest {
     private void awaitFeeds(Consumer<List<String>> check) {
         try (DynamoDbClient client = cluster.clientBuilder("beta").build()) {
             await("the index")
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .untilAsserted(() -> check.accept(FED.indexed(client)));
             await("the stream")
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .untilAsserted(() -> check.accept(FED.streamed(cluster, client)));
         }
     }
@@ -72,7 +72,7 @@ class UpgradeFromLevelEightTest {
                                 "admin",
                                 "upgrade-check",
                                 "--accept",
-                                "--wait=" + PATIENCE.toSeconds(),
+                                "--wait=" + TIMEOUT.toSeconds(),
                                 "--state=" + directory.resolve("upgrade-check.json"),
                                 "--endpoint=" + cluster.endpoint("gamma")))
                 .startsWith("go: ")
@@ -93,7 +93,7 @@ class UpgradeFromLevelEightTest {
             replace(restarts, List.of("alpha", "beta"), held);
             assertGo();
             replace(restarts, List.of("gamma"), held);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(cluster.tool("admin", "health")).startsWith("unknown"));
 

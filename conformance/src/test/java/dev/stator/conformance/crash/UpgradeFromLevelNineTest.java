@@ -24,7 +24,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 @Tag("soak")
 class UpgradeFromLevelNineTest {
     private static final KeyedTable BUSY = new KeyedTable("busy", "p");
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final ThreeProcesses cluster;
     private final StagedBackups backups;
@@ -43,7 +43,7 @@ class UpgradeFromLevelNineTest {
     }
 
     @Test
-    void backupsAndMomentsOutlastAnUpgradeAndItsRollback() throws Exception {
+    void backupsAndPointsInTimeOutlastAnUpgradeAndItsRollback() throws Exception {
         Path released = ServerProgram.classesOf("a3c292c0");
         Start old = name -> cluster.startReleased(name, released, archive);
         Start held = name -> cluster.startWith(name, archive + "\nfeatureLevel: 9");
@@ -69,7 +69,7 @@ class UpgradeFromLevelNineTest {
             backups.assertAllRestore(client);
 
             restarts.restart(ThreeProcesses.NAMES, name -> cluster.startWith(name, archive));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .until(() -> cluster.recordedLevel("beta") == FeatureLevel.HIGHEST);
             backups.backUp(client, "new");
             backups.backUp(client, BUSY, restarts.finish());

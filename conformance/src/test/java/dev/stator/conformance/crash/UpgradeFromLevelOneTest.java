@@ -47,7 +47,7 @@ import software.amazon.awssdk.services.dynamodb.model.StreamViewType;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UpgradeFromLevelOneTest {
     private static final KeyedTable TABLE = new KeyedTable("upgrades", "p");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int WRITES = 5;
     private static final String INDEX = "by-key";
     private static final String TLS = "rpcTls: {certificates: certificates}";
@@ -111,7 +111,7 @@ class UpgradeFromLevelOneTest {
                         .attributeDefinitions(key)
                         .globalSecondaryIndexUpdates(
                                 GlobalSecondaryIndexUpdate.builder().create(index).build()));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptionsInstanceOf(SdkException.class)
                 .until(() -> !indexedKeys(client).isEmpty());
     }
@@ -126,14 +126,14 @@ class UpgradeFromLevelOneTest {
     }
 
     /** Whether a client of TLS that has no certificate is disconnected without a byte. */
-    private boolean isSilent(String name) throws Exception {
+    private boolean requiresServerName(String name) throws Exception {
         SSLEngine client = SSLContext.getDefault().createSSLEngine();
         client.setUseClientMode(true);
-        ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
-        client.wrap(ByteBuffer.allocate(0), hello);
+        ByteBuffer clientHello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+        client.wrap(ByteBuffer.allocate(0), clientHello);
         try (Socket socket = new Socket()) {
             socket.connect(cluster.rpc(name));
-            socket.getOutputStream().write(hello.array(), 0, hello.position());
+            socket.getOutputStream().write(clientHello.array(), 0, clientHello.position());
             return socket.getInputStream().read() < 0;
         }
     }
@@ -169,7 +169,7 @@ class UpgradeFromLevelOneTest {
 
             replaceEach(writers, name -> cluster.startReleased(name, released));
             replaceEach(writers, name -> cluster.startWith(name, TLS_OR_PLAIN));
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(SdkException.class)
                     .until(() -> {
                         if (!hasStream(client)) { // A call whose answer was lost may have set it.
@@ -181,14 +181,14 @@ class UpgradeFromLevelOneTest {
             writers.stop();
             Set<String> written = new HashSet<>(writers.acknowledged());
             written.addAll(requireTlsWithoutAFailedRequest());
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(SdkException.class)
                     .untilAsserted(() -> {
                         assertThat(TABLE.storedKeys(client)).containsAll(written);
                         assertThat(indexedKeys(client)).containsAll(written);
                     });
             for (String name : ThreeProcesses.NAMES) {
-                assertThat(isSilent(name)).as(name).isTrue();
+                assertThat(requiresServerName(name)).as(name).isTrue();
             }
 
             cluster.kill("alpha");

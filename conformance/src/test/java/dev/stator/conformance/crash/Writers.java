@@ -27,7 +27,7 @@ final class Writers {
     /** After a failure, and after each write while a node starts: the processors are for it. */
     private static final long BACK_OFF_NANOS = 40_000_000;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final KeyedTable table;
     private final ThreeProcesses cluster;
@@ -124,7 +124,7 @@ final class Writers {
             String node = nodes.get(i);
             int enough = wanted[i];
             await("writes through " + node + "\n" + cluster.output(node))
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .until(() -> acknowledgedBy(node) >= enough);
         }
     }

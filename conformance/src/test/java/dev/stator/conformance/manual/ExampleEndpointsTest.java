@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExampleEndpointsTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Path MOVING = ROOT.resolve("docs/use/moving.md");
-    private static final String MARK = "# reaches AWS";
+    private static final String MARKER = "# reaches AWS";
 
     private static final Pattern SPAN = Pattern.compile("(?<!`)`([^`\n]+)`");
 
@@ -50,7 +50,7 @@ class ExampleEndpointsTest {
         List<String> reaching = new ArrayList<>();
         for (Path page : pages()) {
             for (String code : codeOf(Files.readString(page))) {
-                if (reachesAws(code) && !(page.equals(MOVING) && code.startsWith(MARK))) {
+                if (reachesAws(code) && !(page.equals(MOVING) && code.startsWith(MARKER))) {
                     reaching.add(ROOT.relativize(page) + ": " + code);
                 }
             }

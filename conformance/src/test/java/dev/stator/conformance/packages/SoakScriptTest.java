@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** bin/soak in a small repository, with a script in the place of the build and the simulator. */
 class SoakScriptTest {
     /** Notes its part, and runs the script of that name, if there is one. */
-    private static final String STAND_IN =
+    private static final String STUB =
             """
             #!/bin/sh
             part=$2
@@ -45,7 +45,7 @@ class SoakScriptTest {
                 Files.createDirectory(root.resolve("bin")).resolve("soak"),
                 StandardCopyOption.COPY_ATTRIBUTES);
         for (String program : List.of("build", "stator-simulator")) {
-            Path file = Files.writeString(root.resolve(program), STAND_IN);
+            Path file = Files.writeString(root.resolve(program), STUB);
             assertThat(file.toFile().setExecutable(true)).isTrue();
         }
         Files.writeString(root.resolve(".gitignore"), "target/");

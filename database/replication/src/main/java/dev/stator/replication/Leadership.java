@@ -194,7 +194,7 @@ final class Leadership {
                         >= 2 * leases.timing().stallNanos()
                 && !leases.isFlapping(node, nowNanos)
                 && isConfigurationStable()
-                && followers.values().stream().noneMatch(other -> other.snapshotUnderWay)
+                && followers.values().stream().noneMatch(other -> other.snapshotInFlight)
                 && follower.hasStore()
                 && follower.holdsLease(nowNanos)
                 && follower.matchLsn >= acceptor.committedLsn();
@@ -791,7 +791,7 @@ final class Leadership {
     void snapshotEnds(NodeId to) {
         Progress follower = followers.get(to);
         if (follower != null) {
-            follower.snapshotUnderWay = false;
+            follower.snapshotInFlight = false;
         }
     }
 

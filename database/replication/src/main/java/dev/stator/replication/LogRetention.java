@@ -23,7 +23,7 @@ final class LogRetention {
     private static final long FULL_AFTER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** Unused budget accumulates for at most this time. */
-    private static final long SAVED_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    private static final long BURST_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /** The log is retained this long for an interrupted snapshot. That slows no writer. */
     private static final long RESUME_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
@@ -83,14 +83,14 @@ final class LogRetention {
     }
 
     private void refillBudget(long nowNanos) {
-        long elapsedNanos = Math.min(nowNanos - updatedAtNanos, SAVED_NANOS_MAX);
+        long elapsedNanos = Math.min(nowNanos - updatedAtNanos, BURST_NANOS_MAX);
         updatedAtNanos = nowNanos;
         double perNano =
                 Math.max(0, limits.catchUpBytes() - retainedBytes()) / (double) FULL_AFTER_NANOS;
         budgetBytes =
                 retainedBytes() < limits.catchUpBytes() / 2
                         ? 0
-                        : Math.min(budgetBytes + perNano * elapsedNanos, perNano * SAVED_NANOS_MAX);
+                        : Math.min(budgetBytes + perNano * elapsedNanos, perNano * BURST_NANOS_MAX);
     }
 
     RetainedLog retainedLog() {
@@ -138,9 +138,9 @@ final class LogRetention {
                             && leases.isDispensable(
                                     follower.node, acceptor.log().configuration(), nowNanos);
             isAnyCatchingUp |= catchesUp && !isDispensable;
-            hasDispensableReceiver |= isDispensable && follower.snapshotUnderWay;
+            hasDispensableReceiver |= isDispensable && follower.snapshotInFlight;
             boolean fits = hasCapacity && acceptor.log().sizeBytes() < limits.catchUpBytes();
-            boolean holdsLog = catchesUp && (!isDispensable || fits || follower.snapshotUnderWay);
+            boolean holdsLog = catchesUp && (!isDispensable || fits || follower.snapshotInFlight);
             if (holdsLog || !ignoresLagging) {
                 wanted = Math.min(wanted, follower.neededAboveLsn());
             }

@@ -83,7 +83,7 @@ final class Progress {
     private @Nullable ReadmissionRequest readmission;
 
     /** A snapshot is being sent to the member. */
-    boolean snapshotUnderWay;
+    boolean snapshotInFlight;
 
     /** The LSN of the last snapshot until the member has caught up from it; otherwise NONE. */
     private long snapshotLsn = NONE;
@@ -159,7 +159,7 @@ final class Progress {
 
     /** Returns whether the member can catch up without a snapshot. */
     boolean needsOnlyLog() {
-        return hasStore() && !snapshotUnderWay;
+        return hasStore() && !snapshotInFlight;
     }
 
     /**
@@ -291,7 +291,7 @@ final class Progress {
     }
 
     void snapshotBegins(long lsn) {
-        snapshotUnderWay = true;
+        snapshotInFlight = true;
         snapshotLsn = Math.max(lsn, truncatedLsn);
         resumeLsn = snapshotLsn;
         caughtUpLsn = NONE;
@@ -302,7 +302,7 @@ final class Progress {
      * progress within the timeout.
      */
     boolean catchesUp(long timeoutNanos, long nowNanos) {
-        if (snapshotUnderWay || matchLsn > caughtUpLsn) {
+        if (snapshotInFlight || matchLsn > caughtUpLsn) {
             caughtUpLsn = matchLsn;
             caughtUpAtNanos = nowNanos;
         }
@@ -317,7 +317,7 @@ final class Progress {
      */
     long neededAboveLsn() {
         // During a snapshot the member may hold later entries, but its store still needs them.
-        long needed = snapshotUnderWay ? snapshotLsn : Math.max(snapshotLsn, matchLsn);
+        long needed = snapshotInFlight ? snapshotLsn : Math.max(snapshotLsn, matchLsn);
         return needed < truncatedLsn ? Long.MAX_VALUE : needed;
     }
 
@@ -326,7 +326,7 @@ final class Progress {
      * within the timeout. An earlier leader's snapshot is unknown, so it may need the whole log.
      */
     long resumedAboveLsn(long timeoutNanos, long nowNanos) {
-        if (snapshotUnderWay || !wasChecked) {
+        if (snapshotInFlight || !wasChecked) {
             wasChecked = true;
             resumableSinceNanos = nowNanos;
         }
@@ -340,7 +340,7 @@ final class Progress {
      * truncated.
      */
     void endCatchUp(long lsn) {
-        if (!snapshotUnderWay && matchLsn >= lsn) {
+        if (!snapshotInFlight && matchLsn >= lsn) {
             snapshotLsn = NONE;
         }
     }

@@ -141,7 +141,7 @@ class AcceptorTest extends OneMember {
     }
 
     @Test
-    void aRemovalIsToldOnlyOnceItIsCommittedAndToNoMember() {
+    void aRemovalIsReportedOnlyOnceItIsCommittedAndToNoMember() {
         receiveLog(0, members(1, A, B, D));
         member.receive(C, new GroupMessage.PreVote(LED));
         assertThat(member.takeSent(C, GroupMessage.Removed.class)).isEmpty();
@@ -198,7 +198,7 @@ class AcceptorTest extends OneMember {
     }
 
     @Test
-    void aMessageThatAHandOverHasOvertakenBringsNoLeaderBack() {
+    void aMessageThatALeadershipTransferHasOvertakenBringsNoLeaderBack() {
         member.receive(B, accept(LED, 1));
         member.receive(B, new GroupMessage.LeadershipTransfer(LED, List.of(A, C)));
 
@@ -222,7 +222,7 @@ class AcceptorTest extends OneMember {
     }
 
     @Test
-    void everyLeaderIsToldOfAStoreThatIsLost() {
+    void everyLeaderIsNotifiedOfAStoreThatIsLost() {
         member.receive(B, accept(LED, 1));
         member.group.loseStore();
         assertThat(member.takeSent(B, GroupMessage.StoreEmpty.class)).hasSize(1);

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long a campaign goes on, what it asks again, and what binds those who are asked. */
 class ElectionTest extends OneMember {
-    private void inquire() {
+    private void startPreVote() {
         while (!member.group.isCandidate()) {
             renewedBy(B, 1);
             member.group.onTick(now, true);
@@ -19,8 +19,8 @@ class ElectionTest extends OneMember {
     /** Answers may take long, and some never come. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aCampaignWaitsForAnswersForALease(boolean forPromises) {
-        inquire();
+    void anElectionWaitsForAnswersForALease(boolean forPromises) {
+        startPreVote();
         if (forPromises) {
             now += TIMING.heartbeatNanos();
             member.receive(B, new GroupMessage.PreVoteAnswer(Ballot.NONE, false));
@@ -42,9 +42,9 @@ class ElectionTest extends OneMember {
 
     @Test
     void whatIsNotAnsweredIsAskedAgain() {
-        inquire();
+        startPreVote();
         assertThat(askedAfterAPause(GroupMessage.PreVote.class)).hasSize(1);
-        Ballot ballot = campaign();
+        Ballot ballot = startElection();
         assertThat(askedAfterAPause(GroupMessage.Prepare.class)).hasSize(1);
         member.receive(B, new GroupMessage.Promise(ballot, 2, new Ballot(1, C), 0));
         assertThat(askedAfterAPause(GroupMessage.Fetch.class))
@@ -53,7 +53,7 @@ class ElectionTest extends OneMember {
 
     @Test
     void aLongLogMayBeFetchedForLongerThanALease() {
-        Ballot ballot = campaign();
+        Ballot ballot = startElection();
         Ballot before = new Ballot(1, C);
         member.receive(B, new GroupMessage.Promise(ballot, 4, before, 0));
         for (long lsn = 1; lsn <= 4; lsn++) {
@@ -116,7 +116,7 @@ class ElectionTest extends OneMember {
         member.receive(B, accept(before, 0, Ballot.NONE, 0, before, before, before));
         member.receive(B, new GroupMessage.Resigned(before));
 
-        member.receive(C, new GroupMessage.Promise(campaign(), 1, new Ballot(1, C), 0));
+        member.receive(C, new GroupMessage.Promise(startElection(), 1, new Ballot(1, C), 0));
 
         assertThat(member.takeSent(C, GroupMessage.Fetch.class)).hasSize(1);
     }
@@ -127,14 +127,14 @@ class ElectionTest extends OneMember {
         member.receive(B, accept(before, 0, Ballot.NONE, 0, before));
         member.receive(B, new GroupMessage.Resigned(before));
 
-        member.receive(C, new GroupMessage.Promise(campaign(), 2, before, 0));
+        member.receive(C, new GroupMessage.Promise(startElection(), 2, before, 0));
 
         assertThat(member.takeSent(C, GroupMessage.Fetch.class)).hasSize(1);
     }
 
     @Test
     void onlyTheAnswerThatIsAwaitedIsAdopted() {
-        Ballot ballot = campaign();
+        Ballot ballot = startElection();
         Ballot before = new Ballot(1, C);
         member.receive(B, new GroupMessage.Promise(ballot, 2, before, 0));
         List<LogEntry> log = accept(before, 0, before, 0, before, before).entries();
@@ -149,7 +149,7 @@ class ElectionTest extends OneMember {
     @Test
     void membersThatTheAdoptedLogBringsMustPromiseToo() {
         NodeId d = new NodeId(0, 4);
-        Ballot ballot = campaign();
+        Ballot ballot = startElection();
         Ballot before = new Ballot(1, C);
         byte[] joint = FIRST.encodeJoint(List.of(storing(A), storing(C), storing(d)));
         member.receive(B, new GroupMessage.Promise(ballot, 1, before, 0));
@@ -192,7 +192,7 @@ class ElectionTest extends OneMember {
 
     @Test
     void theBestOfAllLogsIsAdoptedThoughAnotherIsLonger() {
-        Ballot ballot = campaign();
+        Ballot ballot = startElection();
         member.group.onMessage(B, new GroupMessage.Promise(ballot, 1, new Ballot(1, C), 0), now);
 
         member.receive(C, new GroupMessage.Promise(ballot, 3, new Ballot(1, B), 0));
@@ -201,8 +201,8 @@ class ElectionTest extends OneMember {
     }
 
     @Test
-    void aCampaignEndsWhereAnotherMemberHearsALeader() {
-        inquire();
+    void anElectionEndsWhereAnotherMemberReachesALeader() {
+        startPreVote();
 
         member.receive(B, new GroupMessage.PreVoteAnswer(new Ballot(1, C), true));
 
@@ -211,8 +211,8 @@ class ElectionTest extends OneMember {
     }
 
     @Test
-    void aCampaignEndsOnceTooManyHaveRefused() {
-        Ballot ballot = campaign();
+    void anElectionEndsOnceTooManyHaveRefused() {
+        Ballot ballot = startElection();
 
         member.receive(B, new GroupMessage.Refusal(ballot, Ballot.NONE, true));
         assertThat(member.group.isCandidate()).isTrue();

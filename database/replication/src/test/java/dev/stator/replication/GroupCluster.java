@@ -56,7 +56,7 @@ final class GroupCluster {
     /** What any member has seen committed. */
     final TreeMap<Long, LogEntry> chosen = new TreeMap<>();
 
-    final Map<Long, Long> chainAt = new HashMap<>();
+    final Map<Long, Long> prefixHashAt = new HashMap<>();
     int leadersSeen;
     int applied;
     int changes;
@@ -178,7 +178,7 @@ final class GroupCluster {
         private long incarnation;
 
         /** Time means nothing to the group until something happens, or the moment has come. */
-        private boolean asleep;
+        private boolean idle;
 
         private long wakeAtNanos;
         private final Map<NodeId, Long> heard = new HashMap<>();
@@ -189,7 +189,7 @@ final class GroupCluster {
         boolean storeFlushes = true;
         private long issuedBefore;
         private boolean syncing;
-        private long chain;
+        private long prefixHash;
         private long appliedLsn;
         private Ballot appliedBallot = Ballot.NONE;
         long flushedLsn;
@@ -197,9 +197,9 @@ final class GroupCluster {
         /** The highest since the start, also of a store that was lost since. */
         long flushedInRunLsn;
 
-        private long flushedChain;
+        private long flushedPrefixHash;
         private Ballot flushedBallot = Ballot.NONE;
-        private long proposeChain;
+        private long proposedPrefixHash;
         long ballotStartLsn;
         private long proposedLsn;
 
@@ -215,7 +215,7 @@ final class GroupCluster {
         private boolean replaced;
 
         /** The replica has a log, and no items yet. */
-        private boolean vacant;
+        private boolean awaitsRebuild;
 
         /** The members that its replica was told of at first. */
         private List<Member> hostedWith = members;
@@ -240,7 +240,7 @@ final class GroupCluster {
         }
 
         boolean hasItems() {
-            return hosts && !joining && !vacant;
+            return hosts && !joining && !awaitsRebuild;
         }
 
         boolean hasLostLog() {
@@ -251,7 +251,7 @@ final class GroupCluster {
         boolean hasAppliedAll() {
             return hasItems()
                     && appliedLsn == chosen.lastKey()
-                    && Objects.equals(chain, chainAt.get(appliedLsn));
+                    && Objects.equals(prefixHash, prefixHashAt.get(appliedLsn));
         }
 
         @Override
@@ -286,13 +286,13 @@ final class GroupCluster {
 
         /** The group, to which something happens: as time passes it is to be called again. */
         ReplicationGroup woken() {
-            asleep = false;
+            idle = false;
             return group();
         }
 
         void start() {
             up = true;
-            asleep = false;
+            idle = false;
             heard.clear();
             incarnation++;
             double drift = timing.driftPpm() / 1e6;
@@ -300,7 +300,7 @@ final class GroupCluster {
             flushedInRunLsn = flushedLsn;
             appliedLsn = flushedLsn;
             appliedBallot = flushedBallot;
-            chain = flushedChain;
+            prefixHash = flushedPrefixHash;
             configuration = flushedConfiguration;
             leases =
                     new Leases(
@@ -311,7 +311,7 @@ final class GroupCluster {
                             clock());
             if (hasLostLog()) {
                 open(true).loseLog();
-            } else if (hosts && vacant) {
+            } else if (hosts && awaitsRebuild) {
                 open(incarnation > 1).loseStore();
             } else if (hosts) {
                 open(incarnation > 1).startFrom(appliedLsn, appliedBallot, configuration);
@@ -347,7 +347,7 @@ final class GroupCluster {
                 joined = true;
                 joining = true;
                 open(false).join(promisedBefore, removedAtLsn, clock());
-                asleep = false;
+                idle = false;
             }
         }
 
@@ -376,12 +376,12 @@ final class GroupCluster {
         @Override
         public void logStarted() {
             joining = false;
-            vacant = true;
+            awaitsRebuild = true;
         }
 
         private void forget() {
             hosts = false;
-            vacant = false;
+            awaitsRebuild = false;
             joined = false;
             replaced = false;
             joining = false;
@@ -394,11 +394,11 @@ final class GroupCluster {
         private void emptyStore() {
             appliedLsn = 0;
             appliedBallot = Ballot.NONE;
-            chain = 0;
+            prefixHash = 0;
             configuration = Configuration.first(members);
             flushedLsn = 0;
             flushedBallot = Ballot.NONE;
-            flushedChain = 0;
+            flushedPrefixHash = 0;
             flushedConfiguration = configuration;
         }
 
@@ -409,10 +409,10 @@ final class GroupCluster {
         private void tick(long run) {
             if (runs(run) && leases != null) {
                 leases.onTick(clock(), this::sendToNode);
-                watchPeers(leases);
-                if (hosts && (!asleep || clock() >= wakeAtNanos)) {
+                monitorPeers(leases);
+                if (hosts && (!idle || clock() >= wakeAtNanos)) {
                     long idleNanos = group().onTick(clock(), true);
-                    asleep = idleNanos > 0;
+                    idle = idleNanos > 0;
                     wakeAtNanos =
                             idleNanos == ReplicationGroup.IDLE
                                     ? Long.MAX_VALUE
@@ -423,11 +423,11 @@ final class GroupCluster {
         }
 
         /** Whoever owns many groups wakes them all when a node is heard no more, or again. */
-        private void watchPeers(Leases own) {
+        private void monitorPeers(Leases own) {
             for (SimulatedNode other : nodes) {
                 long run = own.reachableIncarnation(other.id, clock());
                 Long before = heard.put(other.id, run);
-                asleep &= before != null && before == run;
+                idle &= before != null && before == run;
             }
         }
 
@@ -447,7 +447,7 @@ final class GroupCluster {
         private void flushStore() {
             flushedLsn = appliedLsn;
             flushedBallot = appliedBallot;
-            flushedChain = chain;
+            flushedPrefixHash = prefixHash;
             flushedConfiguration = configuration;
             flushed();
             woken().onFlushed(flushedLsn);
@@ -478,7 +478,7 @@ final class GroupCluster {
         void loseStore() {
             woken().resign(clock());
             emptyStore();
-            vacant = true;
+            awaitsRebuild = true;
             group().loseStore();
         }
 
@@ -499,19 +499,23 @@ final class GroupCluster {
                     () -> {
                         if (target.up && target.leases != null) {
                             target.leases.onMessage(
-                                    id, message, target.clock(), target::sendToNode, target.news());
+                                    id,
+                                    message,
+                                    target.clock(),
+                                    target::sendToNode,
+                                    target.groupListener());
                         }
                     },
                     id,
                     to);
         }
 
-        private Leases.GroupListener news() {
+        private Leases.GroupListener groupListener() {
             return new Leases.GroupListener() {
                 @Override
-                public void steppedDown(NodeMessage.GroupBallot ceded) {
+                public void steppedDown(NodeMessage.GroupBallot steppedDown) {
                     if (hosts) {
-                        woken().onSteppedDown(ceded.ballot(), clock());
+                        woken().onSteppedDown(steppedDown.ballot(), clock());
                     }
                 }
 
@@ -585,12 +589,12 @@ final class GroupCluster {
                         .as("agreement at " + entry.lsn())
                         .isEqualTo(before.ballot());
             }
-            if (vacant) {
+            if (awaitsRebuild) {
                 return;
             }
             if (entry.kind() == LogEntry.Kind.COMMAND) {
                 long evaluatedOn = ByteBuffer.wrap(entry.payload()).getLong();
-                assertThat(evaluatedOn).as("prefix of " + entry.lsn()).isEqualTo(chain);
+                assertThat(evaluatedOn).as("prefix of " + entry.lsn()).isEqualTo(prefixHash);
             }
             assertThat(entry.lsn()).isEqualTo(appliedLsn + 1);
             appliedLsn = entry.lsn();
@@ -599,9 +603,9 @@ final class GroupCluster {
                 configuration = Configuration.of(entry);
                 changes += known(entry.lsn()) ? 0 : 1;
             }
-            chain = link(chain, entry);
-            Long known = chainAt.putIfAbsent(entry.lsn(), chain);
-            assertThat(known == null || known == chain).isTrue();
+            prefixHash = link(prefixHash, entry);
+            Long known = prefixHashAt.putIfAbsent(entry.lsn(), prefixHash);
+            assertThat(known == null || known == prefixHash).isTrue();
             applied++;
         }
 
@@ -610,7 +614,7 @@ final class GroupCluster {
             durability.elected(this, ballot);
             leadersSeen++;
             this.ballotStartLsn = ballotStartLsn;
-            proposeChain = 0;
+            proposedPrefixHash = 0;
         }
 
         @Override
@@ -645,7 +649,7 @@ final class GroupCluster {
                 long lsn = appliedLsn;
                 Configuration copiedConfiguration = configuration;
                 Ballot ballot = appliedBallot;
-                long copied = chain;
+                long copied = prefixHash;
                 long written = target.replica;
                 after(
                         MILLIS,
@@ -657,14 +661,14 @@ final class GroupCluster {
                                     && !target.group().leads()) {
                                 target.appliedLsn = lsn;
                                 target.appliedBallot = ballot;
-                                target.chain = copied;
+                                target.prefixHash = copied;
                                 target.flushedLsn = lsn;
                                 target.flushedBallot = ballot;
-                                target.flushedChain = copied;
+                                target.flushedPrefixHash = copied;
                                 target.configuration = copiedConfiguration;
                                 target.flushedConfiguration = copiedConfiguration;
                                 target.joining = false;
-                                target.vacant = false;
+                                target.awaitsRebuild = false;
                                 target.flushed();
                                 target.woken()
                                         .onSnapshotInstalled(lsn, ballot, copiedConfiguration);
@@ -686,7 +690,7 @@ final class GroupCluster {
 
         /** Proposes a command that names the prefix it was evaluated on; it is not written yet. */
         boolean proposeOnly() {
-            if (proposeChain == 0) {
+            if (proposedPrefixHash == 0) {
                 // The first command of a term: all that was is applied, so the prefix is the
                 // applied one and what is
                 // in the log above it, which is nothing.
@@ -696,15 +700,15 @@ final class GroupCluster {
                 proposedLsn = 0;
             }
             if (proposedLsn < appliedLsn) {
-                proposeChain = chain;
+                proposedPrefixHash = prefixHash;
                 proposedLsn = appliedLsn;
             }
             while (proposedLsn < group().lastLsn()) { // Configurations stand in between.
-                proposeChain = link(proposeChain, group().entry(++proposedLsn));
+                proposedPrefixHash = link(proposedPrefixHash, group().entry(++proposedLsn));
             }
             byte[] payload =
                     ByteBuffer.allocate(16)
-                            .putLong(proposeChain)
+                            .putLong(proposedPrefixHash)
                             .putLong(random.nextLong())
                             .array();
             OptionalLong lsn = group().propose(payload);
@@ -717,11 +721,11 @@ final class GroupCluster {
 
     /** Whether somebody has applied the entry before. */
     private boolean known(long lsn) {
-        return chainAt.containsKey(lsn);
+        return prefixHashAt.containsKey(lsn);
     }
 
-    static long link(long chain, LogEntry entry) {
-        long hash = chain * 31 + entry.lsn();
+    static long link(long prefixHash, LogEntry entry) {
+        long hash = prefixHash * 31 + entry.lsn();
         hash = hash * 31 + entry.ballot().hashCode();
         hash = hash * 31 + java.util.Arrays.hashCode(entry.payload());
         return hash == 0 ? 1 : hash;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class JointConfigurationTest extends OneMember {
     private static final NodeId D = new NodeId(0, 4);
     private static final NodeId E = new NodeId(0, 5);
-    private static final List<Member> STAND_IN =
+    private static final List<Member> LOG_REPLICA =
             List.of(
                     storing(A),
                     storing(B),
@@ -90,63 +90,63 @@ class JointConfigurationTest extends OneMember {
     }
 
     /** A leads, B lacks its items, and D has caught up to stand in for C. Nobody grants yet. */
-    private Ballot prepareStandIn() {
+    private Ballot prepareLogReplica() {
         Ballot ballot = lead();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
         member.receive(B, new GroupMessage.StoreEmpty(ballot));
-        member.group.changeMembers(STAND_IN, now);
+        member.group.changeMembers(LOG_REPLICA, now);
         member.receive(D, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
         return ballot;
     }
 
     /** The first call notes how far D is to catch up. */
-    private boolean proposesStandIn() {
-        member.group.changeMembers(STAND_IN, now);
-        member.group.changeMembers(STAND_IN, now);
-        return member.group.configuration().successors().equals(STAND_IN);
+    private boolean proposesLogReplica() {
+        member.group.changeMembers(LOG_REPLICA, now);
+        member.group.changeMembers(LOG_REPLICA, now);
+        return member.group.configuration().successors().equals(LOG_REPLICA);
     }
 
     /** If A were lost, only C could lead, and an absent member never does. */
     @Test
     void aMemberThatIsBackKeepsItsVoteUntilAnotherOneHasItsItems() {
-        Ballot ballot = prepareStandIn();
+        Ballot ballot = prepareLogReplica();
         member.receive(C, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));
         renewedBy(B, 1);
         renewedBy(C, 1);
-        assertThat(proposesStandIn()).isFalse();
+        assertThat(proposesLogReplica()).isFalse();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));
-        assertThat(proposesStandIn()).isTrue();
+        assertThat(proposesLogReplica()).isTrue();
     }
 
     /** The log may have been cut past the silent one. */
     @Test
-    void aMemberThatIsBackKeepsItsVoteWhileAnotherOneIsSilent() {
-        prepareStandIn();
+    void aMemberThatIsBackKeepsItsVoteWhileAnotherOneIsUnresponsive() {
+        prepareLogReplica();
         Ballot ballot = member.group.leaderBallot();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));
         member.receive(C, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));
         renewedBy(C, 1);
-        assertThat(proposesStandIn()).isFalse();
+        assertThat(proposesLogReplica()).isFalse();
         renewedBy(B, 1);
-        assertThat(proposesStandIn()).isTrue();
+        assertThat(proposesLogReplica()).isTrue();
     }
 
     /** The items may take long, or never come to a full disk. */
     @Test
-    void aSilentMemberGetsItsStandInOnceOneWithoutItemsCanCommitThat() {
-        prepareStandIn();
-        assertThat(proposesStandIn()).isFalse();
+    void anUnresponsiveMemberGetsItsLogReplicaOnceOneWithoutItemsCanCommitThat() {
+        prepareLogReplica();
+        assertThat(proposesLogReplica()).isFalse();
         renewedBy(B, 1);
-        assertThat(proposesStandIn()).isTrue();
+        assertThat(proposesLogReplica()).isTrue();
     }
 
     @Test
-    void aMemberThatNeedsASnapshotCommitsNoStandIn() {
-        Ballot ballot = prepareStandIn();
+    void aMemberThatNeedsASnapshotCommitsNoLogReplica() {
+        Ballot ballot = prepareLogReplica();
         renewedBy(B, 1);
         member.receive(B, new GroupMessage.Behind(ballot, GroupMessage.Behind.NO_LOG, 0));
         assertThat(member.group.holdsLease(now)).isTrue();
-        assertThat(proposesStandIn()).isFalse();
+        assertThat(proposesLogReplica()).isFalse();
     }
 
     /** It may yet hear that it was removed before. */
@@ -181,7 +181,7 @@ class JointConfigurationTest extends OneMember {
         assertThat(member.group.configuration().isJoint()).isFalse();
     }
 
-    private List<GroupMessage.Removed> toldToCAfterAPause() {
+    private List<GroupMessage.Removed> sentToCAfterAPause() {
         renewedBy(C, 1);
         member.sent.clear();
         now += TIMING.retransmitNanos();
@@ -191,13 +191,13 @@ class JointConfigurationTest extends OneMember {
 
     /** A leader of thousands of groups could never rest. */
     @Test
-    void whoWasRemovedIsToldSoUntilItHasLeft() {
+    void aRemovedMemberIsNotifiedUntilItHasLeft() {
         Ballot ballot = leadAmidAnExchange(List.of(storing(A), storing(B), storing(D)));
         member.receive(B, confirmed(ballot, 3));
-        assertThat(toldToCAfterAPause()).hasSize(1);
-        assertThat(toldToCAfterAPause()).hasSize(1);
+        assertThat(sentToCAfterAPause()).hasSize(1);
+        assertThat(sentToCAfterAPause()).hasSize(1);
         member.receive(C, new GroupMessage.Left(ballot));
-        assertThat(toldToCAfterAPause()).isEmpty();
+        assertThat(sentToCAfterAPause()).isEmpty();
     }
 
     @Test
@@ -242,7 +242,7 @@ class JointConfigurationTest extends OneMember {
     }
 
     @Test
-    void nobodyIsToldOfARemovalThatIsNotCommittedNorOfAnothers() {
+    void noMemberIsNotifiedOfAnUncommittedRemovalNorOfAnothers() {
         Ballot ballot = leadAmidAnExchange(List.of(storing(A), storing(B), storing(D)));
         member.group.notifyRemoved(C);
         assertThat(member.takeSent(C, GroupMessage.Removed.class)).isEmpty();
@@ -253,13 +253,13 @@ class JointConfigurationTest extends OneMember {
     }
 
     @Test
-    void whoIsWantedAgainIsToldOfNoRemoval() {
+    void aMemberThatIsWantedAgainIsNotifiedOfNoRemoval() {
         Ballot ballot = leadAmidAnExchange(List.of(storing(A), storing(B), storing(D)));
         member.receive(B, confirmed(ballot, 3));
 
         member.group.changeMembers(MEMBERS, now);
 
-        assertThat(toldToCAfterAPause()).isEmpty();
+        assertThat(sentToCAfterAPause()).isEmpty();
     }
 
     @Test
@@ -316,7 +316,7 @@ class JointConfigurationTest extends OneMember {
     }
 
     private static final Member AWAITED = new Member(C, Member.Role.ABSENT);
-    private static final List<Member> WITH_STAND_IN =
+    private static final List<Member> WITH_LOG_REPLICA =
             List.of(storing(A), storing(B), new Member(D, Member.Role.LOG), AWAITED);
 
     /** D has lost its disk, and is to be a member; what A has proposed after a while. */
@@ -335,28 +335,28 @@ class JointConfigurationTest extends OneMember {
     }
 
     @Test
-    void aSilentMemberThatKeepsItsStandInOutLosesItsVoteFirst() {
-        assertThat(successorsAfter(TIMING.leaseNanos(), WITH_STAND_IN, B))
+    void anUnresponsiveMemberThatKeepsItsLogReplicaOutLosesItsVoteFirst() {
+        assertThat(successorsAfter(TIMING.leaseNanos(), WITH_LOG_REPLICA, B))
                 .containsExactly(storing(A), storing(B), AWAITED);
     }
 
     @Test
-    void aSilentMemberHasALeaseToAnswer() {
-        assertThat(successorsAfter(0, WITH_STAND_IN, B)).isEmpty();
+    void anUnresponsiveMemberHasALeaseToAnswer() {
+        assertThat(successorsAfter(0, WITH_LOG_REPLICA, B)).isEmpty();
     }
 
     @Test
     void aMemberThatAnswersKeepsItsVote() {
-        assertThat(successorsAfter(TIMING.leaseNanos(), WITH_STAND_IN, B, C)).isEmpty();
+        assertThat(successorsAfter(TIMING.leaseNanos(), WITH_LOG_REPLICA, B, C)).isEmpty();
     }
 
     @Test
-    void ofTwoSilentMembersNoneLosesItsVote() {
-        assertThat(successorsAfter(TIMING.leaseNanos(), WITH_STAND_IN)).isEmpty();
+    void ofTwoUnresponsiveMembersNoneLosesItsVote() {
+        assertThat(successorsAfter(TIMING.leaseNanos(), WITH_LOG_REPLICA)).isEmpty();
     }
 
     @Test
-    void aSilentMemberThatIsDrainedKeepsItsVote() {
+    void anUnresponsiveMemberThatIsDrainedKeepsItsVote() {
         List<Member> wanted = List.of(storing(A), storing(B), storing(D));
 
         assertThat(successorsAfter(TIMING.leaseNanos(), wanted, B)).isEmpty();

@@ -15,8 +15,8 @@ class LeadershipEndTest extends OneMember {
 
     /** Else a late promise makes it lead in a ballot that is another one's. */
     @Test
-    void aCampaignEndsWhenAnotherMemberLeads() {
-        Ballot own = campaign();
+    void anElectionEndsWhenAnotherMemberLeads() {
+        Ballot own = startElection();
         member.group.onPersisted(member.records, now);
         member.receive(C, accept(new Ballot(own.round() + 1, C), 1));
         assertThat(member.group.isCandidate()).isFalse();
@@ -26,8 +26,8 @@ class LeadershipEndTest extends OneMember {
 
     /** Else its own promise could still be outvoted, and two would lead. */
     @Test
-    void aCampaignEndsWhenAnotherBallotIsPromised() {
-        Ballot own = campaign();
+    void anElectionEndsWhenAnotherBallotIsPromised() {
+        Ballot own = startElection();
         member.group.onPersisted(member.records, now);
         member.receive(C, new GroupMessage.Prepare(new Ballot(own.round() + 1, C), 0));
         assertThat(member.group.isCandidate()).isFalse();
@@ -51,8 +51,8 @@ class LeadershipEndTest extends OneMember {
 
     /** It would lead without any items. */
     @Test
-    void aCampaignEndsWithTheStore() {
-        Ballot own = campaign();
+    void anElectionEndsWithTheStore() {
+        Ballot own = startElection();
         member.group.onPersisted(member.records, now);
         member.group.loseStore();
         assertThat(member.group.isCandidate()).isFalse();
@@ -65,19 +65,19 @@ class LeadershipEndTest extends OneMember {
      * way.
      */
     @Test
-    void nobodyCampaignsWithoutAQuorum() {
+    void noElectionStartsWithoutAQuorum() {
         for (int ticks = 0; ticks < 50; ticks++) {
             now += TIMING.heartbeatNanos();
             assertThat(member.group.onTick(now, true)).isEqualTo(ReplicationGroup.IDLE);
             assertThat(member.group.isCandidate()).isFalse();
         }
         assertThat(member.sent).isEmpty();
-        assertThat(campaign().owner()).as("once B is heard").isEqualTo(A);
+        assertThat(startElection().owner()).as("once B is heard").isEqualTo(A);
     }
 
     /** So that a node with thousands of groups need not ask each of them again and again. */
     @Test
-    void whoMayNotCampaignYetAwaitsItsTurn() {
+    void aMemberThatMayNotStartAnElectionYetAwaitsItsTurn() {
         long idleNanos;
         do {
             renewedBy(B, 1);
@@ -165,7 +165,7 @@ class LeadershipEndTest extends OneMember {
 
     /** Else nobody would know what has become of them. */
     @Test
-    void whoHandsOverResignsOnceItsWritesAreCommitted() {
+    void aTransferringLeaderResignsOnceItsWritesAreCommitted() {
         Ballot own = lead();
         assertThat(member.group.propose(new byte[1])).isPresent();
         member.group.flush(now);
@@ -183,7 +183,7 @@ class LeadershipEndTest extends OneMember {
 
     /** It takes no more writes, and no message may come for long. */
     @Test
-    void whoHandsOverWithNothingUnderWayResignsAtOnce() {
+    void aTransferringLeaderWithNothingInFlightResignsAtOnce() {
         Ballot own = lead();
         member.receive(B, confirmed(own, 1));
         member.group.transferLeadership(now);
@@ -197,8 +197,8 @@ class LeadershipEndTest extends OneMember {
     void theHeartbeatOfALeaderThatResignedFreesItsFollowers() {
         Ballot led = new Ballot(1, B);
         member.receive(B, accept(led, 1));
-        List<GroupBallot> ceded = List.of(new GroupBallot(GROUP, led));
-        member.receive(B, new NodeMessage.Heartbeat(1, 1, 0, ceded));
+        List<GroupBallot> steppedDown = List.of(new GroupBallot(GROUP, led));
+        member.receive(B, new NodeMessage.Heartbeat(1, 1, 0, steppedDown));
         assertThat(member.group.leaderBallot()).isEqualTo(Ballot.NONE);
     }
 
@@ -224,7 +224,7 @@ class LeadershipEndTest extends OneMember {
     }
 
     /** Each heartbeat that only one member answers is a break of the other one's link. */
-    private boolean leadsAfterHandingOverInVain(NodeId... answeringInTurn) {
+    private boolean leadsAfterFailedTransfer(NodeId... answeringInTurn) {
         leadWithALease();
         member.group.propose(new byte[1]);
         member.group.flush(now);
@@ -240,18 +240,18 @@ class LeadershipEndTest extends OneMember {
 
     /** Its questions may all fall into the cuts, and no write is taken meanwhile. */
     @Test
-    void aHandOverBehindFlickeringLinksWaitsOnlyALeaseForItsWrites() {
-        assertThat(leadsAfterHandingOverInVain(B, C)).isFalse();
+    void aLeadershipTransferBehindFlappingLinksWaitsOnlyALeaseForItsWrites() {
+        assertThat(leadsAfterFailedTransfer(B, C)).isFalse();
     }
 
     /** A slow disk is no reason for writes with an unknown outcome. */
     @Test
-    void aHandOverBehindSteadyLinksWaitsLongerForItsWrites() {
-        assertThat(leadsAfterHandingOverInVain(B)).isTrue();
+    void aLeadershipTransferBehindSteadyLinksWaitsLongerForItsWrites() {
+        assertThat(leadsAfterFailedTransfer(B)).isTrue();
     }
 
     @Test
-    void aLeaderThatGetsOnMayAlwaysHaveSomethingUnderWay() {
+    void aLeaderThatGetsOnMayAlwaysHaveSomethingInFlight() {
         Ballot ballot = leadWithALease();
         long since = now;
         for (long lsn = 1; now - since < 2 * TIMING.stallNanos(); lsn++) {
@@ -271,7 +271,7 @@ class LeadershipEndTest extends OneMember {
         Ballot before = new Ballot(1, B);
         member.receive(B, accept(before, 0, Ballot.NONE, 0, before));
         member.receive(B, new GroupMessage.Resigned(before));
-        Ballot ballot = campaign();
+        Ballot ballot = startElection();
         member.group.onPersisted(member.records, now);
         member.group.onMessage(B, promise(ballot), now);
         renewedBy(B, 1);

@@ -22,7 +22,7 @@ class LeasesTest {
     private static final long STARTED = 50_000_000_000L;
     private static final int NAMED_MAX = PeerLink.GROUPS_PER_MESSAGE_MAX;
 
-    private static final Leases.GroupListener NO_NEWS =
+    private static final Leases.GroupListener NO_LISTENER =
             new Leases.GroupListener() {
                 @Override
                 public void steppedDown(GroupBallot group) {}
@@ -47,7 +47,7 @@ class LeasesTest {
     /** What the follower answers to a heartbeat that arrives now. */
     private NodeMessage.HeartbeatAnswer answer(Leases follower, NodeMessage.Heartbeat heartbeat) {
         List<NodeMessage> sent = new ArrayList<>();
-        follower.onMessage(LEADER, heartbeat, now, (_, message) -> sent.add(message), NO_NEWS);
+        follower.onMessage(LEADER, heartbeat, now, (_, message) -> sent.add(message), NO_LISTENER);
         return (NodeMessage.HeartbeatAnswer) sent.getLast();
     }
 
@@ -57,7 +57,7 @@ class LeasesTest {
     }
 
     private void take(Leases leader, NodeMessage.HeartbeatAnswer answer) {
-        leader.onMessage(FOLLOWER, answer, now, (_, _) -> {}, NO_NEWS);
+        leader.onMessage(FOLLOWER, answer, now, (_, _) -> {}, NO_LISTENER);
     }
 
     /** Both send a heartbeat, and that of the leader arrives. */
@@ -93,11 +93,11 @@ class LeasesTest {
     void answersCountWhileTheyLeaveSomethingOfTheLease(int heartbeatsLate, boolean isHeard) {
         Leases leader = leases(LEADER, 1);
         Leases follower = leases(FOLLOWER, 1);
-        List<NodeMessage.HeartbeatAnswer> underWay = new ArrayList<>();
+        List<NodeMessage.HeartbeatAnswer> inFlight = new ArrayList<>();
         for (int beats = 0; beats < 30; beats++) {
-            underWay.add(beat(leader, follower));
-            if (underWay.size() > heartbeatsLate) {
-                take(leader, underWay.removeFirst());
+            inFlight.add(beat(leader, follower));
+            if (inFlight.size() > heartbeatsLate) {
+                take(leader, inFlight.removeFirst());
             }
         }
 
@@ -105,7 +105,7 @@ class LeasesTest {
     }
 
     @Test
-    void aLinkFlickersWhileItHasLostHeartbeatsTwiceWithinTenSeconds() {
+    void aLinkFlapsWhileItHasLostHeartbeatsTwiceWithinTenSeconds() {
         Leases leader = leases(LEADER, 1);
         Leases follower = leases(FOLLOWER, 1);
         var _ = beat(leader, follower); // Before the first answer, a loss does not count.
@@ -125,7 +125,7 @@ class LeasesTest {
 
     @ParameterizedTest
     @CsvSource({"1, 20, false", "2, 5, false", "2, 6, true"})
-    void aLinkFlickersIfItStallsTwiceForALease(int stalls, int heartbeats, boolean flickers) {
+    void aLinkFlapsIfItStallsTwiceForALease(int stalls, int heartbeats, boolean flaps) {
         Leases leader = leases(LEADER, 1);
         Leases follower = leases(FOLLOWER, 1);
         take(leader, beat(leader, follower));
@@ -136,11 +136,11 @@ class LeasesTest {
                     .forEach(held -> take(leader, held));
         }
 
-        assertThat(leader.isFlapping(FOLLOWER, now)).isEqualTo(flickers);
+        assertThat(leader.isFlapping(FOLLOWER, now)).isEqualTo(flaps);
     }
 
     @Test
-    void restartsOfAPeerAreNoFlicker() {
+    void restartsOfAPeerAreNoFlap() {
         Leases leader = leases(LEADER, 1);
         for (int run = 1; run <= 4; run++) {
             Leases follower = leases(FOLLOWER, run);
@@ -152,7 +152,7 @@ class LeasesTest {
     }
 
     @Test
-    void aCutOfBothDirectionsMakesNobodyDeaf() {
+    void aLinkThatIsCutInBothDirectionsIsNotOneWay() {
         Leases leader = leases(LEADER, 1);
         Leases follower = leases(FOLLOWER, 1);
         var _ = answer(follower, heartbeat(leader));
@@ -184,7 +184,7 @@ class LeasesTest {
     }
 
     @Test
-    void aLinkThatFlickersIsNoExchangeThoughItsLeaseHolds() {
+    void aLinkThatFlapsIsNoExchangeThoughItsLeaseHolds() {
         Leases follower = leases(FOLLOWER, 1);
         Leases leader = leases(LEADER, 1);
         for (long since = now; now - since <= 3 * LEASE; ) {
@@ -223,7 +223,7 @@ class LeasesTest {
     }
 
     @Test
-    void aNodeIsSilentForOneWholeLease() {
+    void aNodeWaitsForOneWholeLeaseAfterARestart() {
         Leases restarted = leases(FOLLOWER, 2);
         assertThat(restarted.isInRestartWait(STARTED)).isTrue();
         assertThat(restarted.isInRestartWait(STARTED + LEASE - 1)).isTrue();
@@ -289,13 +289,13 @@ class LeasesTest {
         Leases leader = leases(LEADER, 1);
         NodeMessage.HeartbeatAnswer late = answer(leases(FOLLOWER, 1), heartbeat(leader));
         NodeMessage.Heartbeat ofLaterRun = new NodeMessage.Heartbeat(2, 1, 0, List.of());
-        leader.onMessage(FOLLOWER, ofLaterRun, now, (_, _) -> {}, NO_NEWS);
+        leader.onMessage(FOLLOWER, ofLaterRun, now, (_, _) -> {}, NO_LISTENER);
         take(leader, late);
         assertThat(holdsGrant(leader, 2, now)).isFalse();
     }
 
     @Test
-    void whatWasCededIsToldUntilItWasHeard() {
+    void aStepDownIsResentUntilItIsAcknowledged() {
         Leases leader = leases(LEADER, 1);
         Leases follower = leases(FOLLOWER, 1);
         GroupBallot group = new GroupBallot(new GroupId(7), new Ballot(1, LEADER));
@@ -336,7 +336,7 @@ class LeasesTest {
         take(leader, answer(leases(FOLLOWER, 1), heartbeat(leader)));
         assertThat(holdsGrant(leader, 1, now)).isTrue();
         NodeMessage.Heartbeat ofANewRun = new NodeMessage.Heartbeat(2, 1, 0, List.of());
-        leader.onMessage(FOLLOWER, ofANewRun, now, (_, _) -> {}, NO_NEWS);
+        leader.onMessage(FOLLOWER, ofANewRun, now, (_, _) -> {}, NO_LISTENER);
         assertThat(holdsGrant(leader, 2, now)).isFalse();
     }
 
@@ -444,7 +444,7 @@ class LeasesTest {
         assertThat(leader.idleNanos(now)).isPositive();
         Leases restarted = leases(FOLLOWER, 2);
         restarted.onTick(
-                now, (_, word) -> leader.onMessage(FOLLOWER, word, now, (_, _) -> {}, NO_NEWS));
+                now, (_, word) -> leader.onMessage(FOLLOWER, word, now, (_, _) -> {}, NO_LISTENER));
         assertThat(leader.idleNanos(now)).isZero();
         take(leader, answer(restarted, heartbeat(leader)));
         assertThat(holdsGrant(leader, 2, now)).isTrue();
@@ -459,7 +459,7 @@ class LeasesTest {
 
     /** Until then it may not have heard that it was taken out of the cluster. */
     @Test
-    void aNodeThatTheClusterHasNoMoreIsSentNothingOnceItIsSilent() {
+    void aNodeThatTheClusterHasNoMoreIsSentNothingOnceItIsUnresponsive() {
         Leases leader = leases(LEADER, 1);
         Leases follower = leases(FOLLOWER, 1);
         take(leader, answer(follower, heartbeat(leader)));
@@ -496,7 +496,7 @@ class LeasesTest {
     /** Delivers an answer and all that follows from it at this moment. Returns the heartbeats. */
     private int exchange(Leases leader, Leases follower, NodeMessage.HeartbeatAnswer answer) {
         List<NodeMessage> sent = new ArrayList<>();
-        leader.onMessage(FOLLOWER, answer, now, (_, message) -> sent.add(message), NO_NEWS);
+        leader.onMessage(FOLLOWER, answer, now, (_, message) -> sent.add(message), NO_LISTENER);
         return sent.isEmpty()
                 ? 0
                 : 1
@@ -520,7 +520,7 @@ class LeasesTest {
     }
 
     @Test
-    void manyCededGroupsAreToldWithoutPauses() {
+    void manyStepDownsAreSentWithoutPauses() {
         Leases leader = leases(LEADER, 1);
         Leases follower = leases(FOLLOWER, 1);
         for (int i = 1; i <= 10 * NAMED_MAX; i++) {

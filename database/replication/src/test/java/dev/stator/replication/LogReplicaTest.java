@@ -27,7 +27,7 @@ class LogReplicaTest extends OneMember {
 
     /** Whatever it has in its store: others do not ask it for items, nor send it any. */
     @Test
-    void oneThatHearsNoLeaderDoesNotCampaign() {
+    void oneThatReachesNoLeaderStartsNoElection() {
         member = new MemberA(false, 0, List.of(), Limits.DEFAULT);
         List<Member> members = List.of(as(A, Member.Role.LOG), storing(B), storing(C));
         member.group.startFrom(0, Ballot.NONE, Configuration.first(members));

@@ -55,7 +55,7 @@ class LogRetentionTest extends OneMember {
     }
 
     @Test
-    void whereTheNodeHasNoRoomForSoManyLogsAShortOneGoesToo() {
+    void whereTheNodeHasNoSpaceForSoManyLogsAShortOneGoesToo() {
         write(RETAINED / 2);
         member.group.forceTruncation(now);
         assertThat(member.group.baseLsn()).isEqualTo(2);
@@ -97,7 +97,7 @@ class LogRetentionTest extends OneMember {
     }
 
     @Test
-    void aMemberThatFallsSilentAfterItsSnapshotHoldsBackNoMoreThanAnyOther() {
+    void aMemberThatBecomesUnresponsiveAfterItsSnapshotHoldsBackNoMoreThanAnyOther() {
         write(RETAINED);
         member.group.snapshotBegins(C, member.group.baseLsn());
         write(RETAINED);

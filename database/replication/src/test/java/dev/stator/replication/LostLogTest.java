@@ -206,7 +206,7 @@ class LostLogTest extends OneMember {
     }
 
     @Test
-    void whoLosesItsLogOnceMoreIsReadmittedAnew() {
+    void aMemberThatLosesItsLogOnceMoreIsReadmittedAgain() {
         Ballot ballot = lead();
         renewedBy(B, 1);
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));

@@ -82,19 +82,19 @@ class MemberChangeTest {
 
     /** It has the log alone, and makes way for the one that it stands in for. */
     @Test
-    void aLogReplicaStandsInForAMemberThatIsAway() {
+    void aLogReplicaReplacesAMemberThatIsDown() {
         GroupCluster cluster = new GroupCluster(4, 3, 0, 1, Timing.DEFAULT);
         cluster.runFor(600 * MILLIS);
         List<SimulatedNode> nodes = cluster.nodes;
         List<Member> first = List.copyOf(cluster.members);
         nodes.get(2).crash();
-        List<Member> standIn =
+        List<Member> withLogReplica =
                 List.of(
                         first.get(0),
                         first.get(1),
                         new Member(nodes.get(3).id, Member.Role.LOG),
                         new Member(nodes.get(2).id, Member.Role.ABSENT));
-        changeUntilDone(cluster, standIn);
+        changeUntilDone(cluster, withLogReplica);
 
         nodes.get(0).crash(); // What is left is a quorum with the log replica only.
         cluster.runFor(3_000 * MILLIS);
@@ -123,7 +123,7 @@ class MemberChangeTest {
     }
 
     @Test
-    void aLeaderThatIsExchangedHandsOver() {
+    void aLeaderThatIsExchangedTransfersLeadership() {
         GroupCluster cluster = new GroupCluster(2, 3, 0, 1, Timing.DEFAULT);
         cluster.runFor(600 * MILLIS);
         SimulatedNode leader = cluster.serving();
@@ -151,7 +151,7 @@ class MemberChangeTest {
 
     /** A late refusal sets back a log replica that has everything, and then the log is cut. */
     @Test
-    void newsOfACommitNamesNoEntryThatWasCut() {
+    void aCommitUpdateNamesNoTruncatedEntry() {
         assertThat(history(223, "everything").changes).isPositive();
     }
 
@@ -204,7 +204,7 @@ class MemberChangeTest {
     /**
      * As auto-admin does: where all members that a node knows are gone, nobody else can tell it.
      */
-    private static void tellStrangers(GroupCluster cluster) {
+    private static void notifyNonMembers(GroupCluster cluster) {
         SimulatedNode leader = cluster.serving();
         assertThat(leader).isNotNull();
         for (SimulatedNode node : cluster.nodes) {
@@ -235,7 +235,7 @@ class MemberChangeTest {
         }
         assertThat(done).as("the change is done once faults stop").isTrue();
         cluster.runFor(10_000 * MILLIS);
-        tellStrangers(cluster);
+        notifyNonMembers(cluster);
         cluster.runFor(10_000 * MILLIS);
         SimulatedNode leader = cluster.serving();
         assertThat(leader).isNotNull();

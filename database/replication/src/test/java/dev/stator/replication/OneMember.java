@@ -79,8 +79,8 @@ abstract class OneMember {
                     (_, answer) -> toNodes.add(answer),
                     new Leases.GroupListener() {
                         @Override
-                        public void steppedDown(GroupBallot ceded) {
-                            group.onSteppedDown(ceded.ballot(), now);
+                        public void steppedDown(GroupBallot steppedDown) {
+                            group.onSteppedDown(steppedDown.ballot(), now);
                         }
 
                         @Override
@@ -207,7 +207,7 @@ abstract class OneMember {
     }
 
     /** Sends questions until somebody is asked for a promise. */
-    Ballot campaign() {
+    Ballot startElection() {
         List<GroupMessage.Prepare> asked = List.of();
         while (asked.isEmpty()) {
             now += TIMING.heartbeatNanos();

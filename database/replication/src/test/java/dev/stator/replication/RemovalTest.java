@@ -7,18 +7,18 @@ import org.junit.jupiter.api.Test;
 
 /** What a node is told that is no member any more, and when it believes that. */
 class RemovalTest extends OneMember {
-    private static final NodeId STRANGER = new NodeId(0, 4);
+    private static final NodeId NON_MEMBER = new NodeId(0, 4);
 
     /** The members themselves may be older than others that it holds and nobody committed. */
     @Test
-    void aStrangerIsToldOfTheLastEntryThatIsCommitted() {
+    void aNonMemberIsNotifiedOfTheLastCommittedEntry() {
         Ballot ballot = lead();
         member.group.propose(new byte[1]);
         member.group.flush(now);
         member.group.onPersisted(member.records, now);
         member.receive(B, confirmed(ballot, 2));
-        member.group.notifyRemoved(STRANGER);
-        assertThat(member.takeSent(STRANGER, GroupMessage.Removed.class))
+        member.group.notifyRemoved(NON_MEMBER);
+        assertThat(member.takeSent(NON_MEMBER, GroupMessage.Removed.class))
                 .containsExactly(new GroupMessage.Removed(ballot, 2));
     }
 

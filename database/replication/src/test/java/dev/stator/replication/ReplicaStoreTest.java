@@ -136,7 +136,7 @@ class ReplicaStoreTest extends OneMember {
         assertThat(member.committed).containsExactly(2L, 3L);
     }
 
-    private long flushedAsToldWith(GroupMessage.Accept next) {
+    private long flushedAsReportedWith(GroupMessage.Accept next) {
         member.sent.clear();
         member.receive(B, next);
         return member.takeSent(B, GroupMessage.Accepted.class).getLast().flushedLsn();
@@ -147,9 +147,9 @@ class ReplicaStoreTest extends OneMember {
     void aStoreThatWasLostIsNotSaidToHaveFlushedAnything() {
         member.receive(B, accept(LED, 0, LED, 1, LED));
         member.group.onFlushed(1);
-        assertThat(flushedAsToldWith(accept(LED, 1, LED, 1, LED))).isEqualTo(1);
+        assertThat(flushedAsReportedWith(accept(LED, 1, LED, 1, LED))).isEqualTo(1);
         member.group.loseStore();
-        assertThat(flushedAsToldWith(accept(LED, 2, LED, 1, LED))).isZero();
+        assertThat(flushedAsReportedWith(accept(LED, 2, LED, 1, LED))).isZero();
     }
 
     /** What lies between is in no log any more, so its items are not those of the others. */
@@ -160,7 +160,7 @@ class ReplicaStoreTest extends OneMember {
         member.receive(B, new GroupMessage.LogStart(LED, 5, LED, FIRST));
         List<LogEntry> next = accept(LED, 5, LED, 0, LED, LED).entries();
         GroupMessage.Accept accept = new GroupMessage.Accept(LED, 5, LED, next, 7, 7, 1);
-        assertThat(flushedAsToldWith(accept)).isZero();
+        assertThat(flushedAsReportedWith(accept)).isZero();
         assertThat(member.group.baseLsn()).as("cut by what others have").isEqualTo(7);
     }
 
@@ -211,7 +211,7 @@ class ReplicaStoreTest extends OneMember {
     }
 
     @Test
-    void aLateOrderToBeginTheLogAnewCostsNoItems() {
+    void aLateOrderToBeginTheLogAgainCostsNoItems() {
         Ballot later = new Ballot(2, C);
         member.receive(C, accept(later, 0, LED, 2, later, later));
 
@@ -222,7 +222,7 @@ class ReplicaStoreTest extends OneMember {
     }
 
     @Test
-    void aLogThatIsTooLongForOneRecordIsNotWrittenAnew() {
+    void aLogThatIsTooLongForOneRecordIsNotWrittenAgain() {
         LogEntry large = new LogEntry(1, LED, LogEntry.Kind.COMMAND, new byte[25 << 20]);
         restartWith(new GroupRecord.Appended(List.of(large)));
 

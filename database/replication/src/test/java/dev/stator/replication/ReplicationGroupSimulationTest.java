@@ -46,8 +46,8 @@ class ReplicationGroupSimulationTest {
         cluster.runFor(600 * MILLIS);
         SimulatedNode leader = cluster.serving();
         assertThat(leader).isNotNull();
-        SimulatedNode deaf = cluster.nodes.getLast();
-        cluster.cut(leader, deaf, true);
+        SimulatedNode withoutInbound = cluster.nodes.getLast();
+        cluster.cut(leader, withoutInbound, true);
         int leaders = cluster.leadersSeen;
         cluster.runFor(20_000 * MILLIS);
         assertThat(cluster.leadersSeen).isEqualTo(leaders);

@@ -88,7 +88,7 @@ class ReplicationGroupTest extends OneMember {
     }
 
     @Test
-    void aLeaderThatAsksForALeaderIsNotToldOfItself() {
+    void aLeaderThatAsksForALeaderIsNotReferredToItself() {
         member.receive(B, accept(new Ballot(1, B), 1));
         member.receive(B, heartbeat(1, 1, 0));
         member.receive(B, new GroupMessage.PreVote(new Ballot(1, B)));
@@ -331,15 +331,15 @@ class ReplicationGroupTest extends OneMember {
     @Test
     void whoStartsWithAVoidStoreTellsNobodyThatItIsRemoved() {
         Ballot led = new Ballot(3, B);
-        NodeId stranger = new NodeId(0, 4);
+        NodeId nonMember = new NodeId(0, 4);
         List<GroupRecord> records = List.of(new GroupRecord.Checkpoint(led, 20, led, List.of()));
         member = new MemberA(true, now - TIMING.leaseNanos(), records, Limits.DEFAULT);
         member.group.loseStore();
-        member.group.notifyRemoved(stranger);
-        assertThat(member.takeSent(stranger, GroupMessage.Removed.class)).isEmpty();
+        member.group.notifyRemoved(nonMember);
+        assertThat(member.takeSent(nonMember, GroupMessage.Removed.class)).isEmpty();
         member.group.onSnapshotInstalled(20, led, FIRST);
-        member.group.notifyRemoved(stranger);
-        assertThat(member.takeSent(stranger, GroupMessage.Removed.class)).hasSize(1);
+        member.group.notifyRemoved(nonMember);
+        assertThat(member.takeSent(nonMember, GroupMessage.Removed.class)).hasSize(1);
     }
 
     // ---- As a candidate
@@ -347,7 +347,7 @@ class ReplicationGroupTest extends OneMember {
     /** Else it could own the same ballot twice, after a crash. */
     @Test
     void aCandidateLeadsOnceItsOwnPromiseIsOnDisk() {
-        Ballot ballot = campaign();
+        Ballot ballot = startElection();
         member.group.onMessage(B, new GroupMessage.Promise(ballot, 0, Ballot.NONE, 0), now);
         member.group.onMessage(C, new GroupMessage.Promise(ballot, 0, Ballot.NONE, 0), now);
         assertThat(member.group.leads()).isFalse();
@@ -357,11 +357,11 @@ class ReplicationGroupTest extends OneMember {
 
     /** Who gave it may have accepted something since, in a ballot between the two. */
     @Test
-    void aPromiseOfAnEarlierCampaignDoesNotCount() {
-        Ballot first = campaign();
+    void aPromiseOfAnEarlierElectionDoesNotCount() {
+        Ballot first = startElection();
         member.group.onPersisted(member.records, now);
         member.receive(B, new GroupMessage.Refusal(first, new Ballot(9, C), false));
-        Ballot second = campaign();
+        Ballot second = startElection();
         member.group.onPersisted(member.records, now);
         member.receive(B, new GroupMessage.Promise(first, 0, Ballot.NONE, 0));
         assertThat(member.group.leads()).isFalse();
@@ -375,7 +375,7 @@ class ReplicationGroupTest extends OneMember {
         Ballot before = new Ballot(1, B);
         member.receive(B, accept(before, 0, Ballot.NONE, 1, before, before, before));
         member.receive(B, new GroupMessage.Resigned(before));
-        Ballot ballot = campaign();
+        Ballot ballot = startElection();
         member.group.onPersisted(member.records, now);
         member.receive(C, new GroupMessage.Promise(ballot, 4, new Ballot(2, C), 0));
         assertThat(member.takeSent(C, GroupMessage.Fetch.class))
@@ -430,12 +430,12 @@ class ReplicationGroupTest extends OneMember {
     @Test
     void onlyMembersAndItsOwnDiskConfirmToALeader() {
         Ballot ballot = lead();
-        NodeId stranger = new NodeId(0, 9);
+        NodeId nonMember = new NodeId(0, 9);
         member.group.propose(new byte[] {1});
         member.group.flush(now); // Its own disk has not confirmed yet.
         long lsn = member.group.lastLsn();
         member.group.onMessage(B, new GroupMessage.Accepted(ballot, lsn, 1, 0, 0), now);
-        member.group.onMessage(stranger, new GroupMessage.Accepted(ballot, lsn, 1, 0, 0), now);
+        member.group.onMessage(nonMember, new GroupMessage.Accepted(ballot, lsn, 1, 0, 0), now);
         assertThat(member.group.committedLsn()).isLessThan(lsn);
         member.group.onPersisted(member.records, now);
         assertThat(member.group.committedLsn()).isEqualTo(lsn);
@@ -543,7 +543,7 @@ class ReplicationGroupTest extends OneMember {
 
     /** What came before counts for nothing there, and an idle leader has nothing else to say. */
     @Test
-    void aFollowerIsToldOnceMoreWhatIsCommittedWhenItHearsTheLeadersNode() {
+    void aFollowerIsSentTheCommitAgainWhenItReachesTheLeadersNode() {
         Ballot ballot = lead();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 1, 1));
         member.group.onTick(now, true);
@@ -681,7 +681,7 @@ class ReplicationGroupTest extends OneMember {
 
     /** Whoever reads at a follower after a write was answered expects to find it there. */
     @Test
-    void followersAreToldOfTheLastCommitAtOnce() {
+    void followersAreNotifiedOfTheLastCommitAtOnce() {
         Ballot ballot = lead();
         member.receive(C, confirmed(ballot, 1));
         member.group.propose(new byte[] {1});
@@ -691,7 +691,7 @@ class ReplicationGroupTest extends OneMember {
         member.receive(C, confirmed(ballot, 2));
         assertThat(member.takeSent(C, GroupMessage.Accept.class))
                 .singleElement()
-                .matches(news -> news.entries().isEmpty() && news.committedLsn() == 2);
+                .matches(update -> update.entries().isEmpty() && update.committedLsn() == 2);
     }
 
     @Test
@@ -714,7 +714,7 @@ class ReplicationGroupTest extends OneMember {
     }
 
     @Test
-    void whatIsCommittedLeavesRoomForAsMuch() {
+    void whatIsCommittedLeavesCapacityForAsMuch() {
         member =
                 new MemberA(
                         new Limits(16, 1 << 20, 100, 1_000, 1 << 20, 1 << 20, 1 << 20, 1 << 10));
@@ -759,7 +759,7 @@ class ReplicationGroupTest extends OneMember {
 
     /** Else it would go on offering it snapshots until it asks of itself. */
     @Test
-    void theLeaderIsToldOfASnapshotThatIsInstalledOnceThatIsDurable() {
+    void theLeaderIsNotifiedOfASnapshotThatIsInstalledOnceThatIsDurable() {
         Ballot led = new Ballot(1, B);
         member.receive(B, new GroupMessage.Accept(led, 7, led, List.of(), 7, 0, 1));
         member.group.loseStore();

@@ -245,7 +245,7 @@ class RoleChangeTest extends OneMember {
 
     /** Log replicas would commit a joint configuration that only the silent member could end. */
     @Test
-    void noChangeBeginsWhileItsOnlyStorageMemberIsSilent() {
+    void noChangeBeginsWhileItsOnlyStorageMemberIsUnresponsive() {
         NodeId d = new NodeId(0, 4);
         Ballot ballot = leadAndCut(C_LOGS);
         List<Member> wanted =
@@ -313,7 +313,7 @@ class RoleChangeTest extends OneMember {
         Ballot led = new Ballot(1, C);
         member.receive(C, accept(led, 0, Ballot.NONE, 0, led, led, led));
         member.group.onSteppedDown(led, now);
-        Ballot ballot = campaign();
+        Ballot ballot = startElection();
         member.group.onPersisted(member.records, now);
 
         member.receive(B, new GroupMessage.Promise(ballot, 4, led, 2));
@@ -327,7 +327,7 @@ class RoleChangeTest extends OneMember {
         Ballot led = new Ballot(1, C);
         member.receive(C, accept(led, 0, Ballot.NONE, 0, led, led, led));
         member.group.onSteppedDown(led, now);
-        Ballot ballot = campaign();
+        Ballot ballot = startElection();
         member.group.onPersisted(member.records, now);
 
         member.receive(B, new GroupMessage.Promise(ballot, 4, new Ballot(1, new NodeId(0, 4)), 2));

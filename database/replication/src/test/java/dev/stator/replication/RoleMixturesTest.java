@@ -98,9 +98,9 @@ class RoleMixturesTest {
             cluster.lossRate = cluster.random.nextInt(3) * 0.03;
             cluster.repeatRate = cluster.lossRate;
             cluster.delayMaxNanos = (1 + cluster.random.nextInt(20)) * MILLIS;
-            int calmOneIn = 1 + cluster.random.nextInt(6);
+            int crashOneIn = 1 + cluster.random.nextInt(6);
             for (int step = 0; step < STEPS; step++) {
-                Faults.disturb(cluster, true, cluster.random.nextInt(calmOneIn) == 0);
+                Faults.disturb(cluster, true, cluster.random.nextInt(crashOneIn) == 0);
                 strike(cluster.nodes.get(cluster.random.nextInt(cluster.nodes.size())));
                 isChanged();
                 SimulatedNode leader = cluster.serving();
@@ -189,15 +189,15 @@ class RoleMixturesTest {
                 node.syncMaxNanos = 2 * MILLIS;
                 node.storeFlushes = true;
             }
-            for (int i = 0; i < 600 && !isWhole(); i++) {
+            for (int i = 0; i < 600 && !isIntact(); i++) {
                 cluster.runFor(100 * MILLIS);
             }
-            assertThat(isWhole())
+            assertThat(isIntact())
                     .as("%s is whole once faults stop: %s", Mixture.describe(wanted), cluster.nodes)
                     .isTrue();
         }
 
-        private boolean isWhole() {
+        private boolean isIntact() {
             return isChanged()
                     && cluster.nodes.stream()
                             .noneMatch(node -> has(node, Member.Role.LOG) && node.hasLostLog())

@@ -141,7 +141,7 @@ class WindowTest extends OneMember {
     }
 
     @Test
-    void aConfirmationMakesRoomForWhatItConfirmsOnly() {
+    void aConfirmationMakesCapacityForWhatItConfirmsOnly() {
         Ballot ballot = leadWithB();
         propose(1);
         propose(1);

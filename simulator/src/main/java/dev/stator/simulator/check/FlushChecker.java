@@ -75,8 +75,8 @@ final class FlushChecker {
          */
         private final Map<Long, Long> flushedLsns = new HashMap<>();
 
-        private final Map<Long, Long> keptLsns = new HashMap<>();
-        private final Map<Long, Long> unflushedKeptLsns = new HashMap<>();
+        private final Map<Long, Long> changeLogLsns = new HashMap<>();
+        private final Map<Long, Long> unflushedChangeLogLsns = new HashMap<>();
         private final Map<GroupId, Truncation> truncations = new HashMap<>();
         private final Map<LastChunk, Long> snapshotLsns = new HashMap<>();
 
@@ -86,9 +86,9 @@ final class FlushChecker {
 
         @Override
         public void starting(Map<Long, Long> found) {
-            keptLsns.putAll(found);
+            changeLogLsns.putAll(found);
             // The LSNs that were found include the gap markers of a damaged change log.
-            unflushedKeptLsns.clear();
+            unflushedChangeLogLsns.clear();
         }
 
         @Override
@@ -114,7 +114,7 @@ final class FlushChecker {
         @Override
         public void kept(GroupId group, LogEntry entry) {
             long previous = lastStreamed(group, entry.lsn() - 1);
-            if (previous > givenLsn(group)) {
+            if (previous > appendedLsn(group)) {
                 violated(
                         group,
                         "gives its change log LSN %d without %d".formatted(entry.lsn(), previous));
@@ -125,20 +125,20 @@ final class FlushChecker {
             keptFrom(group, entry.lsn());
         }
 
-        private long givenLsn(GroupId group) {
-            return unflushedKeptLsns.getOrDefault(
-                    group.value(), keptLsns.getOrDefault(group.value(), 0L));
+        private long appendedLsn(GroupId group) {
+            return unflushedChangeLogLsns.getOrDefault(
+                    group.value(), changeLogLsns.getOrDefault(group.value(), 0L));
         }
 
         @Override
         public void keptFrom(GroupId group, long lsn) {
-            unflushedKeptLsns.put(group.value(), Math.max(lsn, givenLsn(group)));
+            unflushedChangeLogLsns.put(group.value(), Math.max(lsn, appendedLsn(group)));
         }
 
         @Override
         public void changesDurable() {
-            keptLsns.putAll(unflushedKeptLsns);
-            unflushedKeptLsns.clear();
+            changeLogLsns.putAll(unflushedChangeLogLsns);
+            unflushedChangeLogLsns.clear();
         }
 
         @Override
@@ -181,17 +181,17 @@ final class FlushChecker {
 
         private void checkFlushed(GroupId group, long lsn, String what) {
             long flushedLsn = flushedLsns.getOrDefault(group.value(), 0L);
-            long keptLsn = keptLsns.getOrDefault(group.value(), 0L);
+            long changeLogLsn = changeLogLsns.getOrDefault(group.value(), 0L);
             if (lsn > flushedLsn && lsn > splitLsns.getOrDefault(group, 0L)) {
                 violated(
                         group,
                         "%s up to LSN %d; its store has flushed %d"
                                 .formatted(what, lsn, flushedLsn));
-            } else if (lsn > keptLsn && lastStreamed(group, lsn) > keptLsn) {
+            } else if (lsn > changeLogLsn && lastStreamed(group, lsn) > changeLogLsn) {
                 violated(
                         group,
                         "%s up to LSN %d; its change log has flushed %d"
-                                .formatted(what, lsn, keptLsn));
+                                .formatted(what, lsn, changeLogLsn));
             }
         }
 

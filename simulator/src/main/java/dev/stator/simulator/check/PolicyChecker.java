@@ -161,8 +161,8 @@ public final class PolicyChecker {
         }
         // The first denial ends a request, so the router may not have looked at further tables.
         if (isAllowed || call.needs().size() == 1) {
-            for (Permission access : call.needs()) {
-                PolicyHistory history = historyOf(access.policyHolder());
+            for (Permission permission : call.needs()) {
+                PolicyHistory history = historyOf(permission.policyHolder());
                 history.noteKnown(
                         call.signed().router(), tolerated.of(history), simulation.nowNanos());
             }
@@ -184,10 +184,11 @@ public final class PolicyChecker {
 
     private boolean isPossible(UserCall call, boolean isAllowed, OldestVersion oldest) {
         Predicate<Permission> canBeDecidedSo =
-                access -> {
-                    PolicyHistory history = historyOf(access.policyHolder());
+                permission -> {
+                    PolicyHistory history = historyOf(permission.policyHolder());
                     return history.from(oldest.of(history)).stream()
-                            .anyMatch(policy -> call.user().isAllowed(access, policy) == isAllowed);
+                            .anyMatch(policy ->
+                                    call.user().isAllowed(permission, policy) == isAllowed);
                 };
         return isAllowed
                 ? call.needs().stream().allMatch(canBeDecidedSo)
@@ -197,7 +198,8 @@ public final class PolicyChecker {
     private void count(UserCall call, boolean isAllowed, OldestVersion due) {
         boolean isAllowedByUser =
                 call.needs().stream()
-                        .allMatch(access -> call.user().isAllowed(access, ReferencePolicy.NONE));
+                        .allMatch(permission ->
+                                call.user().isAllowed(permission, ReferencePolicy.NONE));
         if (isAllowed != isAllowedByUser) {
             simulation.happened(RareEvent.RESOURCE_POLICY_DECIDED);
         }
@@ -222,9 +224,9 @@ public final class PolicyChecker {
                         call.sentNanos() / 1e9));
         lines.add(
                 "the user has " + call.user().policy().map(Object::toString).orElse("all rights"));
-        for (Permission access : call.needs()) {
-            PolicyHistory history = historyOf(access.policyHolder());
-            lines.add("the request needs " + access);
+        for (Permission permission : call.needs()) {
+            PolicyHistory history = historyOf(permission.policyHolder());
+            lines.add("the request needs " + permission);
             if (wasCutOff(call, history)) {
                 lines.add("  the router was cut off, and must keep the policy that it has known");
             }

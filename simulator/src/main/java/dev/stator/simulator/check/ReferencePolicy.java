@@ -19,11 +19,11 @@ public record ReferencePolicy(String id, List<Rule> rules) {
     /** A user of the clients' account, with an identity policy or with all rights. */
     public record User(String name, Optional<ReferencePolicy> policy) {
         /** IAM's rule: a request needs an Allow and no Deny, in any of its policies. */
-        boolean isAllowed(Permission access, ReferencePolicy ofResource) {
+        boolean isAllowed(Permission permission, ReferencePolicy ofResource) {
             List<Rule> matching =
                     Stream.of(policy.orElse(NONE), ofResource)
                             .flatMap(each -> each.rules.stream())
-                            .filter(rule -> rule.matches(name, access))
+                            .filter(rule -> rule.matches(name, permission))
                             .toList();
             return (policy.isEmpty() || !matching.isEmpty())
                     && matching.stream().allMatch(Rule::allows);
@@ -53,7 +53,7 @@ public record ReferencePolicy(String id, List<Rule> rules) {
             List<String> actions,
             String resource,
             Optional<String> partitionKeys) {
-        boolean matches(String user, Permission access) {
+        boolean matches(String user, Permission permission) {
             boolean isNamed =
                     switch (users) {
                         case Users.Holder() -> true;
@@ -61,9 +61,11 @@ public record ReferencePolicy(String id, List<Rule> rules) {
                         case Users.AllBut(String name) -> !name.equals(user);
                     };
             return isNamed
-                    && actions.stream().anyMatch(action -> fits(action, access.action()))
-                    && fits(resource, access.resource())
-                    && partitionKeys.map(keys -> covers(keys, access.partitionKeys())).orElse(true);
+                    && actions.stream().anyMatch(action -> fits(action, permission.action()))
+                    && fits(resource, permission.resource())
+                    && partitionKeys
+                            .map(keys -> covers(keys, permission.partitionKeys()))
+                            .orElse(true);
         }
 
         private boolean covers(String pattern, List<String> keys) {

@@ -99,7 +99,7 @@ public final class ReplicasEqualChecker {
             ReplicaDigest expected = null;
             SimulatedNode first = null;
             for (SimulatedNode node : holders(cluster, group)) {
-                ReplicaDigest found = content(node, group);
+                ReplicaDigest found = digestOf(node, group);
                 if (found == null) {
                     continue;
                 }
@@ -132,7 +132,7 @@ public final class ReplicasEqualChecker {
     }
 
     /** Returns null if the scan meets damage that the node has not found yet. */
-    private @Nullable ReplicaDigest content(SimulatedNode node, ReplicaDescriptor group) {
+    private @Nullable ReplicaDigest digestOf(SimulatedNode node, ReplicaDescriptor group) {
         StorePosition position = node.position(group.group()).orElse(null);
         long bound =
                 PartitionState.decode(position == null ? new byte[0] : position.state())

@@ -27,7 +27,7 @@ final class StoredLevels {
     static int ofRecord(ReplicaRecord record) {
         return switch (record) {
             case ReplicaRecord.Hosted hosted ->
-                    hosted.keptLsn() > 0 ? 11 : ofProgress(hosted.state());
+                    hosted.changeLogLsn() > 0 ? 11 : ofProgress(hosted.state());
             case ReplicaRecord.Progress progress -> ofProgress(progress.record());
             case ReplicaRecord.Dropped dropped -> dropped.removal().isPresent() ? 3 : 1;
             case ReplicaRecord.Ended _, ReplicaRecord.Forgotten _ -> 7;

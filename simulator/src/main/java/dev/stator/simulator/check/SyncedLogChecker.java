@@ -144,7 +144,7 @@ final class SyncedLogChecker {
         }
 
         @Override
-        public void starting(Map<Long, Long> keptLsns) {
+        public void starting(Map<Long, Long> changeLogLsns) {
             Monitor before = incarnations.put(new ShardKey(node.id(), shard), this);
             if (before == null || before.wipes != wipes || node.damaged()) {
                 return;

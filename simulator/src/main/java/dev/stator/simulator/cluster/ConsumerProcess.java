@@ -98,8 +98,8 @@ public final class ConsumerProcess implements ConsumerPort, RequestPort {
 
     @Override
     public int featureLevel() {
-        if (host.hasLevel(FeatureLevel.TRIGGER_HANDOVERS)) {
-            return FeatureLevel.TRIGGER_HANDOVERS;
+        if (host.hasLevel(FeatureLevel.TRIGGER_LEASE_TRANSFERS)) {
+            return FeatureLevel.TRIGGER_LEASE_TRANSFERS;
         }
         return host.hasLevel(FeatureLevel.TRIGGERS)
                 ? FeatureLevel.TRIGGERS

@@ -346,11 +346,11 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
                 node.simulation().happened(RareEvent.SNAPSHOT_INTERRUPTED);
             }
         }
-        Map<Long, Long> keptLsns = changes.lastLsns();
+        Map<Long, Long> changeLogLsns = changes.lastLsns();
         for (ShardProcess shard : shards) {
             shard.start(
                     positions,
-                    keptLsns,
+                    changeLogLsns,
                     shard == shardOf(GroupId.SYSTEM) && node.beganSystemGroup());
             shard.setNodes(node.knownNodes().nodes());
         }

@@ -112,8 +112,8 @@ final class RouterProcess {
                 });
     }
 
-    void use(RemoteRegions link) {
-        router.use(link);
+    void use(RemoteRegions remoteRegions) {
+        router.use(remoteRegions);
     }
 
     /** The cluster has these nodes from now on. */

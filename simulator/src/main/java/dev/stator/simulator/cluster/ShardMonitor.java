@@ -20,7 +20,7 @@ public interface ShardMonitor {
     default void recovered(GroupId group, ReplicaRecord record) {}
 
     /** All records were read back, and the change log has the groups up to these LSNs. */
-    default void starting(Map<Long, Long> keptLsns) {}
+    default void starting(Map<Long, Long> changeLogLsns) {}
 
     /** The replicas that were recovered have started. */
     default void started(Supplier<List<ReplicaStatus>> replicas) {}

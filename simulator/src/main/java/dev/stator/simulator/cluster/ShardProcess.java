@@ -173,10 +173,10 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
 
     void start(
             Map<Long, StorePosition> positions,
-            Map<Long, Long> keptLsns,
+            Map<Long, Long> changeLogLsns,
             boolean hostsSystemGroup) {
         log.started(positions);
-        monitors.forEach(monitor -> monitor.starting(keptLsns));
+        monitors.forEach(monitor -> monitor.starting(changeLogLsns));
         onStoreDurable(positions);
         event(now -> {
             shard.start(positions, now);

@@ -61,7 +61,7 @@ public final class EntryProcess {
     private final IdentityFiles files;
     private final SplittableRandom random;
     private final ClusterEntry entry;
-    private Optional<IdentityFiles.PriorState> before = Optional.empty();
+    private Optional<IdentityFiles.PriorState> priorState = Optional.empty();
     private Optional<StartResponder> responder = Optional.empty();
     private boolean isAlive = true;
 
@@ -86,7 +86,7 @@ public final class EntryProcess {
     }
 
     private void beginIncarnation() throws IOException {
-        before = Optional.of(files.priorState());
+        priorState = Optional.of(files.priorState());
         IdentityFiles.PlannedStart start =
                 files.planStart(listener.freshIdentity(), random.nextLong());
         start.incarnations().store(files.disk());
@@ -107,11 +107,11 @@ public final class EntryProcess {
         context.handshakes().close(address);
     }
 
-    private void run(EntryPort.Continuation step) {
+    private void run(EntryPort.Continuation continuation) {
         if (isAlive) {
             machine.run(() -> {
                 try {
-                    runOrUndo(step);
+                    runOrUndo(continuation);
                 } catch (IOException | RuntimeException e) {
                     listener.failed(e);
                 }
@@ -123,8 +123,8 @@ public final class EntryProcess {
         try {
             step.run();
         } catch (StartRefusedException e) {
-            if (before.isPresent()) {
-                files.undoStart(before.get(), true);
+            if (priorState.isPresent()) {
+                files.undoStart(priorState.get(), true);
             }
             throw e;
         }

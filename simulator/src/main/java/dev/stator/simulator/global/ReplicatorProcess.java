@@ -22,9 +22,10 @@ record ReplicatorProcess(ConsumerProcess process, Simulation simulation, Planted
     private static final Replicator.Timing SHORT_ROUNDS = new Replicator.Timing(1_000);
 
     ConsumerProcess.HostedConsumer host(RemoteRegions remoteRegions) {
-        String runId = process.nodeName() + "#" + simulation.nowNanos();
+        String incarnationId = process.nodeName() + "#" + simulation.nowNanos();
         Replicator replicator =
-                new Replicator(this, this, remoteRegions, runId, MEMORY_BYTES, SHORT_ROUNDS);
+                new Replicator(
+                        this, this, remoteRegions, incarnationId, MEMORY_BYTES, SHORT_ROUNDS);
         return new ConsumerProcess.HostedConsumer(
                 replicator::start, replicator::stop, remoteRegions);
     }

@@ -39,7 +39,7 @@ final class SimulatedLink {
     private static final int HELD_ONE_IN = 25;
 
     /** One in this many losses ends in a timeout. The others look like a connection reset. */
-    private static final int SILENT_ONE_IN = 4;
+    private static final int TIMEOUT_ONE_IN = 4;
 
     private final Simulation simulation;
     private final SplittableRandom random;
@@ -268,7 +268,7 @@ final class SimulatedLink {
                         || isolated.contains(direction.from())
                         || isolated.contains(direction.to());
         if (isCut || random.nextDouble() < stormRate) {
-            if (random.nextInt(SILENT_ONE_IN) != 0) {
+            if (random.nextInt(TIMEOUT_ONE_IN) != 0) {
                 simulation.after(usualLatency.draw(random), reset);
             }
             return;

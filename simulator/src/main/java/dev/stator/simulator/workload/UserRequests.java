@@ -144,7 +144,7 @@ final class UserRequests {
         return keys;
     }
 
-    private Permission access(String action, List<ItemKey> ofOneTable) {
+    private Permission permission(String action, List<ItemKey> ofOneTable) {
         String name = ofOneTable.getFirst().table();
         TargetTable table =
                 tables.stream().filter(it -> it.name().equals(name)).findFirst().orElseThrow();
@@ -161,7 +161,7 @@ final class UserRequests {
 
     /** A batch needs one permission for each table, with all its keys there. */
     private List<Permission> ofBatch(String action, List<ItemKey> keys) {
-        return byTable(keys).values().stream().map(each -> access(action, each)).toList();
+        return byTable(keys).values().stream().map(each -> permission(action, each)).toList();
     }
 
     // ---- Reads
@@ -187,16 +187,18 @@ final class UserRequests {
             case 0, 1 ->
                     reading(
                             ApiCalls.get(key, page.consistent()),
-                            List.of(access("GetItem", List.of(key))));
+                            List.of(permission("GetItem", List.of(key))));
             case 2 ->
                     reading(
                             ApiCalls.query(table.name(), key.partition(), true, page),
-                            List.of(access("Query", List.of(key))));
+                            List.of(permission("Query", List.of(key))));
             case 3 -> reading(batchGet(keys), ofBatch("BatchGetItem", keys));
             case 4 ->
                     reading(
                             ApiCalls.readTransaction(keys),
-                            keys.stream().map(each -> access("GetItem", List.of(each))).toList());
+                            keys.stream()
+                                    .map(each -> permission("GetItem", List.of(each)))
+                                    .toList());
             default -> scan(table, page);
         };
     }
@@ -287,7 +289,7 @@ final class UserRequests {
                         keys.stream().map(key -> newWrite(key, random.nextInt(4) == 0)).toList();
                 yield writing(
                         ApiCalls.transaction(writes, List.of(), Optional.empty()),
-                        writes.stream().map(this::access).toList(),
+                        writes.stream().map(this::permission).toList(),
                         writes);
             }
             case 2 -> statements(keys);
@@ -295,14 +297,14 @@ final class UserRequests {
                 ApiCalls.Write write = newWrite(keys.getFirst(), random.nextBoolean());
                 yield writing(
                         ApiCalls.write(write, ReturnValue.NONE, 0),
-                        List.of(access(write)),
+                        List.of(permission(write)),
                         List.of(write));
             }
         };
     }
 
-    private Permission access(ApiCalls.Write write) {
-        return access(
+    private Permission permission(ApiCalls.Write write) {
+        return permission(
                 write.call() instanceof ItemCall.Put ? "PutItem" : "UpdateItem",
                 List.of(write.key()));
     }
@@ -340,7 +342,7 @@ final class UserRequests {
                             Optional.empty()));
             parts.add(
                     new RequestPart(
-                            List.of(access("PartiQLInsert", List.of(key))), List.of(write)));
+                            List.of(permission("PartiQLInsert", List.of(key))), List.of(write)));
         }
         return new DrawnRequest(
                 new BatchExecuteStatementRequest(statements, ReturnConsumedCapacity.NONE),

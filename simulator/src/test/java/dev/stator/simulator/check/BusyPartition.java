@@ -179,8 +179,8 @@ final class BusyPartition implements ClusterObserver {
         SimulatedNode leader = leader();
         if (how == Break.NETWORK_IS_CUT) {
             SimulatedNetwork.Cut cut = cluster.network().cut().link(leader.id(), receiver.id());
-            long mendedAt = simulation.nowNanos() + Timing.DEFAULT.stallNanos() + SECOND;
-            while (simulation.nowNanos() < mendedAt) {
+            long repairedAt = simulation.nowNanos() + Timing.DEFAULT.stallNanos() + SECOND;
+            while (simulation.nowNanos() < repairedAt) {
                 write(random.nextInt(ITEMS));
                 simulation.runFor(SECOND / 10);
             }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class DescriptionsTest {
     @Test
-    void callsThatNoOrderExplainsAreToldInWords() {
+    void callsThatNoOrderExplainsAreDescribedInWords() {
         ItemImage unwritten = ItemImage.of(OptionalLong.of(7), OptionalLong.empty());
         List<ItemOperation> calls =
                 List.of(

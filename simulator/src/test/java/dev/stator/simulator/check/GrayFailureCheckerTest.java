@@ -22,7 +22,7 @@ class GrayFailureCheckerTest {
     private static final long SEED = 1;
     private static final long SECOND = 1_000_000_000L;
 
-    private static List<Violation> run(PlantedBug bug, Shape shape, Optional<Flap> flicker) {
+    private static List<Violation> run(PlantedBug bug, Shape shape, Optional<Flap> flap) {
         Simulation simulation = new Simulation(SEED, new Trace(0, _ -> {}));
         Checkers checkers = new Checkers(simulation, new Guarantees(simulation, true));
         var setup =
@@ -34,18 +34,18 @@ class GrayFailureCheckerTest {
         Workload workload = new Workload(cluster, checkers);
         workload.createWideTable("accounts", 6);
         simulation.runUntil(workload::tablesReady, 10 * SECOND);
-        checkers.checkDuring(new GrayFailure("a", "b", shape, flicker, 8 * SECOND), cluster);
+        checkers.checkDuring(new GrayFailure("a", "b", shape, flap, 8 * SECOND), cluster);
         return checkers.violations().found();
     }
 
     private static void assertCaught(
-            PlantedBug bug, Shape shape, Optional<Flap> flicker, String promise) {
-        assertThat(run(PlantedBug.NONE, shape, flicker)).isEmpty();
-        assertThat(run(bug, shape, flicker)).first().asString().contains(promise);
+            PlantedBug bug, Shape shape, Optional<Flap> flap, String promise) {
+        assertThat(run(PlantedBug.NONE, shape, flap)).isEmpty();
+        assertThat(run(bug, shape, flap)).first().asString().contains(promise);
     }
 
     @Test
-    void aDeafLeaderThatStaysIsCaught() {
+    void aLeaderThatReceivesNothingAndStaysIsCaught() {
         assertCaught(
                 PlantedBug.GRANT_TO_DEAF_LEADER,
                 Shape.NO_INBOUND,

@@ -55,7 +55,7 @@ class LaggingIndexTest {
     private static final class Lagging implements ClusterObserver {
         final Simulation simulation;
         final SimulatedCluster cluster;
-        final SimulatedNetwork.MessageFilter sieve;
+        final SimulatedNetwork.MessageFilter filter;
         private final Checkers checkers;
         private final SplittableRandom random;
         private long writes;
@@ -79,11 +79,11 @@ class LaggingIndexTest {
             simulation.runUntil(workload::tablesReady, 20 * SECOND);
             random = simulation.split();
             writeFor(SECOND / 2);
-            sieve = cluster.network().filter(new MessageKind(IndexMessage.ApplyChanges.class), 0);
+            filter = cluster.network().filter(new MessageKind(IndexMessage.ApplyChanges.class), 0);
             for (NodeId from : cluster.nodeIds()) {
                 cluster.nodeIds().stream()
                         .filter(to -> !to.equals(from))
-                        .forEach(to -> sieve.link(from, to));
+                        .forEach(to -> filter.link(from, to));
             }
         }
 
@@ -121,7 +121,7 @@ class LaggingIndexTest {
 
         /** Whether the indexes hold what follows from the table, once they had time for it. */
         boolean catchUp() throws IOException {
-            sieve.repair();
+            filter.repair();
             writeFor(SECOND / 10);
             simulation.runFor(5 * SECOND);
             assertThat(checkers.violations().found()).isEmpty();
@@ -213,7 +213,7 @@ class LaggingIndexTest {
     void whereNoMemberHasTheRecordsTheyAreRepairedAlsoByTheNextLeader() throws IOException {
         Lagging indexes = new Lagging(3, PlantedBug.NONE, false);
         indexes.writeFor(2 * SECOND);
-        indexes.sieve.repair();
+        indexes.filter.repair();
         indexes.simulation.runUntil(() -> indexes.times(RareEvent.INDEX_REPAIR_BEGUN) > 0, SECOND);
         indexes.powerOffAll();
 

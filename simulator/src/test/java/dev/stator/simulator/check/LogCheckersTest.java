@@ -71,7 +71,7 @@ class LogCheckersTest {
         versions.committed(new StoreWrite.Put(PLACE, value));
     }
 
-    private static ObservedItem sighting(long writeId) {
+    private static ObservedItem observed(long writeId) {
         return new ObservedItem(image(writeId, 0), writeId);
     }
 
@@ -161,9 +161,9 @@ class LogCheckersTest {
         version(1);
         version(2);
         leaseReads.acknowledged(KEY, PLACE, 2, 10);
-        leaseReads.read(KEY, PLACE, sighting(1), new LeaseReadChecker.CallTimes(9, 20));
+        leaseReads.read(KEY, PLACE, observed(1), new LeaseReadChecker.CallTimes(9, 20));
         passes();
-        leaseReads.read(KEY, PLACE, sighting(1), new LeaseReadChecker.CallTimes(11, 20));
+        leaseReads.read(KEY, PLACE, observed(1), new LeaseReadChecker.CallTimes(11, 20));
         fails("version 2 was known already");
     }
 
@@ -172,7 +172,7 @@ class LogCheckersTest {
         version(1);
         versions.committed(new StoreWrite.Delete(PLACE));
         leaseReads.read(KEY, PLACE, ObservedItem.ABSENT, new LeaseReadChecker.CallTimes(1, 2));
-        leaseReads.read(KEY, PLACE, sighting(1), new LeaseReadChecker.CallTimes(3, 4));
+        leaseReads.read(KEY, PLACE, observed(1), new LeaseReadChecker.CallTimes(3, 4));
         fails("version 2 was known already");
     }
 
@@ -184,7 +184,7 @@ class LogCheckersTest {
 
     @Test
     void aReadOfWhatIsInNoLogIsFound() {
-        leaseReads.read(KEY, PLACE, sighting(3), new LeaseReadChecker.CallTimes(1, 2));
+        leaseReads.read(KEY, PLACE, observed(3), new LeaseReadChecker.CallTimes(1, 2));
         fails("in no log");
     }
 
@@ -195,18 +195,18 @@ class LogCheckersTest {
         version(1);
         version(2);
         long bound = EventualReadChecker.STALENESS_NANOS_MAX;
-        eventual.read(KEY, PLACE, sighting(1), bound);
-        eventual.read(KEY, PLACE, sighting(2), 100 * bound);
+        eventual.read(KEY, PLACE, observed(1), bound);
+        eventual.read(KEY, PLACE, observed(2), 100 * bound);
         passes();
         assertThat(eventual.stalestNanos()).isEqualTo(bound);
-        eventual.read(KEY, PLACE, sighting(1), bound + SECOND);
+        eventual.read(KEY, PLACE, observed(1), bound + SECOND);
         fails("no more for");
     }
 
     @Test
     void anEventualReadOfWhatWasNeverCommittedIsFound() {
         version(1);
-        eventual.read(KEY, PLACE, sighting(3), 0);
+        eventual.read(KEY, PLACE, observed(3), 0);
         fails("never committed");
     }
 

@@ -77,7 +77,7 @@ class PolicyCheckerTest {
     }
 
     @Test
-    void aChangeInDoubtMayDecideOrNot() {
+    void aChangeOfUnknownOutcomeMayDecideOrNot() {
         simulation.runFor(60 * SECOND);
         assertThat(passes(false)).isTrue();
         assertThat(passes(true)).isTrue();
@@ -105,7 +105,7 @@ class PolicyCheckerTest {
     }
 
     @Test
-    void aRouterThatWasTurnedAwayHasFiveMoreSeconds() {
+    void aRouterThatWasRefusedHasFiveMoreSeconds() {
         checker.confirmed(ARN);
         simulation.runFor(4 * SECOND);
         ask();
@@ -126,7 +126,7 @@ class PolicyCheckerTest {
     }
 
     @Test
-    void aRouterThatWasTurnedAwayAndThenAnsweredHasNoExcuse() {
+    void aRouterThatWasRefusedAndThenAnsweredHasNoExcuse() {
         checker.confirmed(ARN);
         simulation.runFor(4 * SECOND);
         ask();

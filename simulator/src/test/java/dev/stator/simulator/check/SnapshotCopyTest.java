@@ -59,7 +59,7 @@ class SnapshotCopyTest {
     }
 
     @Test
-    void aCopyOfAnEarlierFeatureLevelBeginsAnew() {
+    void aCopyOfAnEarlierFeatureLevelBeginsAgain() {
         BusyPartition copy =
                 brokenCopy(Break.RECEIVER_LOSES_POWER, 1, PlantedBug.NONE, FeatureLevel.NODES_JOIN);
 

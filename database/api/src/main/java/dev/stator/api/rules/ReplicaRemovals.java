@@ -55,7 +55,7 @@ final class ReplicaRemovals {
     static TableDescriptor followed(
             TableDescriptor table, ReplicaChange.FollowRemoval removal, long nowMillis) {
         GlobalTable global = table.settings().global();
-        if (global != null && global.hasHandedOver()) {
+        if (global != null && global.hasDeliveredWrites()) {
             return ReplicaChanges.removed(table, removal.replicaId());
         }
         boolean ends =

@@ -91,7 +91,7 @@ final class SizeBound {
         } else {
             long weight = keptBytes.values().stream().mapToLong(Long::longValue).sum();
             isMergeDue =
-                    giveUp((double) excessBytes / sizeBytes * weight, keptBytes)
+                    markOversized((double) excessBytes / sizeBytes * weight, keptBytes)
                             || (sizeBytes > boundBytes && giveUpPinned());
             toleratedBytes = sizeBytes + sizeBytes / 4;
             toleratedPins = draft.pinCount();
@@ -99,7 +99,7 @@ final class SizeBound {
     }
 
     /** Gives up deleted tables first, then the largest. Returns whether there was one. */
-    private boolean giveUp(double excessWeight, Map<TableId, Long> weights) {
+    private boolean markOversized(double excessWeight, Map<TableId, Long> weights) {
         List<DraftTable> candidates =
                 draft.tables().stream()
                         .filter(table -> weights.containsKey(table.id()) && !table.isOversized())
@@ -117,7 +117,7 @@ final class SizeBound {
         for (DraftTable table : candidates) {
             if (left > 0) {
                 left -= (double) weights.getOrDefault(table.id(), 0L);
-                giveUp(table);
+                markOversized(table);
             }
         }
         return true;
@@ -133,11 +133,11 @@ final class SizeBound {
                         .filter(table ->
                                 table.isPinned() && !table.isOversized() && table.hasReachedPins())
                         .toList();
-        pinned.forEach(this::giveUp);
+        pinned.forEach(this::markOversized);
         return !pinned.isEmpty();
     }
 
-    private void giveUp(DraftTable table) {
+    private void markOversized(DraftTable table) {
         table.markOversized(boundBytes);
         draft.changed(table);
         draft.addFinding(

@@ -85,7 +85,7 @@ final class EpochChecker implements AutoCloseable {
     private final Set<String> intact = new HashSet<>();
     private Predicate<String> wasIntact = intact::contains;
     private Consumer<String> onIntact = intact::add;
-    private volatile CheckRequest wanted;
+    private volatile CheckRequest requested;
     private volatile EpochCheck result = EpochCheck.NONE;
     private volatile Set<String> unreadable = Set.of();
     private CheckRequest begun;
@@ -107,8 +107,8 @@ final class EpochChecker implements AutoCloseable {
 
     EpochChecker(Setup setup, Order order, long request) {
         this.setup = setup;
-        wanted = new CheckRequest(order, request);
-        begun = wanted;
+        requested = new CheckRequest(order, request);
+        begun = requested;
     }
 
     /** See {@link OldArchive#resumeCheck}. */
@@ -119,9 +119,9 @@ final class EpochChecker implements AutoCloseable {
 
     /** Replaces the order, and returns whether it has changed. */
     boolean order(Order order, long request) {
-        CheckRequest before = wanted;
-        wanted = new CheckRequest(order, request);
-        return !wanted.equals(before);
+        CheckRequest before = requested;
+        requested = new CheckRequest(order, request);
+        return !requested.equals(before);
     }
 
     EpochCheck result() {
@@ -143,7 +143,7 @@ final class EpochChecker implements AutoCloseable {
 
     boolean isDue() {
         return archive != null
-                || !wanted.equals(begun)
+                || !requested.equals(begun)
                 || Math.abs(setup.clock().getAsLong() - endedMicros) >= pauseMicros;
     }
 
@@ -189,7 +189,7 @@ final class EpochChecker implements AutoCloseable {
 
     private void begin() throws IOException {
         CheckRequest before = begun;
-        begun = wanted;
+        begun = requested;
         beganMicros = setup.clock().getAsLong();
         Optional<LocatedEpoch> last = located;
         Optional<LocatedEpoch> next = search();

@@ -81,7 +81,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
     private static final class RunningQuery {
         final Query query;
         volatile long usedMicros;
-        volatile QueryState survey = new Reading("looking for the archive");
+        volatile QueryState state = new Reading("looking for the archive");
         @Nullable OldEpoch old;
         int failures;
 
@@ -134,7 +134,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
         if (queries.size() > QUERIES_MAX) {
             queries.pollFirstEntry();
         }
-        return state.survey;
+        return state.state;
     }
 
     /**
@@ -219,7 +219,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
             hasWorked |= step(open);
         }
         for (RunningQuery state : currentQueries()) {
-            if (state.survey instanceof Reading) {
+            if (state.state instanceof Reading) {
                 hasWorked |= step(state);
             }
         }
@@ -240,7 +240,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
                 open.isOutdated = false;
                 open.isRenewed = false;
             } else if (currentQueries().stream()
-                    .noneMatch(state -> state.survey instanceof Reading)) {
+                    .noneMatch(state -> state.state instanceof Reading)) {
                 open.isRenewed = true;
                 open.invocation = null;
                 open.archive.readAgain(false);
@@ -289,7 +289,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
             }
             return plan(state, open(state.old));
         } catch (IOException | RuntimeException e) {
-            state.survey = new Failed(reasonOf(e));
+            state.state = new Failed(reasonOf(e));
             return false;
         }
     }
@@ -301,7 +301,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
             throw failure;
         }
         if (!open.archive.isCurrent()) {
-            state.survey =
+            state.state =
                     new Reading(
                             open.archive.progress()
                                     + (failure == null
@@ -325,10 +325,10 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
                 folders.put(state, others);
             }
             if (others.step()) {
-                state.survey = new Reading(others.progress());
+                state.state = new Reading(others.progress());
                 return true;
             }
-            state.survey =
+            state.state =
                     new Inventory(view, memoryBytes / 2, others.results())
                             .plan(state.query.atMillis(), state.query.tables());
             return false;
@@ -342,7 +342,7 @@ public final class OldArchives implements OldArchivePort, AutoCloseable {
                     || ++state.failures >= FAILURES_MAX) {
                 throw e;
             }
-            state.survey = new Reading("reading the list of tables; waiting: " + e.getMessage());
+            state.state = new Reading("reading the list of tables; waiting: " + e.getMessage());
             return false;
         }
     }

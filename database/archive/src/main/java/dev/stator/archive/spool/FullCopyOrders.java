@@ -45,7 +45,7 @@ final class FullCopyOrders {
         fullCopies.forEach(order -> orders.replace(order, Progress.SPOOLED, Progress.ENDED));
     }
 
-    synchronized List<GroupId> underWay() {
+    synchronized List<GroupId> inProgress() {
         return orders.keySet().stream()
                 .filter(order -> orders.get(order) != Progress.ENDED)
                 .map(FullCopyOrder::group)

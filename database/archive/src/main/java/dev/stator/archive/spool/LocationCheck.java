@@ -81,7 +81,7 @@ public final class LocationCheck {
         return new ArchiveReport(
                 report.uploads(),
                 report.servedRequest(),
-                report.fullCopiesUnderWay(),
+                report.fullCopiesInProgress(),
                 new ArchiveReport.Spool(spool.bytes(), spool.ageMillis(), spool.lostBytes(), error),
                 report.scrubRequests(),
                 report.heldGroups());

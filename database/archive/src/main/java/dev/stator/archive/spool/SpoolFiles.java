@@ -37,7 +37,7 @@ final class SpoolFiles {
 
     private final SpoolHost host;
     private final SpoolOptions options;
-    private final LossListener losses;
+    private final LossListener lossListener;
 
     /** Only the last one may be open. */
     private final ArrayDeque<SpoolFile> files = new ArrayDeque<>();
@@ -52,10 +52,10 @@ final class SpoolFiles {
     private volatile SpoolState state = SpoolState.EMPTY;
     private volatile Status status = new Status(0, 0);
 
-    SpoolFiles(SpoolHost host, SpoolOptions options, LossListener losses) {
+    SpoolFiles(SpoolHost host, SpoolOptions options, LossListener lossListener) {
         this.host = host;
         this.options = options;
-        this.losses = losses;
+        this.lossListener = lossListener;
     }
 
     /**
@@ -128,7 +128,7 @@ final class SpoolFiles {
     /** Appends a block, see {@link SpoolFile#append}. */
     void append(byte[] block, int length, Set<GroupId> ledGroups) {
         if (takenBytes() + length > allowedBytes()) {
-            losses.lost(length, "it is full with " + takenBytes() + " bytes");
+            lossListener.lost(length, "it is full with " + takenBytes() + " bytes");
             seal();
             return;
         }
@@ -141,7 +141,7 @@ final class SpoolFiles {
                 seal();
             }
         } catch (IOException e) {
-            losses.lost(length, "it cannot be written: " + e.getMessage());
+            lossListener.lost(length, "it cannot be written: " + e.getMessage());
             seal();
         }
     }
@@ -183,7 +183,8 @@ final class SpoolFiles {
     void freeSpace() {
         long allowedBytes = allowedBytes();
         while (takenBytes() > allowedBytes && !held.isEmpty()) {
-            losses.lost(held.getLast().sizeBytes(), "it is limited to " + allowedBytes + " bytes");
+            lossListener.lost(
+                    held.getLast().sizeBytes(), "it is limited to " + allowedBytes + " bytes");
             delete(held.getLast());
         }
         while (bytes > allowedBytes && files.size() > 1) {
@@ -191,7 +192,7 @@ final class SpoolFiles {
             Invariants.check(
                     newest.number() > files.getFirst().number(),
                     "the oldest file, which may be uploading, never gives way");
-            losses.lost(newest.sizeBytes(), "it is limited to " + allowedBytes + " bytes");
+            lossListener.lost(newest.sizeBytes(), "it is limited to " + allowedBytes + " bytes");
             delete(newest);
         }
     }
@@ -205,7 +206,7 @@ final class SpoolFiles {
         try {
             last.sync();
         } catch (IOException e) {
-            losses.lost(last.unsyncedBytes(), "it cannot be synced: " + e.getMessage());
+            lossListener.lost(last.unsyncedBytes(), "it cannot be synced: " + e.getMessage());
             close(last);
         }
     }

@@ -157,7 +157,7 @@ public final class Uploader {
     public ArchiveReport report() {
         // These two are read first, so that the reported uploads include their objects.
         long served = servedRequest;
-        var underWay = fullCopies.underWay();
+        var inProgress = fullCopies.inProgress();
         SpoolFiles.Status status = spool.status();
         List<GroupId> heldGroups = copies.groups();
         long ageMillis =
@@ -167,7 +167,7 @@ public final class Uploader {
         return new ArchiveReport(
                 spool.uploads(),
                 served,
-                underWay,
+                inProgress,
                 new ArchiveReport.Spool(status.bytes(), ageMillis, spool.lostBytes(), lastError),
                 ArchiveReport.ScrubRequests.NONE,
                 heldGroups);
@@ -253,7 +253,7 @@ public final class Uploader {
         List<ArchiveOrders.FullCopyOrder> spooled = fullCopies.spooled();
         // The ends of many small full copies share an object.
         boolean areFullCopiesRead =
-                !spooled.isEmpty() && spooled.size() == fullCopies.underWay().size();
+                !spooled.isEmpty() && spooled.size() == fullCopies.inProgress().size();
         if (hasUnsealedWatermarks || areFullCopiesRead) {
             hasUnsealedWatermarks = false;
             sealed = new SealedRound(requestCollected, spooled, spool.seal());

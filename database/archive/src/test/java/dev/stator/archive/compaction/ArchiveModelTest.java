@@ -65,16 +65,16 @@ class ArchiveModelTest {
     }
 
     @Test
-    void aSpanThatBeginsInAGapOffersNoMomentBeyondItsLeadersMark() throws IOException {
+    void aSpanThatBeginsInAGapOffersNoTimeBeyondItsLeadersWatermark() throws IOException {
         new History(1232016332404932307L).run();
     }
 
     @Test
-    void theDigestOfAnEntryThatWasJustFoldedIsTheLastToGiveWay() throws IOException {
+    void theDigestOfAnEntryThatWasJustCompactedIsTheLastToGiveWay() throws IOException {
         new History(1384679400355139289L).run();
     }
 
-    private record Deposed(Archiver archivist, ArchiveAssignment assignment) {}
+    private record Deposed(Archiver archiver, ArchiveAssignment assignment) {}
 
     /** A read that goes on while the archivist merges and deletes. */
     private record SlowRead(
@@ -94,7 +94,7 @@ class ArchiveModelTest {
 
         private final List<ModelTable> tables = new ArrayList<>();
         private final List<Deque<List<ArchiveRecord>>> spools = new ArrayList<>();
-        private final Map<GroupId, Long> baseOrderedMicros = new HashMap<>();
+        private final Map<GroupId, Long> fullCopyOrderedMicros = new HashMap<>();
         private final Map<TableId, Long> latestMicros = new HashMap<>();
         private final Map<String, byte[]> originals = new HashMap<>();
         private long ids = 10;
@@ -136,7 +136,7 @@ class ArchiveModelTest {
                 archive.nowMicros += random.nextLong(SECOND / 3);
                 act();
             }
-            heal();
+            endFaults();
         }
 
         private <T> T any(List<T> elements) {
@@ -153,13 +153,13 @@ class ArchiveModelTest {
             } else if (action < 45) {
                 spool(node, group);
             } else if (action < 53) {
-                markAll(node, table);
+                emitWatermarks(node, table);
             } else if (action < 68) {
                 upload(node, 1 + random.nextInt(30));
             } else if (action < 86) {
-                stepArchivists();
+                stepArchivers();
             } else if (action < 90) {
-                orderBases(node);
+                orderFullCopies(node);
             } else if (action < 93) {
                 verify(any(tables));
                 readOn();
@@ -223,7 +223,7 @@ class ArchiveModelTest {
                     }
                 }
                 case 6 -> {
-                    deposed = new Deposed(archive.archivist, archive.assignment());
+                    deposed = new Deposed(archive.archiver, archive.assignment());
                     archive.succeed();
                 }
                 case 7 -> {
@@ -252,14 +252,14 @@ class ArchiveModelTest {
             }
         }
 
-        private void markAll(int node, ModelTable table) {
+        private void emitWatermarks(int node, ModelTable table) {
             for (ModelTable.Group group : table.groups) {
                 int leader = random.nextInt(4) == 0 ? random.nextInt(TestArchive.NODES) : node;
                 spool(leader, group);
                 spools.get(leader)
                         .add(
                                 List.of(
-                                        table.mark(
+                                        table.watermark(
                                                 group,
                                                 archive.nowMicros - random.nextLong(2 * SECOND))));
             }
@@ -275,19 +275,19 @@ class ArchiveModelTest {
             }
         }
 
-        private void stepArchivists() {
+        private void stepArchivers() {
             for (int i = random.nextInt(8); i >= 0; i--) {
                 archive.step();
                 if (deposed != null && random.nextInt(4) == 0) {
                     long createdBytes = archive.store.createdBytes;
-                    deposed.archivist()
+                    deposed.archiver()
                             .step(deposed.assignment(), archive.nowMicros, archive.nowNanos());
                     if (archive.store.createdBytes > createdBytes) {
                         notePeriods(deposed.assignment());
                     }
                 }
             }
-            ArchiveStatus status = archive.archivist.status();
+            ArchiveStatus status = archive.archiver.status();
             assertThat(status.state()).isNotEqualTo(State.FOREIGN);
             if (!hasLosses) {
                 assertThat(status.findings()).isEmpty();
@@ -306,28 +306,29 @@ class ArchiveModelTest {
             }
         }
 
-        private void orderBases(int node) {
-            List<GroupId> wanted = archive.archivist.status().wantedFullCopies();
+        private void orderFullCopies(int node) {
+            List<GroupId> wanted = archive.archiver.status().wantedFullCopies();
             for (ModelTable table : tables) {
                 for (ModelTable.Group group : table.groups) {
                     boolean isDue =
-                            archive.nowMicros - baseOrderedMicros.getOrDefault(group.id, 0L)
+                            archive.nowMicros - fullCopyOrderedMicros.getOrDefault(group.id, 0L)
                                     > 8 * SECOND;
                     if (hasLosses
                             && isNamed(table)
                             && isDue
                             && (wanted.contains(group.id) || random.nextInt(60) == 0)) {
-                        baseOrderedMicros.put(group.id, archive.nowMicros);
-                        base(node, table, group, random.nextInt(5) > 0);
+                        fullCopyOrderedMicros.put(group.id, archive.nowMicros);
+                        fullCopy(node, table, group, random.nextInt(5) > 0);
                     }
                 }
             }
         }
 
-        private void base(int node, ModelTable table, ModelTable.Group group, boolean isWhole) {
+        private void fullCopy(
+                int node, ModelTable table, ModelTable.Group group, boolean isComplete) {
             spool(node, group);
-            List<ArchiveRecord> records = table.base(group, ids++);
-            if (!isWhole) {
+            List<ArchiveRecord> records = table.fullCopy(group, ids++);
+            if (!isComplete) {
                 records.remove(random.nextInt(records.size()));
             }
             records.forEach(record -> spools.get(node).add(List.of(record)));
@@ -346,8 +347,8 @@ class ArchiveModelTest {
                     // The check reads only what a manifest names, so no merge may be under way.
                     quiet();
                     damage(archive.epoch().sortedRunsPrefix());
-                    archive.checkDemand++;
-                    assertThat(quiet().check().servedRequest()).isEqualTo(archive.checkDemand);
+                    archive.checkRequest++;
+                    assertThat(quiet().check().servedRequest()).isEqualTo(archive.checkRequest);
                 }
                 case 6 -> uploadWrongCopy(table, group, node);
                 default -> archive.contradictions.add(new Contradiction(group.id, group.lsn()));
@@ -404,7 +405,7 @@ class ArchiveModelTest {
             return status;
         }
 
-        private long momentOf(Window window) {
+        private long timeOf(Window window) {
             List<Long> edges =
                     new ArrayList<>(List.of(window.earliestMicros(), window.latestMicros()));
             for (Gap gap : window.gaps()) {
@@ -419,7 +420,7 @@ class ArchiveModelTest {
         private void pin(ModelTable table) {
             Window window = quiet().windowOf(table.id).orElse(null);
             if (window != null) {
-                Pin pin = new Pin(table.id, momentOf(window));
+                Pin pin = new Pin(table.id, timeOf(window));
                 if (archive.pins.size() > 2) {
                     archive.pins.removeFirst();
                 }
@@ -433,14 +434,14 @@ class ArchiveModelTest {
         private void verify(ModelTable table) throws IOException {
             ArchiveReader reader = archive.reader();
 
-            ArchiveStatus status = archive.archivist.status();
+            ArchiveStatus status = archive.archiver.status();
             List<Long> numbers =
                     new Manifests(archive.epoch()).numbersAbove(status.manifest().number());
             Window window = status.windowOf(table.id).filter(_ -> numbers.isEmpty()).orElse(null);
             for (int i = 0; i < 3; i++) {
                 long micros =
                         window != null && i > 0
-                                ? momentOf(window)
+                                ? timeOf(window)
                                 : archive.nowMicros - random.nextLong(2 * retentionMicros);
                 verifyAt(reader, table, micros, window != null && window.contains(micros));
             }
@@ -516,7 +517,7 @@ class ArchiveModelTest {
             }
         }
 
-        private void heal() throws IOException {
+        private void endFaults() throws IOException {
             archive.store.failureRate = 0;
             archive.pins.clear();
             // The archivist would wait for each of these for longer than the rounds below take.
@@ -538,10 +539,10 @@ class ArchiveModelTest {
                     for (ModelTable.Group group : table.groups) {
                         spool(0, group);
                         if (hasLosses && wanted.contains(group.id)) {
-                            base(0, table, group, true);
+                            fullCopy(0, table, group, true);
                         }
                     }
-                    markAll(0, table);
+                    emitWatermarks(0, table);
                 }
                 for (int node = 0; node < TestArchive.NODES; node++) {
                     upload(node, Integer.MAX_VALUE);
@@ -564,7 +565,7 @@ class ArchiveModelTest {
             archive.nowMicros += GarbageCollector.KEPT_MICROS;
             for (int round = 0; round < 3; round++) {
                 archive.nowMicros += TestArchive.DAY;
-                named.forEach(table -> markAll(0, table));
+                named.forEach(table -> emitWatermarks(0, table));
                 for (int node = 0; node < TestArchive.NODES; node++) {
                     upload(node, Integer.MAX_VALUE);
                 }

@@ -70,7 +70,7 @@ class ArchiveSizeTest {
     }
 
     @Test
-    void layersStayFewAndAVersionIsWrittenAFewTimes() {
+    void sortedRunsStayFewAndAVersionIsWrittenAFewTimes() {
         TestArchive archive = archive(ArchiverOptions.of(1 << 20));
         OneGroup log = new OneGroup(archive, 1);
         ArchiveStatus status = archive.drain();
@@ -82,7 +82,7 @@ class ArchiveSizeTest {
     }
 
     @Test
-    void foldsGoOnDuringALongMerge() throws IOException {
+    void compactionsGoOnDuringALongMerge() throws IOException {
         TestArchive archive = archive(ArchiverOptions.of(64 << 10));
         OneGroup log = new OneGroup(archive, 1);
         log.fill(0, 2000, 1000);
@@ -90,7 +90,7 @@ class ArchiveSizeTest {
         long lastFull = manifests.latestAbove(0).orElseThrow().head().fullMergeMicros();
         archive.nowMicros += TestArchive.DAY;
         for (int round = 0; round < 15; round++) {
-            archive.upload(0, log.put(round, "a"), log.mark());
+            archive.upload(0, log.put(round, "a"), log.watermark());
             for (int step = 0; step < 12; step++) {
                 archive.step();
             }

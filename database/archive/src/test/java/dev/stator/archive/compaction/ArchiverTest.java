@@ -41,26 +41,26 @@ class ArchiverTest {
             new TestArchive(store, BlockSeal.PLAIN, ArchiverOptions.of(1 << 20));
     private final OneGroup log = new OneGroup(archive, 1);
 
-    private long uploadAndFold(long key, String text) {
-        archive.upload(0, log.put(key, text), log.mark());
+    private long uploadAndCompact(long key, String text) {
+        archive.upload(0, log.put(key, text), log.watermark());
         archive.drain();
         return archive.nowMicros;
     }
 
     private List<Kind> findings(boolean areOpen) {
-        return archive.archivist.status().findings().stream()
+        return archive.archiver.status().findings().stream()
                 .filter(finding -> finding.isOpen() == areOpen)
                 .map(ArchiveStatus.Finding::kind)
                 .toList();
     }
 
     @Test
-    void aHoleBecomesAGapThatABaseEnds() throws IOException {
-        long before = uploadAndFold(1, "a");
+    void aHoleBecomesAGapThatAFullCopyEnds() throws IOException {
+        long before = uploadAndCompact(1, "a");
         ArchiveRecord.Entry lost = log.put(1, "b");
         ArchiveRecord.Entry after = log.put(2, "c");
-        long baseMicros = archive.nowMicros;
-        archive.upload(0, after, log.mark());
+        long fullCopyMicros = archive.nowMicros;
+        archive.upload(0, after, log.watermark());
         archive.drain();
 
         assertThat(archive.drainAfter(HOLE_WAIT - 1).wantedFullCopies()).isEmpty();
@@ -71,26 +71,26 @@ class ArchiverTest {
                 .isInstanceOfSatisfying(
                         NotRestorableException.class, e -> assertThat(e.isPending()).isTrue());
 
-        archive.upload(1, log.base(lost, after));
+        archive.upload(1, log.fullCopy(lost, after));
         assertThat(archive.drain().wantedFullCopies()).isEmpty();
         assertThat(findings(false)).containsExactly(Kind.HOLE);
-        assertThat(log.window().gaps()).containsExactly(new Gap(before + 1, baseMicros));
+        assertThat(log.window().gaps()).containsExactly(new Gap(before + 1, fullCopyMicros));
         assertThat(log.textsAt(before)).containsExactly("a");
-        assertThat(log.textsAt(baseMicros)).containsExactly("b", "c");
+        assertThat(log.textsAt(fullCopyMicros)).containsExactly("b", "c");
         assertThatThrownBy(() -> log.textsAt(before + 1))
                 .isInstanceOfSatisfying(
                         NotRestorableException.class, e -> assertThat(e.isPending()).isFalse());
     }
 
     @Test
-    void aHoleIsToldAtOnceSoThatFollowersFillIt() {
-        uploadAndFold(1, "a");
-        ArchiveRecord.Entry belowMark = log.put(1, "b");
-        archive.upload(0, log.mark());
+    void aHoleIsReportedAtOnceSoThatFollowersFillIt() {
+        uploadAndCompact(1, "a");
+        ArchiveRecord.Entry belowWatermark = log.put(1, "b");
+        archive.upload(0, log.watermark());
         assertThat(archive.drain().spans().compactedLsns())
                 .containsEntry(log.group, CompactedLsn.HOLE);
 
-        archive.upload(1, belowMark);
+        archive.upload(1, belowWatermark);
         assertThat(archive.drain().spans().compactedLsns()).containsEntry(log.group, log.lsn);
 
         log.lsn++;
@@ -100,16 +100,16 @@ class ArchiverTest {
     }
 
     @Test
-    void aGroupThatWaitsForItsParentOrFirstBaseHasNoHole() {
+    void aGroupThatWaitsForItsParentOrFirstFullCopyHasNoHole() {
         log.lsn = 7;
-        archive.upload(0, log.put(1, "a"), log.mark());
+        archive.upload(0, log.put(1, "a"), log.watermark());
 
         assertThat(archive.drain().spans().compactedLsns()).containsEntry(log.group, 0L);
     }
 
     @Test
     void aHoleThatIsFilledLateLeavesNoGap() throws IOException {
-        uploadAndFold(1, "a");
+        uploadAndCompact(1, "a");
         ArchiveRecord.Entry late = log.put(1, "b");
         long lateMicros = archive.nowMicros;
         ArchiveRecord.Entry after = log.put(2, "c");
@@ -118,7 +118,7 @@ class ArchiverTest {
         assertThat(archive.drainAfter(HOLE_WAIT).wantedFullCopies()).containsExactly(log.group);
 
         archive.upload(1, late);
-        archive.upload(1, log.base(late, after));
+        archive.upload(1, log.fullCopy(late, after));
 
         assertThat(archive.drain().wantedFullCopies()).isEmpty();
         assertThat(findings(true)).isEmpty();
@@ -128,14 +128,14 @@ class ArchiverTest {
 
     @Test
     void aDeleteBeyondAHoleOutlastsAMerge() throws IOException {
-        uploadAndFold(1, "a");
+        uploadAndCompact(1, "a");
         ArchiveRecord.Entry late = log.put(2, "b");
         long deleted = ++archive.nowMicros;
         ItemVersion delete = new ItemVersion(OneGroup.key(2), deleted, null);
         archive.upload(
                 0,
                 new ArchiveRecord.Entry(log.group, log.table, ++log.lsn, List.of(delete)),
-                log.mark());
+                log.watermark());
         archive.drain();
         assertThat(archive.drainAfter(DAY).manifest().sortedRuns()).isEqualTo(1);
 
@@ -146,8 +146,8 @@ class ArchiverTest {
     }
 
     @Test
-    void aChildTakesOverNoMarkFromAfterItsSplit() {
-        long before = uploadAndFold(1, "a");
+    void aChildTakesOverNoWatermarkFromAfterItsSplit() {
+        long before = uploadAndCompact(1, "a");
         KeyRange lower = new KeyRange(PlacementKey.FIRST, OneGroup.key(5));
         archive.nowMicros += SECOND;
         archive.upload(
@@ -165,9 +165,9 @@ class ArchiverTest {
     }
 
     @Test
-    void aParentsEntriesWaitForItsBaseAlthoughItsChildHasOne() throws IOException {
-        ArchiveRecord[] parentsBase = log.base(log.put(1, "a"));
-        archive.upload(0, log.put(6, "b"), log.mark());
+    void aParentsEntriesWaitForItsFullCopyAlthoughItsChildHasOne() throws IOException {
+        ArchiveRecord[] parentsFullCopy = log.fullCopy(log.put(1, "a"));
+        archive.upload(0, log.put(6, "b"), log.watermark());
         long beforeSplit = archive.nowMicros;
         KeyRange upper = new KeyRange(OneGroup.key(5), null);
         archive.upload(
@@ -177,20 +177,20 @@ class ArchiverTest {
         archive.drain();
         archive.drainAfter(DAY);
 
-        archive.upload(1, parentsBase);
+        archive.upload(1, parentsFullCopy);
         archive.drain();
 
         assertThat(log.textsAt(beforeSplit)).containsExactly("a", "b");
     }
 
     @Test
-    void aTableThatReturnsToTheArchiveGetsItsBaseWithoutAnAlarm() {
-        uploadAndFold(1, "a");
+    void aTableThatReturnsToTheArchiveGetsItsFullCopyWithoutAnAlarm() {
+        uploadAndCompact(1, "a");
         archive.tables.clear();
         archive.drain();
         log.put(1, "not spooled");
         log.name();
-        archive.upload(0, log.mark());
+        archive.upload(0, log.watermark());
 
         ArchiveStatus status = archive.drain();
 
@@ -200,14 +200,14 @@ class ArchiverTest {
 
     @Test
     void copiesThatDifferEndTheWindowBeforeThem() throws IOException {
-        long before = uploadAndFold(1, "a");
+        long before = uploadAndCompact(1, "a");
         ArchiveRecord.Entry right = log.put(1, "right");
         ItemVersion wrong =
                 new ItemVersion(OneGroup.key(1), archive.nowMicros, OneGroup.item("wrong"));
         archive.upload(
                 0,
                 new ArchiveRecord.Entry(log.group, log.table, log.lsn, List.of(wrong)),
-                log.mark());
+                log.watermark());
         archive.drain();
         archive.upload(1, right);
 
@@ -215,7 +215,7 @@ class ArchiverTest {
         assertThat(findings(true)).containsExactly(Kind.COPIES_DIFFER);
         assertThat(log.window().latestMicros()).isEqualTo(before + SECOND - 1);
 
-        archive.upload(1, log.base(right));
+        archive.upload(1, log.fullCopy(right));
         archive.drain();
         archive.upload(2, right);
         assertThat(archive.drain().wantedFullCopies()).isEmpty();
@@ -224,10 +224,10 @@ class ArchiverTest {
 
     @Test
     void aDigestIsComparedWithTheEntriesThatItStandsFor() throws IOException {
-        long before = uploadAndFold(1, "a");
+        long before = uploadAndCompact(1, "a");
         ArchiveRecord.Entry first = log.put(1, "b");
         ArchiveRecord.Entry second = log.put(2, "c");
-        archive.upload(0, first, second, log.mark());
+        archive.upload(0, first, second, log.watermark());
         archive.drain();
         long right = Digests.join(Digests.of(first), Digests.of(second));
         long wrong = Digests.join(Digests.of(first), Digests.of(first));
@@ -243,24 +243,24 @@ class ArchiverTest {
 
     @Test
     void aContradictionIsActedOnOnce() throws IOException {
-        uploadAndFold(1, "wrong");
+        uploadAndCompact(1, "wrong");
         archive.contradictions.add(new Contradiction(log.group, log.lsn));
         assertThat(archive.drain().wantedFullCopies()).containsExactly(log.group);
         assertThat(findings(true)).containsExactly(Kind.CONTRADICTED);
 
         log.lsn--;
-        archive.upload(0, log.base(log.put(2, "right")));
+        archive.upload(0, log.fullCopy(log.put(2, "right")));
         archive.drain();
-        archive.upload(0, log.mark());
+        archive.upload(0, log.watermark());
 
         assertThat(archive.drain().wantedFullCopies()).isEmpty();
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("right");
     }
 
     @Test
-    void contradictedMomentsOutlastTheBaseAndMerges() throws IOException {
-        long pinned = uploadAndFold(1, "a");
-        long last = uploadAndFold(1, "right");
+    void contradictedTimesOutlastTheFullCopyAndMerges() throws IOException {
+        long pinned = uploadAndCompact(1, "a");
+        long last = uploadAndCompact(1, "right");
         archive.pins.add(new Pin(log.table, pinned));
         archive.contradictions.add(new Contradiction(log.group, log.lsn));
         assertThat(archive.drain().findings().getFirst().detail()).contains("in doubt");
@@ -270,7 +270,8 @@ class ArchiverTest {
         archive.nowMicros += SECOND;
         archive.upload(
                 0,
-                log.base(new ArchiveRecord.Entry(log.group, log.table, log.lsn, List.of(wrong))));
+                log.fullCopy(
+                        new ArchiveRecord.Entry(log.group, log.table, log.lsn, List.of(wrong))));
         archive.drain();
         assertThat(archive.drainAfter(DAY).manifest().sortedRuns()).isEqualTo(1);
 
@@ -280,10 +281,10 @@ class ArchiverTest {
     }
 
     @Test
-    void aWriteAtASettledTimeLeavesAGapUpToItsFold() throws IOException {
-        long first = uploadAndFold(1, "a");
+    void aWriteAtAClosedTimestampLeavesAGapUpToItsCompaction() throws IOException {
+        long first = uploadAndCompact(1, "a");
         archive.nowMicros += 100 * SECOND;
-        uploadAndFold(1, "b");
+        uploadAndCompact(1, "b");
         for (int key = 2; key < 4; key++) {
             archive.nowMicros += SECOND;
             ItemVersion late =
@@ -292,39 +293,39 @@ class ArchiverTest {
                     0, new ArchiveRecord.Entry(log.group, log.table, ++log.lsn, List.of(late)));
             archive.drain();
         }
-        long folded = archive.nowMicros;
-        archive.upload(0, log.mark());
+        long compactedMicros = archive.nowMicros;
+        archive.upload(0, log.watermark());
 
         assertThat(archive.drain().wantedFullCopies()).isEmpty();
         assertThat(findings(false)).containsExactly(Kind.LATE_WRITE);
-        assertThat(log.window().gaps()).containsExactly(new Gap(first + 2, folded));
+        assertThat(log.window().gaps()).containsExactly(new Gap(first + 2, compactedMicros));
         assertThat(log.textsAt(first)).containsExactly("a");
-        assertThat(log.textsAt(folded)).containsExactly("b", "late", "late");
-        assertThatThrownBy(() -> log.textsAt(folded - 1))
+        assertThat(log.textsAt(compactedMicros)).containsExactly("b", "late", "late");
+        assertThatThrownBy(() -> log.textsAt(compactedMicros - 1))
                 .isInstanceOfSatisfying(
                         NotRestorableException.class, e -> assertThat(e.isPending()).isFalse());
     }
 
     @Test
-    void aMarkFromTheFutureIsIgnored() {
-        long settled = uploadAndFold(1, "a");
+    void aWatermarkFromTheFutureIsIgnored() {
+        long closedMicros = uploadAndCompact(1, "a");
         archive.upload(
                 0,
                 new ArchiveRecord.Watermark(
-                        log.group, log.table, log.lsn, KeyRange.ALL, settled + DAY, 0));
+                        log.group, log.table, log.lsn, KeyRange.ALL, closedMicros + DAY, 0));
         archive.drain();
 
-        assertThat(log.window().latestMicros()).isEqualTo(settled);
+        assertThat(log.window().latestMicros()).isEqualTo(closedMicros);
     }
 
     @Test
     void lostLogObjectsAreOneFindingAndNoGapWhereAReplicaHasTheEntries() throws IOException {
-        uploadAndFold(1, "a");
+        uploadAndCompact(1, "a");
         ArchiveRecord.Entry entry = log.put(2, "b");
         store.objects.delete(archive.upload(0, entry));
-        store.objects.delete(archive.upload(0, log.mark()));
+        store.objects.delete(archive.upload(0, log.watermark()));
         store.flipBit(archive.upload(2, entry));
-        archive.upload(1, entry, log.mark());
+        archive.upload(1, entry, log.watermark());
         archive.drain();
         archive.drainAfter(HOLE_WAIT);
 
@@ -335,13 +336,13 @@ class ArchiverTest {
 
     @Test
     void aBadLogObjectIsNotDatedByClocksThatAreDaysBehind() throws IOException {
-        uploadAndFold(1, "a");
+        uploadAndCompact(1, "a");
         long rightMillis = archive.nowMicros / 1000;
 
         archive.jump(-3 * DAY);
         ArchiveRecord.Entry entry = log.put(2, "b");
         store.flipBit(archive.upload(2, entry));
-        archive.upload(1, entry, log.mark());
+        archive.upload(1, entry, log.watermark());
         archive.drain();
 
         assertThat(archive.drainAfter(HOLE_WAIT).findings())
@@ -352,25 +353,26 @@ class ArchiverTest {
 
     @Test
     void everyAlteredByteOfAPartIsFound() throws IOException {
-        uploadAndFold(1, "a");
+        uploadAndCompact(1, "a");
         Epoch epoch = archive.epoch();
-        SortedRun layer = new Manifests(epoch).latestAbove(0).orElseThrow().sortedRuns().getFirst();
-        String name = epoch.nameOf(layer.id(), 0);
-        byte[] sound = store.read(name);
-        for (int i = 0; i <= sound.length; i++) {
-            byte[] altered = Arrays.copyOf(sound, Math.max(sound.length, i + 1));
+        SortedRun sortedRun =
+                new Manifests(epoch).latestAbove(0).orElseThrow().sortedRuns().getFirst();
+        String name = epoch.nameOf(sortedRun.id(), 0);
+        byte[] intact = store.read(name);
+        for (int i = 0; i <= intact.length; i++) {
+            byte[] altered = Arrays.copyOf(intact, Math.max(intact.length, i + 1));
             altered[i] ^= 1;
             store.replace(name, altered);
-            assertThat(RunFileCheck.damageOf(epoch, layer, 0)).as("byte %d", i).isPresent();
+            assertThat(RunFileCheck.damageOf(epoch, sortedRun, 0)).as("byte %d", i).isPresent();
         }
     }
 
     @Test
-    void aMissingPartIsFoundWithinThePeriodAndCostsOnlyTheMomentsThatNeedIt() throws IOException {
-        long first = uploadAndFold(1, "a");
+    void aMissingRunFileIsFoundWithinThePeriodAndCostsOnlyTheTimesThatNeedIt() throws IOException {
+        long first = uploadAndCompact(1, "a");
         OneGroup other = new OneGroup(archive, 2);
         other.fill(0, 1, 10);
-        long second = uploadAndFold(2, "b");
+        long second = uploadAndCompact(2, "b");
         store.objects.delete(store.names(archive.epoch().sortedRunsPrefix()).getLast());
         assertThatThrownBy(() -> log.textsAt(second)).isInstanceOf(MissingObjectException.class);
 
@@ -389,13 +391,13 @@ class ArchiverTest {
         for (int i = 0; i < 2 * minutes; i++) {
             archive.drainAfter(30 * SECOND);
         }
-        return archive.archivist.status();
+        return archive.archiver.status();
     }
 
     @Test
     void aPartThatStaysUnreadableCountsAsAltered() {
-        uploadAndFold(1, "a");
-        uploadAndFold(2, "b");
+        uploadAndCompact(1, "a");
+        uploadAndCompact(2, "b");
         store.isUnreadable = store.names(archive.epoch().sortedRunsPrefix()).getLast()::equals;
         archive.drainAfter(DAY);
         assertThat(drainFor(4).findings()).isEmpty();
@@ -409,45 +411,45 @@ class ArchiverTest {
 
     @Test
     void aLogObjectThatStaysUnreadableIsSkipped() {
-        uploadAndFold(1, "a");
+        uploadAndCompact(1, "a");
         store.isUnreadable = archive.upload(0, log.put(1, "b"))::equals;
-        uploadAndFold(2, "c");
+        uploadAndCompact(2, "c");
 
         assertThat(drainFor(70).wantedFullCopies()).containsExactly(log.group);
         assertThat(findings(false)).containsExactly(Kind.OBJECT_ALTERED);
     }
 
     @Test
-    void aPartToWhichAccessIsRefusedKeepsItsMoments() throws IOException {
-        uploadAndFold(1, "a");
-        long moment = uploadAndFold(2, "b");
+    void aRunFileToWhichAccessIsRefusedKeepsItsTimes() throws IOException {
+        uploadAndCompact(1, "a");
+        long pointInTime = uploadAndCompact(2, "b");
         store.isRefused = name -> name.startsWith(archive.epoch().sortedRunsPrefix());
-        archive.checkDemand = 1;
+        archive.checkRequest = 1;
         assertThat(drainFor(20).lastError()).isNotEmpty();
         store.isRefused = _ -> false;
 
         assertThat(drainFor(1).findings()).isEmpty();
-        assertThat(log.textsAt(moment)).containsExactly("a", "b");
+        assertThat(log.textsAt(pointInTime)).containsExactly("a", "b");
     }
 
     @Test
     void aStoreThatRefusesAllReadsHasNoDamage() throws IOException {
-        uploadAndFold(1, "a");
+        uploadAndCompact(1, "a");
         store.isUnreadable = _ -> true;
-        long moment = uploadAndFold(2, "b");
-        archive.checkDemand = 1;
+        long pointInTime = uploadAndCompact(2, "b");
+        archive.checkRequest = 1;
         drainFor(20);
         store.isUnreadable = _ -> false;
 
         assertThat(drainFor(1).findings()).isEmpty();
-        assertThat(log.textsAt(moment)).containsExactly("a", "b");
+        assertThat(log.textsAt(pointInTime)).containsExactly("a", "b");
     }
 
     @Test
-    void aDemandedCheckReadsTheManifestToo() throws IOException {
-        uploadAndFold(1, "a");
+    void aRequestedCheckReadsTheManifestToo() throws IOException {
+        uploadAndCompact(1, "a");
         store.flipBit(store.names(new Manifests(archive.epoch()).prefix()).getLast());
-        archive.checkDemand = 5;
+        archive.checkRequest = 5;
 
         assertThat(archive.drain().check().servedRequest()).isEqualTo(5);
         assertThat(findings(false)).containsExactly(Kind.OBJECT_ALTERED);
@@ -457,28 +459,28 @@ class ArchiverTest {
     @Test
     void aReadOutlastsADamagedLatestManifest() throws IOException {
         archive.level = 9;
-        uploadAndFold(1, "a");
-        long moment = uploadAndFold(2, "b");
-        ArchivedItems items = archive.reader().at(log.table, KeyRange.ALL, moment);
+        uploadAndCompact(1, "a");
+        long pointInTime = uploadAndCompact(2, "b");
+        ArchivedItems items = archive.reader().at(log.table, KeyRange.ALL, pointInTime);
         archive.drainAfter(DAY);
         archive.drainAfter(60 * SECOND);
         store.flipBit(store.names(new Manifests(archive.epoch()).prefix()).getLast());
 
         assertThatThrownBy(items::next).isExactlyInstanceOf(IOException.class);
-        assertThatThrownBy(() -> log.textsAt(moment)).isExactlyInstanceOf(IOException.class);
+        assertThatThrownBy(() -> log.textsAt(pointInTime)).isExactlyInstanceOf(IOException.class);
 
-        uploadAndFold(3, "c");
+        uploadAndCompact(3, "c");
         assertThat(TestArchive.all(items)).hasSize(2);
     }
 
     @Test
     void aPinOutlastsTheWindowAndTheTable() throws IOException {
-        long pinned = uploadAndFold(1, "a");
-        long unpinned = uploadAndFold(1, "b");
-        uploadAndFold(1, "c");
+        long pinned = uploadAndCompact(1, "a");
+        long unpinned = uploadAndCompact(1, "b");
+        uploadAndCompact(1, "c");
         archive.pins.add(new Pin(log.table, pinned));
         archive.nowMicros += 2 * DAY;
-        uploadAndFold(1, "d");
+        uploadAndCompact(1, "d");
         archive.pins.add(new Pin(log.table, unpinned));
         archive.tables.clear();
         archive.drain();
@@ -495,10 +497,10 @@ class ArchiverTest {
     }
 
     @Test
-    void aDeletedTablesLastObjectsAreAwaitedAfterTheStoreWasAway() {
-        long moment = uploadAndFold(1, "a") + 1;
+    void aDeletedTablesLastObjectsAreAwaitedAfterTheStoreWasDown() {
+        long pointInTime = uploadAndCompact(1, "a") + 1;
         store.failureRate = 1;
-        archive.pins.add(new Pin(log.table, moment));
+        archive.pins.add(new Pin(log.table, pointInTime));
         archive.tables.clear();
         archive.drain();
         store.failureRate = 0;
@@ -508,7 +510,7 @@ class ArchiverTest {
             archive.upload(1, List.of());
             archive.drainAfter(60 * SECOND);
             boolean isPending = minute < 10;
-            assertThatThrownBy(() -> log.textsAt(moment))
+            assertThatThrownBy(() -> log.textsAt(pointInTime))
                     .isInstanceOfSatisfying(
                             NotRestorableException.class,
                             e -> assertThat(e.isPending()).isEqualTo(isPending));
@@ -517,12 +519,12 @@ class ArchiverTest {
 
     @Test
     void aClockThatJumpsAheadEndsNoWindow() throws IOException {
-        long first = uploadAndFold(1, "a");
-        long second = uploadAndFold(1, "b");
+        long first = uploadAndCompact(1, "a");
+        long second = uploadAndCompact(1, "b");
         archive.jump(100 * DAY);
         archive.drain();
         archive.jump(second - archive.nowMicros);
-        uploadAndFold(1, "c");
+        uploadAndCompact(1, "c");
 
         assertThat(log.window().contains(first)).isTrue();
         assertThat(log.textsAt(first)).containsExactly("a");
@@ -532,53 +534,53 @@ class ArchiverTest {
     void oneNodeThatIsAheadMovesNoHorizon() throws IOException {
         OneGroup ledByAnother = new OneGroup(archive, 2);
         ledByAnother.fill(0, 1, 10);
-        long first = uploadAndFold(1, "a");
-        long second = uploadAndFold(1, "b");
-        jumpAndMark(100 * DAY);
+        long first = uploadAndCompact(1, "a");
+        long second = uploadAndCompact(1, "b");
+        jumpAndEmitWatermark(100 * DAY);
         archive.jump(second - archive.nowMicros);
         archive.confirmClock();
-        archive.upload(0, log.mark());
-        uploadAndFold(1, "c");
+        archive.upload(0, log.watermark());
+        uploadAndCompact(1, "c");
 
         assertThat(log.textsAt(first)).containsExactly("a");
-        assertThat(archive.archivist.status().findings()).noneMatch(finding -> finding.isOpen());
+        assertThat(archive.archiver.status().findings()).noneMatch(finding -> finding.isOpen());
     }
 
-    private void jumpAndMark(long micros) {
+    private void jumpAndEmitWatermark(long micros) {
         archive.jump(micros);
         long now = archive.nowMicros;
-        TimeRecord dating =
+        TimeRecord timeRecord =
                 new TimeRecord(now, TimeRecord.UncertainInterval.between(now - micros, now));
         archive.upload(
                 0,
                 new ArchiveRecord.Watermark(
-                        log.group, log.table, log.lsn, KeyRange.ALL, now, 0, dating));
+                        log.group, log.table, log.lsn, KeyRange.ALL, now, 0, timeRecord));
         archive.drain();
     }
 
     @Test
-    void marksOfClocksThatWereAheadAreTakenBack() throws IOException {
-        long first = uploadAndFold(1, "a");
-        jumpAndMark(DAY / 2);
+    void watermarksOfClocksThatWereAheadAreTakenBack() throws IOException {
+        long first = uploadAndCompact(1, "a");
+        jumpAndEmitWatermark(DAY / 2);
         archive.jump(-DAY / 2);
         archive.confirmClock();
 
-        long second = uploadAndFold(1, "b");
+        long second = uploadAndCompact(1, "b");
 
         assertThat(log.window().latestMicros()).isEqualTo(second);
         assertThat(log.textsAt(first)).containsExactly("a");
     }
 
     @Test
-    void aWindowBeginsAnewWhereItsHorizonWasAhead() throws IOException {
-        long first = uploadAndFold(1, "a");
+    void aWindowBeginsAgainWhereItsHorizonWasAhead() throws IOException {
+        long first = uploadAndCompact(1, "a");
         archive.nowMicros += 100 * DAY;
-        archive.upload(0, log.mark());
+        archive.upload(0, log.watermark());
         archive.drain();
         archive.jump(-100 * DAY);
         archive.confirmClock();
         ArchiveRecord.Entry entry = log.put(1, "b");
-        archive.upload(0, entry, log.mark());
+        archive.upload(0, entry, log.watermark());
 
         assertThat(archive.drain().wantedFullCopies()).isEmpty();
         assertThat(log.window().contains(first)).isFalse();
@@ -586,12 +588,12 @@ class ArchiverTest {
     }
 
     @Test
-    void aStoreThatIsAwayShowsInTheStatusAndCostsNothing() throws IOException {
-        long before = uploadAndFold(1, "a");
+    void aStoreThatIsDownShowsInTheStatusAndCostsNothing() throws IOException {
+        long before = uploadAndCompact(1, "a");
         store.failureRate = 1;
-        uploadAndFold(2, "b");
-        ArchiveStatus away = archive.drainAfter(2 * HOLE_WAIT);
-        assertThat(away.lastError()).isEqualTo("the store is away");
+        uploadAndCompact(2, "b");
+        ArchiveStatus duringOutage = archive.drainAfter(2 * HOLE_WAIT);
+        assertThat(duringOutage.lastError()).isEqualTo("the store is away");
         assertThat(log.window().latestMicros()).isEqualTo(before);
 
         store.failureRate = 0;

@@ -28,11 +28,11 @@ class BackupCheckTest {
         return store.names(archive.epoch().sortedRunsPrefix());
     }
 
-    private List<String> partsRead() {
+    private List<String> runFilesRead() {
         return store.wholeReads.stream().filter(name -> name.contains("/layers/")).toList();
     }
 
-    private long demand() {
+    private long requestCheck() {
         archive.newBackups = new NewBackups(archive.newBackups.request() + 1, Set.of(log.table));
         return archive.newBackups.request();
     }
@@ -43,20 +43,20 @@ class BackupCheckTest {
         archive.pins.add(pin);
         archive.drain();
         store.wholeReads.clear();
-        long demand = demand();
+        long request = requestCheck();
         ArchiveStatus status = archive.drain();
-        assertThat(status.spans().backupsChecked()).isEqualTo(demand);
+        assertThat(status.spans().backupsChecked()).isEqualTo(request);
         return status.spans().intactPins().contains(pin);
     }
 
     @Test
-    void eachPartIsReadBackOnceAndNotAgainForBackupsOrTenures() {
+    void eachRunFileIsReadBackOnceAndNotAgainForBackupsOrTerms() {
         log.fill(0, 200, 1_000);
-        assertThat(partsRead()).hasSizeGreaterThan(1).isEqualTo(parts());
+        assertThat(runFilesRead()).hasSizeGreaterThan(1).isEqualTo(parts());
 
-        for (int tenure = 0; tenure < 2; tenure++) {
+        for (int term = 0; term < 2; term++) {
             assertThat(backUp()).isTrue();
-            assertThat(partsRead()).isEmpty();
+            assertThat(runFilesRead()).isEmpty();
             archive.succeed();
         }
     }
@@ -64,14 +64,14 @@ class BackupCheckTest {
     @Test
     void aPartThatTheStoreOnlyAcknowledgesTakesNoLogObjectAlong() throws IOException {
         store.isDropped = name -> name.contains("/layers/");
-        archive.upload(0, log.put(0, "a"), log.mark());
-        long moment = archive.nowMicros;
+        archive.upload(0, log.put(0, "a"), log.watermark());
+        long pointInTime = archive.nowMicros;
         assertThat(archive.drain().lastError()).contains("is missing");
 
         store.isDropped = _ -> false;
         archive.succeed();
         archive.drain();
-        assertThat(log.textsAt(moment)).containsExactly("a");
+        assertThat(log.textsAt(pointInTime)).containsExactly("a");
     }
 
     @Test
@@ -109,7 +109,7 @@ class BackupCheckTest {
         log.fill(0, 1, 1);
         assertThat(parts()).hasSizeGreaterThan(ObjectStore.LIST_MAX);
         assertThat(backUp()).isTrue();
-        assertThat(partsRead()).isEmpty();
+        assertThat(runFilesRead()).isEmpty();
 
         store.objects.delete(parts().getLast());
         assertThat(backUp()).isFalse();
@@ -122,7 +122,7 @@ class BackupCheckTest {
         store.isUnlisted = name::equals;
 
         assertThat(backUp()).isTrue();
-        assertThat(partsRead()).containsExactly(name);
+        assertThat(runFilesRead()).containsExactly(name);
         assertThat(archive.drain().findings()).isEmpty();
     }
 
@@ -133,15 +133,15 @@ class BackupCheckTest {
         long number = archive.drain().manifest().number();
         store.objects.delete(manifests.nameOf(number));
 
-        long demand = demand();
+        long request = requestCheck();
         ArchiveStatus status = archive.drain();
 
-        assertThat(status.spans().backupsChecked()).isEqualTo(demand);
+        assertThat(status.spans().backupsChecked()).isEqualTo(request);
         manifests.check(status.manifest().number());
     }
 
     /** Returns the parts of the table, which lie in a layer whose name promises no reading. */
-    private List<String> inheritUnreadLayers() {
+    private List<String> inheritUnreadSortedRuns() {
         archive.level = FeatureLevel.READ_BACK_RUNS - 1;
         log.fill(0, 200, 1_000);
         List<String> own = parts();
@@ -154,17 +154,17 @@ class BackupCheckTest {
 
     @Test
     void thePartsOfAnEarlierReleaseAreReadForTheFirstBackupOfTheirTable() {
-        List<String> own = inheritUnreadLayers();
+        List<String> own = inheritUnreadSortedRuns();
 
         assertThat(backUp()).isTrue();
-        assertThat(partsRead()).isEqualTo(own);
+        assertThat(runFilesRead()).isEqualTo(own);
         assertThat(backUp()).isTrue();
-        assertThat(partsRead()).isEmpty();
+        assertThat(runFilesRead()).isEmpty();
     }
 
     @Test
     void anAlteredPartOfAnEarlierReleaseKeepsThePinFromBeingWhole() throws IOException {
-        String name = inheritUnreadLayers().getFirst();
+        String name = inheritUnreadSortedRuns().getFirst();
         store.replace(name, new byte[store.objects.read(name).length]);
 
         assertThat(backUp()).isFalse();
@@ -172,10 +172,10 @@ class BackupCheckTest {
 
     @Test
     void thePartsOfAnEarlierReleaseAreNotCalledCheckedBeforeTheyAreRead() {
-        var _ = inheritUnreadLayers();
+        var _ = inheritUnreadSortedRuns();
         assertThat(archive.drain().check().checkedMillis()).isZero();
 
-        archive.checkDemand++;
+        archive.checkRequest++;
         assertThat(archive.drain().check().checkedMillis()).isPositive();
     }
 }

@@ -40,15 +40,15 @@ class CopiesTest {
     private final TestArchive second = new TestArchive(store, BlockSeal.PLAIN, first.options);
     private final OneGroup log = new OneGroup(first, 1);
     private boolean isSecondRunning;
-    private long momentMicros;
+    private long restoreMicros;
 
     private void writeAndCopy(boolean backsUp) {
-        first.upload(0, log.put(1, "then"), log.mark());
-        momentMicros = first.nowMicros;
+        first.upload(0, log.put(1, "then"), log.watermark());
+        restoreMicros = first.nowMicros;
         if (backsUp) {
-            first.pins.add(new Pin(log.table, momentMicros));
+            first.pins.add(new Pin(log.table, restoreMicros));
         }
-        first.upload(0, log.put(1, "later"), log.mark());
+        first.upload(0, log.put(1, "later"), log.watermark());
         first.drain();
         second.tables.putAll(first.tables);
         second.needs.add(
@@ -67,7 +67,7 @@ class CopiesTest {
         for (int i = 0; i < times; i++) {
             first.drain();
             first.nowMicros += micros;
-            first.upload(0, log.mark());
+            first.upload(0, log.watermark());
             first.drain();
             second.nowMicros += micros;
             if (isSecondRunning) {
@@ -82,16 +82,16 @@ class CopiesTest {
     }
 
     private void assertKept() throws IOException {
-        assertThat(log.textsAt(momentMicros)).containsExactly("then");
+        assertThat(log.textsAt(restoreMicros)).containsExactly("then");
     }
 
     private void assertGone() {
-        assertThatThrownBy(() -> log.textsAt(momentMicros))
+        assertThatThrownBy(() -> log.textsAt(restoreMicros))
                 .isInstanceOf(NotRestorableException.class);
     }
 
-    private static List<String> told(TestArchive archive) {
-        return archive.archivist.status().findings().stream()
+    private static List<String> copyFindings(TestArchive archive) {
+        return archive.archiver.status().findings().stream()
                 .filter(finding -> finding.kind() == Finding.Kind.COPY)
                 .map(Finding::detail)
                 .toList();
@@ -170,7 +170,7 @@ class CopiesTest {
             lost.put(name, store.objects.read(name));
             store.objects.delete(name);
         }
-        first.checkDemand++;
+        first.checkRequest++;
         assertThat(first.drain().spans().lostPins()).isNotEmpty();
         first.pins.clear();
         first.tables.clear();
@@ -184,13 +184,13 @@ class CopiesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aCopyWhoseClockIsBehindChangesNoBackupAndFalsifiesNoMoment(boolean backsUp)
+    void aCopyWhoseClockIsBehindChangesNoBackupAndFalsifiesNoTime(boolean backsUp)
             throws IOException {
         writeAndCopy(backsUp);
         first.pins.clear();
         first.jump(-60 * MINUTE);
         pass(1, MINUTE);
-        first.upload(0, log.put(2, "of the copy"), log.mark());
+        first.upload(0, log.put(2, "of the copy"), log.watermark());
         for (long step : new long[] {MINUTE, 30 * MINUTE}) {
             pass(3, step);
             if (backsUp) {
@@ -212,7 +212,7 @@ class CopiesTest {
         }
         pass(40, DAY);
         assertKept();
-        assertThat(told(first).getLast()).contains("deleted backups keep their space");
+        assertThat(copyFindings(first).getLast()).contains("deleted backups keep their space");
 
         store.names(second.epoch().prefix()).forEach(store.objects::delete);
         pass(1, DAY);
@@ -239,9 +239,9 @@ class CopiesTest {
     }
 
     @Test
-    void aCopyLeavesTheLogObjectsThatTheOriginalHasNotFolded() throws IOException {
+    void aCopyLeavesTheLogObjectsThatTheOriginalHasNotCompacted() throws IOException {
         writeAndCopy(false);
-        first.upload(0, log.put(1, "last"), log.mark());
+        first.upload(0, log.put(1, "last"), log.watermark());
         second.uploads.set(0, new ArrayList<>(first.uploads.getFirst()));
         second.restart(0);
         second.drain();
@@ -253,7 +253,7 @@ class CopiesTest {
 
     @Test
     void aManifestSaysUpToWhereItsEpochIsTheOriginals() throws IOException {
-        first.upload(1, log.mark());
+        first.upload(1, log.watermark());
         writeAndCopy(false);
         long forkMicros = first.nowMicros;
         var original = first.assignment().confirmedUploads();
@@ -274,13 +274,13 @@ class CopiesTest {
         writeAndCopy(false);
         startSecond();
         pass(1, MINUTE / 2);
-        assertThat(told(first))
+        assertThat(copyFindings(first))
                 .singleElement()
                 .asString()
                 .contains("it has epoch " + Epoch.digits(second.epochNumber));
-        assertThat(told(second)).hasSize(1);
+        assertThat(copyFindings(second)).hasSize(1);
         pass(13, DAY / 12);
-        assertThat(told(second)).hasSize(2);
+        assertThat(copyFindings(second)).hasSize(2);
     }
 
     @ParameterizedTest
@@ -303,7 +303,7 @@ class CopiesTest {
         second.drain();
         second.drainAfter(120 * MINUTE);
         assertThat(chosen(Optional.empty())).isEqualTo(second.epochNumber);
-        assertThat(told(second)).isEmpty();
+        assertThat(copyFindings(second)).isEmpty();
 
         pass(1, 2 * MINUTE);
         assertThatThrownBy(() -> chosen(Optional.empty()))
@@ -328,7 +328,7 @@ class CopiesTest {
         whole.forEach(store::replace);
         assertThat(chosen(Optional.empty())).isEqualTo(second.epochNumber);
         second.drainAfter(DAY);
-        assertThat(told(second)).isEmpty();
+        assertThat(copyFindings(second)).isEmpty();
         assertThat(chosen(Optional.empty())).isEqualTo(second.epochNumber);
     }
 

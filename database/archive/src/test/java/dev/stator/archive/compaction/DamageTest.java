@@ -52,7 +52,7 @@ class DamageTest {
     }
 
     private ArchiveStatus check() {
-        archive.checkDemand++;
+        archive.checkRequest++;
         return archive.drain();
     }
 
@@ -93,31 +93,31 @@ class DamageTest {
     @Test
     void aLogObjectThatIsBackWithinSecondsLeavesNoHole() throws IOException {
         log.fill(0, 1, 1);
-        String name = archive.upload(0, log.put(0, "a"), log.mark());
-        long moment = archive.nowMicros;
+        String name = archive.upload(0, log.put(0, "a"), log.watermark());
+        long pointInTime = archive.nowMicros;
         byte[] bytes = remove(name);
         archive.drain();
         archive.drainAfter(10 * SECOND);
         store.replace(name, bytes);
         assertThat(archive.drainAfter(SECOND).findings()).isEmpty();
-        assertThat(log.textsAt(moment)).containsExactly("a");
+        assertThat(log.textsAt(pointInTime)).containsExactly("a");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {9, 10})
-    void aPartCountsAgainWhenItIsPutBackDaysAndTenuresLater(int level) throws IOException {
+    void aRunFileCountsAgainWhenItIsRestoredDaysAndTermsLater(int level) throws IOException {
         archive.level = level;
         Pin pin = backUp(log, 100, 1_000);
         var items = restore(pin);
         archive.tables.clear();
         String name = parts().getFirst();
         byte[] bytes = remove(name);
-        for (int tenure = 0; tenure < 3; tenure++) {
+        for (int term = 0; term < 3; term++) {
             passDays(5);
             archive.succeed();
-            RestorableSpans moments = archive.drain().spans();
-            assertThat(moments.intactPins()).isEmpty();
-            assertThat(moments.lostPins().get(pin)).contains(name, "is missing");
+            RestorableSpans spans = archive.drain().spans();
+            assertThat(spans.intactPins()).isEmpty();
+            assertThat(spans.lostPins().get(pin)).contains(name, "is missing");
             assertThatThrownBy(() -> restore(pin)).hasMessageContaining(name);
         }
         store.isAnsweredWrongly = name::equals;
@@ -129,7 +129,7 @@ class DamageTest {
     }
 
     @Test
-    void aSoundPartOutlastsDaysOfFailedReads() throws IOException {
+    void anIntactRunFileOutlastsDaysOfFailedReads() throws IOException {
         Pin pin = backUp(log, 10, 10);
         store.isUnreadable = parts().getFirst()::equals;
         check();
@@ -145,7 +145,7 @@ class DamageTest {
     }
 
     @Test
-    void aDeleteStillHidesAnItemOfALayerThatMergesLeaveOut() throws IOException {
+    void aDeleteStillHidesAnItemOfASortedRunThatMergesLeaveOut() throws IOException {
         Pin other = backUp(new OneGroup(archive, 2), 100, 1_000);
         log.fill(0, 1, 10);
         passDays(1);
@@ -155,26 +155,28 @@ class DamageTest {
         archive.upload(
                 0,
                 new ArchiveRecord.Entry(log.group, log.table, ++log.lsn, List.of(delete)),
-                log.mark());
+                log.watermark());
         archive.drain();
         passDays(2);
         assertThat(log.textsAt(delete.timestampMicros())).isEmpty();
     }
 
     @Test
-    void aLostWindowIsReportedUntilItIsAcceptedAndItsLayerGoesWithTheWindow() throws IOException {
+    void aLostWindowIsReportedUntilItIsAcceptedAndItsSortedRunGoesWithTheWindow()
+            throws IOException {
         ArchiveRecord.Entry first = log.put(1, "a");
-        long moment = archive.nowMicros;
-        archive.upload(0, first, log.mark());
+        long pointInTime = archive.nowMicros;
+        archive.upload(0, first, log.watermark());
         archive.drain();
         String name = parts().getFirst();
         store.replace(name, new byte[1]);
         assertThat(check().wantedFullCopies()).containsExactly(log.group);
-        archive.upload(0, log.base(first, log.put(2, "b")));
+        archive.upload(0, log.fullCopy(first, log.put(2, "b")));
         assertThat(archive.drain().spans().losses())
                 .singleElement()
                 .satisfies(loss -> {
-                    assertThat(List.of(loss.fromMicros(), loss.toMicros())).containsOnly(moment);
+                    assertThat(List.of(loss.fromMicros(), loss.toMicros()))
+                            .containsOnly(pointInTime);
                     assertThat(loss.cause()).contains(name);
                 });
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("a", "b");
@@ -184,7 +186,7 @@ class DamageTest {
         archive.acceptedLosses = List.of();
         archive.succeed();
         assertThat(archive.drain().spans().losses()).isEmpty();
-        assertThatThrownBy(() -> log.textsAt(moment)).hasMessageContaining(name);
+        assertThatThrownBy(() -> log.textsAt(pointInTime)).hasMessageContaining(name);
 
         for (int day = 0; day < 12; day++) {
             passDays(1);
@@ -199,11 +201,11 @@ class DamageTest {
         ArchiveRecord.Entry entry = log.put(1, "a");
         Pin pin = new Pin(log.table, archive.nowMicros);
         archive.pins.add(pin);
-        archive.upload(0, log.base(entry));
+        archive.upload(0, log.fullCopy(entry));
         archive.drain();
         remove(parts().getFirst());
         assertThat(check().spans().lostPins()).containsOnlyKeys(pin);
-        archive.upload(0, log.base(entry));
+        archive.upload(0, log.fullCopy(entry));
         assertThat(archive.drain().spans().intactPins()).containsExactly(pin);
         passDays(1);
         assertThat(log.textsAt(pin.micros())).containsExactly("a");
@@ -221,8 +223,8 @@ class DamageTest {
         Set<Pin> everLost = new HashSet<>();
         for (int at = 0; at < store.sizeBytes(archive.epoch().sortedRunsPrefix()); at++) {
             String name = parts().getFirst();
-            byte[] sound = store.read(name);
-            byte[] altered = sound.clone();
+            byte[] intact = store.read(name);
+            byte[] altered = intact.clone();
             altered[at] ^= 1;
             store.replace(name, altered);
             Set<Pin> lost = check().spans().lostPins().keySet();
@@ -233,7 +235,7 @@ class DamageTest {
                     assertThat(restore(pin)).hasSize(2);
                 }
             }
-            store.replace(name, sound);
+            store.replace(name, intact);
             assertThat(archive.drainAfter(60 * SECOND).spans().intactPins()).hasSize(3);
         }
         assertThat(everLost).hasSize(3);
@@ -310,22 +312,22 @@ class DamageTest {
     @Test
     void minutesOfWrongAnswersAboutAllLogObjectsLeaveNoHole() throws IOException {
         log.fill(0, 1, 1);
-        archive.upload(0, log.put(0, "a"), log.mark());
-        long moment = archive.nowMicros;
+        archive.upload(0, log.put(0, "a"), log.watermark());
+        long pointInTime = archive.nowMicros;
         store.isAnsweredWrongly = name -> name.contains("/logs/");
         store.wrongAnswers = Integer.MAX_VALUE;
         archive.drain();
         archive.drainAfter(600 * SECOND);
         store.wrongAnswers = 0;
         assertThat(archive.drainAfter(SECOND).findings()).isEmpty();
-        assertThat(log.textsAt(moment)).containsExactly("a");
+        assertThat(log.textsAt(pointInTime)).containsExactly("a");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aBaseWithLaterWritesDoesNotStandInForAPinAfterAWrongClock(boolean wasAhead) {
+    void aFullCopyWithLaterWritesDoesNotCoverAPinAfterAWrongClock(boolean wasAhead) {
         ArchiveRecord.Entry first = log.put(1, "a");
-        archive.upload(0, first, log.mark());
+        archive.upload(0, first, log.watermark());
         archive.drain();
         String name = parts().getFirst();
         if (wasAhead) {
@@ -333,30 +335,30 @@ class DamageTest {
         } else {
             archive.nowMicros += DAY / 4;
         }
-        archive.upload(0, log.mark());
+        archive.upload(0, log.watermark());
         Pin pin = new Pin(log.table, archive.nowMicros);
         archive.pins.add(pin);
         archive.drain();
         archive.jump(-DAY / 4);
-        archive.upload(0, log.mark());
+        archive.upload(0, log.watermark());
         ArchiveRecord.Entry later = log.put(2, "later");
-        archive.upload(0, later, log.mark());
+        archive.upload(0, later, log.watermark());
         archive.drain();
         store.objects.delete(name);
         check();
         archive.nowMicros += DAY / 3;
-        archive.upload(0, log.base(first, later));
+        archive.upload(0, log.fullCopy(first, later));
         assertThat(archive.drain().spans().lostPins()).containsOnlyKeys(pin);
         assertThatThrownBy(() -> restore(pin)).hasMessageContaining(name);
     }
 
     @Test
-    void moreDamageInALayerTakesNoBackupOfALaterBase() throws IOException {
+    void moreDamageInASortedRunTakesNoBackupOfALaterFullCopy() throws IOException {
         Pin early = backUp(log, 100, 1_000);
         List<String> old = parts();
         remove(old.getFirst());
         check();
-        archive.upload(0, log.base(log.put(1, "a")));
+        archive.upload(0, log.fullCopy(log.put(1, "a")));
         Pin late = backUp(log, 1, 1);
         remove(old.getLast());
         assertThat(check().spans().lostPins()).containsOnlyKeys(early);
@@ -367,20 +369,20 @@ class DamageTest {
     void aLogObjectThatStayedBadIsKeptAndFillsItsHoleDaysLater() throws IOException {
         archive.name(log.table, 35 * DAY, archive.assignment().tables().getFirst().partitions());
         log.fill(0, 1, 1);
-        String name = archive.upload(0, log.put(0, "a"), log.mark());
-        long moment = archive.nowMicros;
-        archive.upload(0, log.put(0, "b"), log.mark());
+        String name = archive.upload(0, log.put(0, "a"), log.watermark());
+        long pointInTime = archive.nowMicros;
+        archive.upload(0, log.put(0, "b"), log.watermark());
         byte[] bytes = store.objects.read(name);
         store.replace(name, new byte[bytes.length]);
         passDays(2);
         archive.succeed();
         passDays(2);
-        assertThat(log.window().contains(moment)).isFalse();
+        assertThat(log.window().contains(pointInTime)).isFalse();
 
         assertThat(store.names(name)).hasSize(1);
         store.replace(name, bytes);
         passDays(1);
-        assertThat(log.textsAt(moment)).containsExactly("a");
+        assertThat(log.textsAt(pointInTime)).containsExactly("a");
         passDays(36);
         assertThat(store.names(name)).isEmpty();
     }
@@ -393,7 +395,7 @@ class DamageTest {
         check();
         archive.succeed();
         while (archive.step()) {
-            assertThat(archive.archivist.status().spans().intactPins()).isEmpty();
+            assertThat(archive.archiver.status().spans().intactPins()).isEmpty();
         }
     }
 }

@@ -38,7 +38,7 @@ class EpochChecksTest {
                     this::open, TestArchive.CLUSTER, 1 << 20, () -> archive.nowMicros, () -> {});
     private final Pin pin = backUp("one");
     private boolean isMounted = true;
-    private long demand;
+    private long request;
 
     private Location open(String name) throws IOException {
         if (name.equals("former") && !isMounted) {
@@ -48,7 +48,7 @@ class EpochChecksTest {
     }
 
     private Pin backUp(String text) {
-        archive.upload(0, songs.put(1, text), songs.mark());
+        archive.upload(0, songs.put(1, text), songs.watermark());
         archive.pins.add(new Pin(songs.table, archive.nowMicros));
         archive.drain();
         return archive.pins.getLast();
@@ -62,13 +62,13 @@ class EpochChecksTest {
                         new EpochCheck.Order(
                                 id,
                                 List.of("present", "former"),
-                                archive.archivist.status().manifest().number(),
+                                archive.archiver.status().manifest().number(),
                                 List.of(pin)));
-        var _ = archives.check(orders, demand);
+        var _ = archives.check(orders, request);
         for (int steps = 0; Math.min(archives.checks().step(), archives.step()) == 0; steps++) {
             assertThat(steps).isLessThan(10_000);
         }
-        return Objects.requireNonNull(archives.check(orders, demand).get(id));
+        return Objects.requireNonNull(archives.check(orders, request).get(id));
     }
 
     private EpochCheck.Found foundAfter(long micros) throws IOException {
@@ -157,7 +157,7 @@ class EpochChecksTest {
     }
 
     @Test
-    void aJobDoesWithoutAnUnreadablePartThatItsMomentDoesNotNeed() throws IOException {
+    void aJobDoesWithoutAnUnreadableRunFileThatItsTimeDoesNotNeed() throws IOException {
         List<String> needed = store.names(archive.epoch().sortedRunsPrefix());
         songs.fill(2, 3, 10);
         store.isUnreadable = name -> name.contains("/layers/") && !needed.contains(name);
@@ -165,39 +165,41 @@ class EpochChecksTest {
             checkAfter(MINUTE);
         }
         assertThat(foundAfter(0).pins()).containsEntry(pin, "");
-        RestorePoint moment = RestorePoint.of(foundAfter(0).where(), pin.table(), pin.micros());
+        RestorePoint restorePoint =
+                RestorePoint.of(foundAfter(0).where(), pin.table(), pin.micros());
         ItemSource source = new OldSource((_, _) -> () -> null, archives, 1 << 20);
         KeyRange later = new KeyRange(OneGroup.key(2), null);
         for (int attempt = 0; attempt < 2; attempt++) {
-            assertThatThrownBy(() -> source.open(moment, later).next())
+            assertThatThrownBy(() -> source.open(restorePoint, later).next())
                     .isInstanceOf(IOException.class)
                     .isNotInstanceOf(ItemSource.ItemsLostException.class);
             checkAfter(0);
         }
-        assertThat(source.open(moment, later).next()).isNull();
+        assertThat(source.open(restorePoint, later).next()).isNull();
     }
 
     @Test
     void aPartThatIsPutBackCountsAgainAlsoForAJobThatHasMissedIt() throws IOException {
-        RestorePoint moment = RestorePoint.of(foundAfter(0).where(), pin.table(), pin.micros());
+        RestorePoint restorePoint =
+                RestorePoint.of(foundAfter(0).where(), pin.table(), pin.micros());
         ItemSource source = new OldSource((_, _) -> () -> null, archives, 1 << 20);
         KeyRange above = new KeyRange(OneGroup.key(1).next(), null);
         String part = part();
         byte[] bytes = store.read(part);
         store.delete(part);
-        demand++;
+        request++;
         for (int attempt = 0; attempt < 3; attempt++) {
             assertThat(foundAfter(0).pins().get(pin)).contains(part);
-            assertThatThrownBy(() -> source.open(moment, KeyRange.ALL).next())
+            assertThatThrownBy(() -> source.open(restorePoint, KeyRange.ALL).next())
                     .isInstanceOf(IOException.class);
         }
         checkAfter(0);
         store.replace(part, bytes);
         assertThat(foundAfter(MINUTE).pins()).containsEntry(pin, "");
-        assertThatThrownBy(() -> source.open(moment, KeyRange.ALL))
+        assertThatThrownBy(() -> source.open(restorePoint, KeyRange.ALL))
                 .isNotInstanceOf(ItemSource.ItemsLostException.class);
         checkAfter(0);
-        assertThat(source.open(moment, above).next()).isNull();
+        assertThat(source.open(restorePoint, above).next()).isNull();
     }
 
     @Test
@@ -210,8 +212,8 @@ class EpochChecksTest {
     }
 
     @Test
-    void logObjectsThatALaterEpochWillDeleteAddNoMoment() throws IOException {
-        archive.upload(0, songs.put(2, "unfolded"), songs.mark());
+    void logObjectsThatALaterEpochWillDeleteAddNoRestorableTime() throws IOException {
+        archive.upload(0, songs.put(2, "unfolded"), songs.watermark());
         assertThat(foundAfter(0).windows().values())
                 .extracting(Window::latestMicros)
                 .containsExactly(pin.micros());

@@ -44,10 +44,10 @@ class EpochsTest {
         log.fill(0, 3, 10);
         archive.succeed();
         archive.tokens.removeFirst();
-        archive.upload(0, log.mark());
+        archive.upload(0, log.watermark());
 
         assertWritesNothing(State.FOREIGN);
-        assertThat(archive.archivist.status().lastError())
+        assertThat(archive.archiver.status().lastError())
                 .contains("changes that this cluster does not know");
     }
 
@@ -56,41 +56,41 @@ class EpochsTest {
         log.fill(0, 3, 10);
         archive.succeed();
         archive.isConfirmed = false;
-        archive.upload(0, log.mark());
+        archive.upload(0, log.watermark());
 
         assertWritesNothing(State.OPEN);
-        assertThat(archive.archivist.status().manifest().compacted())
+        assertThat(archive.archiver.status().manifest().compacted())
                 .containsExactly(
                         new CompactedUploads(TestArchive.node(0), List.of(new Uploaded(1, 1))));
     }
 
     @Test
-    void aDirectoryThatWasPutBackStopsTheArchivist() {
+    void aDirectoryThatWasRestoredStopsTheArchiver() {
         log.fill(0, 3, 10);
         log.fill(0, 3, 10);
         archive.succeed();
         archive.uploads.get(0).set(0, new Uploaded(1, 1));
         archive.restart(0);
-        archive.upload(0, log.mark());
+        archive.upload(0, log.watermark());
 
         assertWritesNothing(State.OPEN);
     }
 
     @Test
-    void aDeposedArchivistLosesAlsoWhereItsNextManifestIsDeleted() throws IOException {
+    void aDeposedArchiverLosesAlsoWhereItsNextManifestIsDeleted() throws IOException {
         log.fill(0, 3, 10);
-        Archiver deposed = archive.archivist;
+        Archiver deposed = archive.archiver;
         Claim claim = archive.assignment().claim();
         archive.succeed();
         for (int i = 0; i < 4; i++) {
             log.fill(0, 3, 10);
         }
-        String unfolded = archive.upload(1, log.put(7, "a"), log.mark());
-        List<ConfirmedUploads> vouched = List.of(archive.assignment().confirmedUploads().get(1));
+        String uncompacted = archive.upload(1, log.put(7, "a"), log.watermark());
+        List<ConfirmedUploads> confirmed = List.of(archive.assignment().confirmedUploads().get(1));
         ArchiveAssignment stale =
                 new ArchiveAssignment(
                         claim,
-                        vouched,
+                        confirmed,
                         archive.assignment().tables(),
                         List.of(),
                         List.of(),
@@ -106,7 +106,7 @@ class EpochsTest {
         }
 
         assertThat(deposed.status().state()).isEqualTo(State.FOREIGN);
-        assertThat(store.names(LOGS)).containsExactly(unfolded);
+        assertThat(store.names(LOGS)).containsExactly(uncompacted);
         assertThat(archive.drain().findings()).isEmpty();
         assertThat(archive.itemsAt(log.table, archive.nowMicros)).hasSize(4);
     }
@@ -148,7 +148,7 @@ class EpochsTest {
                         .array());
 
         assertWritesNothing(State.OPENING);
-        assertThat(archive.archivist.status().lastError()).contains("has version 4 of the format");
+        assertThat(archive.archiver.status().lastError()).contains("has version 4 of the format");
     }
 
     @Test
@@ -173,7 +173,7 @@ class EpochsTest {
     void aNewEpochLeavesTheOldOneUntilItsLastWindowHasPassed() {
         log.fill(0, 3, 10);
         String old = archive.epoch().prefix();
-        String stray = archive.upload(2, log.mark());
+        String stray = archive.upload(2, log.watermark());
         archive.uploads.get(2).set(0, new Uploaded(1, 0));
         List<String> before = store.names(old);
         archive.epochNumber++;

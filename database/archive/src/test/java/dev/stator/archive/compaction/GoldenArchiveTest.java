@@ -96,13 +96,13 @@ class GoldenArchiveTest {
                     line.substring(0, space),
                     Base64.getDecoder().decode(line.substring(space + 1)));
         }
-        assertFolded(golden);
+        assertCompacted(golden);
 
         golden.tables.putAll(written.tables);
         golden.pins.addAll(written.pins);
         Collections.copy(golden.uploads, written.uploads);
         golden.nowMicros = written.nowMicros;
-        golden.checkDemand = 1;
+        golden.checkRequest = 1;
         golden.succeed();
         ArchiveStatus status = golden.drain();
 
@@ -123,7 +123,7 @@ class GoldenArchiveTest {
                 .isEqualTo(Map.of(LOW, item(8)));
     }
 
-    private static void assertFolded(TestArchive archive) throws IOException {
+    private static void assertCompacted(TestArchive archive) throws IOException {
         assertThat(archive.itemsAt(TABLE, T + SECOND)).isEqualTo(Map.of(LOW, item(1)));
         assertThat(archive.itemsAt(TABLE, T + 2 * SECOND))
                 .isEqualTo(Map.of(LOW, item(1), HIGH, item(2)));
@@ -152,9 +152,9 @@ class GoldenArchiveTest {
                 entry(PARENT, 11, put(HIGH, 2)),
                 entry(PARENT, 12, new ItemVersion(LOW, T + 3 * SECOND, null)),
                 new ArchiveRecord.Split(PARENT, TABLE, 13, CHILD, UPPER),
-                mark(PARENT, 13, LOWER, 7),
-                mark(CHILD, 13, UPPER, 4),
-                mark(CHILD, 15, UPPER, 7));
+                watermark(PARENT, 13, LOWER, 7),
+                watermark(CHILD, 13, UPPER, 4),
+                watermark(CHILD, 15, UPPER, 7));
         archive.drain();
         archive.drainAfter(200 * SECOND);
         GroupId last = new GroupId(52);
@@ -166,7 +166,7 @@ class GoldenArchiveTest {
                 new ArchiveRecord.FullCopyEnd(CHILD, TABLE, 15, 78, 1, UPPER, T + 6 * SECOND),
                 entry(PARENT, 15, put(LOW, 9)),
                 new ArchiveRecord.Split(PARENT, TABLE, 16, last, rest),
-                mark(PARENT, 16, lowest, 300),
+                watermark(PARENT, 16, lowest, 300),
                 new ArchiveRecord.FullCopyPage(PARENT, TABLE, 16, 79, 0, List.of(put(LOW, 9))));
         archive.drain();
         archive.upload(
@@ -176,8 +176,8 @@ class GoldenArchiveTest {
                 new ArchiveRecord.FullCopyPage(PARENT, TABLE, 16, 80, 0, List.of(put(LOW, 9))),
                 new ArchiveRecord.FullCopyEnd(PARENT, TABLE, 16, 80, 1, lowest, T + 9 * SECOND),
                 entry(CHILD, 16, put(HIGH, 10)),
-                mark(CHILD, 16, UPPER, 300),
-                mark(last, 16, rest, 300));
+                watermark(CHILD, 16, UPPER, 300),
+                watermark(last, 16, rest, 300));
         return archive;
     }
 
@@ -185,7 +185,7 @@ class GoldenArchiveTest {
         return new ArchiveRecord.Entry(group, TABLE, lsn, List.of(version));
     }
 
-    private static ArchiveRecord mark(GroupId group, long lsn, KeyRange range, int second) {
+    private static ArchiveRecord watermark(GroupId group, long lsn, KeyRange range, int second) {
         return new ArchiveRecord.Watermark(group, TABLE, lsn, range, T + second * SECOND, 0);
     }
 

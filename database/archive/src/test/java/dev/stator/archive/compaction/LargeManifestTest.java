@@ -52,22 +52,23 @@ class LargeManifestTest {
     private long number;
 
     @BeforeEach
-    void foldAnEntryOfEach() {
+    void compactAnEntryOfEach() {
         archive.upload(
-                0, logs.stream().map(each -> List.of(each.put(1, "old"), each.mark())).toList());
+                0,
+                logs.stream().map(each -> List.of(each.put(1, "old"), each.watermark())).toList());
         number = archive.drain().manifest().number();
     }
 
-    private void foldAndMergeWithinThePause() {
+    private void compactAndMergeWithinThePause() {
         for (int i = 0; i < 10; i++) {
-            archive.upload(0, log.put(1, "new"), log.mark());
+            archive.upload(0, log.put(1, "new"), log.watermark());
             assertThat(archive.work().manifest().number()).isEqualTo(number);
         }
     }
 
     @Test
-    void manyFoldsAndMergesShareOneManifest() throws IOException {
-        foldAndMergeWithinThePause();
+    void manyCompactionsAndMergesShareOneManifest() throws IOException {
+        compactAndMergeWithinThePause();
         ArchiveStatus status = archive.drain();
         assertThat(status.manifest().number()).isEqualTo(number + 1);
         assertThat(status.manifest().sortedRuns()).isLessThan(6);
@@ -78,7 +79,7 @@ class LargeManifestTest {
     @Test
     void aSuccessorFindsAllThatWasReplacedDuringThePause() throws IOException {
         long before = archive.nowMicros;
-        foldAndMergeWithinThePause();
+        compactAndMergeWithinThePause();
         assertThat(log.textsAt(before)).containsExactly("old");
         archive.succeed();
         assertThat(archive.work().manifest().number())
@@ -97,14 +98,14 @@ class LargeManifestTest {
                 .toList();
     }
 
-    private void markAll() {
-        archive.upload(0, List.of(logs.stream().map(OneGroup::laterMark).toList()));
+    private void emitWatermarks() {
+        archive.upload(0, List.of(logs.stream().map(OneGroup::laterWatermark).toList()));
     }
 
     @Test
     void aManifestStoresWhatHasChangedAndItsOldestSection() throws IOException {
-        markAll();
-        archive.upload(0, log.put(1, "new"), log.laterMark());
+        emitWatermarks();
+        archive.upload(0, log.put(1, "new"), log.laterWatermark());
         assertThat(archive.work().manifest().number()).isEqualTo(number + 1);
 
         assertThat(tablesStoredBy(number + 1)).hasSize(4).contains(log.table);
@@ -113,9 +114,9 @@ class LargeManifestTest {
     }
 
     @Test
-    void theMarksOfIdleTablesAreToldOnlyOnceTheyAreStored() throws IOException {
+    void theWatermarksOfIdleTablesAreReportedOnlyOnceTheyAreStored() throws IOException {
         long before = archive.nowMicros;
-        markAll();
+        emitWatermarks();
         for (int turn = 1; turn <= logs.size() / 2; turn++) {
             ArchiveStatus status = turn == 1 ? archive.work() : archive.endPause();
             assertThat(tablesStoredBy(number + turn)).hasSize(2);
@@ -132,27 +133,27 @@ class LargeManifestTest {
     }
 
     @Test
-    void theMarksOfADemandedTableDoNotWaitForTheirTurn() {
-        archive.demanded = List.of(log.table);
-        markAll();
+    void theWatermarksOfARequestedTableDoNotWaitForTheirTurn() {
+        archive.requestedTables = List.of(log.table);
+        emitWatermarks();
         archive.work();
         archive.endPause();
         assertThat(log.window().latestMicros()).isEqualTo(archive.nowMicros);
     }
 
     @Test
-    void theLastFoldHasTheMarksThatWaitedForTheirTurn() throws IOException {
-        markAll();
+    void theFinalCompactionHasTheWatermarksThatWaitedForTheirTurn() throws IOException {
+        emitWatermarks();
         archive.work();
         archive.endPause();
         archive.endPause();
         assertThat(log.window().latestMicros()).isLessThan(archive.nowMicros);
-        checkLastFold("old");
+        checkFinalCompaction("old");
     }
 
     @Test
-    void aSuccessorHasTheMarksThatWaitedForTheirTurn() {
-        markAll();
+    void aSuccessorHasTheWatermarksThatWaitedForTheirTurn() {
+        emitWatermarks();
         archive.work();
         assertThat(log.window().latestMicros()).isLessThan(archive.nowMicros);
         archive.succeed();
@@ -161,8 +162,8 @@ class LargeManifestTest {
     }
 
     @Test
-    void aSuccessorReadsWaitingMarksAgainAfterAWrongAnswer() {
-        markAll();
+    void aSuccessorReadsWaitingWatermarksAgainAfterAWrongAnswer() {
+        emitWatermarks();
         archive.work();
         archive.succeed();
         store.isAnsweredWrongly = name -> name.startsWith("cluster/logs/");
@@ -172,13 +173,13 @@ class LargeManifestTest {
     }
 
     @Test
-    void aSuccessorGoesOnWithoutWaitingMarksThatItCannotRead() throws IOException {
-        markAll();
+    void aSuccessorGoesOnWithoutWaitingWatermarksThatItCannotRead() throws IOException {
+        emitWatermarks();
         archive.work();
         String refused = store.names("cluster/logs/").getLast();
         store.isRefused = refused::equals;
         archive.succeed();
-        archive.upload(0, log.put(1, "new"), log.laterMark());
+        archive.upload(0, log.put(1, "new"), log.laterWatermark());
 
         assertThat(archive.drain().findings())
                 .singleElement()
@@ -187,8 +188,8 @@ class LargeManifestTest {
     }
 
     @Test
-    void noMarkWaitsForMoreThanAMinuteAndAPause() {
-        markAll();
+    void noWatermarkWaitsForMoreThanAMinuteAndAPause() {
+        emitWatermarks();
         long marked = archive.nowMicros;
         archive.work();
         archive.nowMicros += 61 * TestArchive.SECOND;
@@ -197,33 +198,41 @@ class LargeManifestTest {
     }
 
     @Test
-    void theMarkThatCoversAWriteDoesNotWaitForItsTurn() {
+    void theWatermarkThatCoversAWriteDoesNotWaitForItsTurn() {
         long before = archive.nowMicros;
         ArchiveRecord.Entry entry = log.put(1, "new");
-        TimeRecord dating = new TimeRecord(archive.nowMicros, TimeRecord.UncertainInterval.NONE);
+        TimeRecord timeRecord =
+                new TimeRecord(archive.nowMicros, TimeRecord.UncertainInterval.NONE);
         archive.upload(
                 0,
                 entry,
                 new ArchiveRecord.Watermark(
-                        log.group, log.table, log.lsn, KeyRange.ALL, before, 0, dating));
+                        log.group, log.table, log.lsn, KeyRange.ALL, before, 0, timeRecord));
         archive.drain();
-        archive.upload(0, log.laterMark());
+        archive.upload(0, log.laterWatermark());
         archive.work();
         assertThat(log.window().latestMicros()).isEqualTo(archive.nowMicros);
     }
 
     @Test
-    void aDoubtDoesNotWaitForItsTurn() {
-        long doubted = archive.nowMicros;
+    void anUncertaintyDoesNotWaitForItsTurn() {
+        long uncertainMicros = archive.nowMicros;
         archive.nowMicros += TestArchive.SECOND;
-        TimeRecord dating =
+        TimeRecord timeRecord =
                 new TimeRecord(
                         archive.nowMicros,
-                        new TimeRecord.UncertainInterval(doubted, doubted + 1, false));
+                        new TimeRecord.UncertainInterval(
+                                uncertainMicros, uncertainMicros + 1, false));
         archive.upload(
                 0,
                 new ArchiveRecord.Watermark(
-                        log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating));
+                        log.group,
+                        log.table,
+                        log.lsn,
+                        KeyRange.ALL,
+                        archive.nowMicros,
+                        0,
+                        timeRecord));
         archive.work();
         assertThat(archive.endPause().spans().clockGaps()).containsKey(log.table);
     }
@@ -253,15 +262,15 @@ class LargeManifestTest {
     void aDamagedSectionIsStoredAgainAtOnce() throws IOException {
         store.objects.delete(
                 store.names(manifests.chunksOf(manifests.read(number)).getLast()).getFirst());
-        archive.checkDemand++;
+        archive.checkRequest++;
         archive.work();
         long next = archive.endPause().manifest().number();
-        assertThat(archive.archivist.status().findings()).hasSize(1);
+        assertThat(archive.archiver.status().findings()).hasSize(1);
         manifests.check(next);
     }
 
     @Test
-    void piecesGoWhenNoKeptManifestHasThemOrByTheSweep() throws IOException {
+    void chunksGoWhenNoKeptManifestHasThemOrByGarbageCollection() throws IOException {
         for (int i = 0; i < 4; i++) {
             log.fill(0, 1, 1);
             checkOnlyKeptObjectsAreLeft();
@@ -288,7 +297,7 @@ class LargeManifestTest {
     }
 
     @Test
-    void eitherCopyOfEachPieceWillDo() throws IOException {
+    void eitherCopyOfEachChunkWillDo() throws IOException {
         Manifest whole = manifests.read(number);
         List<String> names =
                 manifests.chunksOf(whole).stream()
@@ -330,7 +339,7 @@ class LargeManifestTest {
     }
 
     @Test
-    void theLastFoldOfALostClusterHasSectionsToo() throws IOException {
+    void theFinalCompactionOfALostClusterHasSectionsToo() throws IOException {
         archive.upload(
                 0,
                 List.of(
@@ -342,23 +351,23 @@ class LargeManifestTest {
                                                 1,
                                                 List.of()))
                                 .toList(),
-                        List.of(log.put(1, "new"), log.mark())));
-        checkLastFold("new");
+                        List.of(log.put(1, "new"), log.watermark())));
+        checkFinalCompaction("new");
     }
 
     @Test
-    void theLastFoldReadsASkippedObjectThatIsSoundAgain() throws IOException {
+    void theFinalCompactionReadsASkippedObjectThatIsIntactAgain() throws IOException {
         String name = archive.upload(0, log.put(1, "between"));
-        byte[] sound = store.objects.read(name);
+        byte[] intact = store.objects.read(name);
         store.flipBit(name);
         for (int i = 0; i < 200 && archive.drain().findings().isEmpty(); i++) {
             archive.nowMicros += 60 * TestArchive.SECOND;
         }
         assertThat(archive.drain().findings()).isNotEmpty();
 
-        store.replace(name, sound);
-        archive.upload(0, log.put(1, "new"), log.mark());
-        checkLastFold("new");
+        store.replace(name, intact);
+        archive.upload(0, log.put(1, "new"), log.watermark());
+        checkFinalCompaction("new");
     }
 
     @Test
@@ -389,7 +398,7 @@ class LargeManifestTest {
 
     @Test
     void aPublicationGoesOnWhereItHasFailed() throws IOException {
-        archive.upload(0, log.put(1, "new"), log.mark());
+        archive.upload(0, log.put(1, "new"), log.watermark());
         store.failureRate = 0.05;
         for (int i = 0; i < 100 && archive.work().manifest().number() == number; i++) {
             archive.nowMicros += 60 * TestArchive.SECOND;
@@ -399,7 +408,7 @@ class LargeManifestTest {
         assertThat(manifests.read(number + 1).tables()).hasSize(logs.size());
     }
 
-    private void checkLastFold(String text) throws IOException {
+    private void checkFinalCompaction(String text) throws IOException {
         try (OldArchive old = oldArchive()) {
             while (!old.isCurrent()) {
                 old.step(archive.nowMicros);
@@ -417,9 +426,9 @@ class LargeManifestTest {
         archive.epochNumber++;
         archive.level = FeatureLevel.ARCHIVE;
         archive.succeed();
-        archive.upload(1, List.of(logs.stream().map(OneGroup::mark).toList()));
+        archive.upload(1, List.of(logs.stream().map(OneGroup::watermark).toList()));
         long before = archive.drain().manifest().number();
-        archive.upload(1, log.mark());
+        archive.upload(1, log.watermark());
         assertThat(archive.work().manifest().number()).isGreaterThan(before);
         assertThat(store.names(new Manifests(archive.epoch()).prefix())).hasSize(2);
     }
@@ -427,15 +436,15 @@ class LargeManifestTest {
     @Test
     void theScrubReadsOneSectionAndLearnsThereWhatTheOrdersOmit() {
         ArchiveReader reader = archive.reader();
-        ScrubArchiveReader witness = new ScrubArchiveReader(_ -> reader, () -> 0);
+        ScrubArchiveReader scrubReader = new ScrubArchiveReader(_ -> reader, () -> 0);
         List<TableId> newest =
                 LongStream.range(0, ArchiveOrders.TABLES_MAX)
                         .mapToObj(i -> new TableId(1_000 + i))
                         .toList();
-        witness.apply(new ArchiveOrders(archive.epochNumber, true, newest, List.of(), 0));
+        scrubReader.apply(new ArchiveOrders(archive.epochNumber, true, newest, List.of(), 0));
         for (int id = 241; id > 0; id--) {
             Read read = new Read(new GroupId(100 + id), new TableId(id), KeyRange.ALL, 1, 1, false);
-            assertThat(witness.read(read, (_, _) -> true))
+            assertThat(scrubReader.read(read, (_, _) -> true))
                     .isEqualTo(
                             id == 241
                                     ? Outcome.BEHIND

@@ -32,7 +32,7 @@ final class ModelTable {
         /** The last LSN that each node has spooled or left out. */
         final long[] spooled = new long[TestArchive.NODES];
 
-        long settledMicros;
+        long closedMicros;
         long maxMicros;
 
         Group(GroupId id, long firstLsn, KeyRange range) {
@@ -99,7 +99,7 @@ final class ModelTable {
                                 - (random.nextInt(4) == 0
                                         ? random.nextLong(3 * TestArchive.SECOND)
                                         : 0),
-                        group.settledMicros + 1);
+                        group.closedMicros + 1);
         micros =
                 Math.max(
                         micros,
@@ -129,34 +129,34 @@ final class ModelTable {
             parent.log.add(
                     new ArchiveRecord.Split(parent.id, id, child.firstLsn, childId, child.range()));
             parent.rangeFrom.put(parent.lsn(), new KeyRange(range.from(), at));
-            child.settledMicros = parent.settledMicros;
+            child.closedMicros = parent.closedMicros;
             child.maxMicros = parent.maxMicros;
             groups.add(child);
         }
     }
 
-    ArchiveRecord.Watermark mark(Group group, long settledMicros) {
-        group.settledMicros = Math.max(group.settledMicros, settledMicros);
+    ArchiveRecord.Watermark watermark(Group group, long closedMicros) {
+        group.closedMicros = Math.max(group.closedMicros, closedMicros);
         return new ArchiveRecord.Watermark(
-                group.id, id, group.lsn(), group.range(), settledMicros, 0);
+                group.id, id, group.lsn(), group.range(), closedMicros, 0);
     }
 
     /** Returns the pages and the end of a base. */
-    List<ArchiveRecord> base(Group group, long baseId) {
+    List<ArchiveRecord> fullCopy(Group group, long copyId) {
         List<ItemVersion> items = List.copyOf(versions(group.range(), _ -> true).values());
         List<ArchiveRecord> records = new ArrayList<>();
         for (int from = 0; from < items.size(); from += 3) {
             List<ItemVersion> page = items.subList(from, Math.min(items.size(), from + 3));
             records.add(
                     new ArchiveRecord.FullCopyPage(
-                            group.id, id, group.lsn(), baseId, records.size(), page));
+                            group.id, id, group.lsn(), copyId, records.size(), page));
         }
         records.add(
                 new ArchiveRecord.FullCopyEnd(
                         group.id,
                         id,
                         group.lsn(),
-                        baseId,
+                        copyId,
                         records.size(),
                         group.range(),
                         group.maxMicros));

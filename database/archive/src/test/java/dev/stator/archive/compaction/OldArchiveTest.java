@@ -80,26 +80,26 @@ class OldArchiveTest {
             new TestArchive(new FaultyStore(new Random(1)), SEAL, ArchiverOptions.of(1 << 20));
     private final ObjectStore objects = archive.store.objects;
     private final OneGroup songs = new OneGroup(archive, 1);
-    private final Location place = new Location("place", objects, SEAL);
+    private final Location location = new Location("place", objects, SEAL);
 
     /** Uploads an item with a mark, and returns its moment. */
     private long upload(OneGroup table, long key, String text) {
-        archive.upload(0, table.put(key, text), table.mark());
+        archive.upload(0, table.put(key, text), table.watermark());
         return archive.nowMicros;
     }
 
-    private long fold(long key, String text) {
+    private long compact(long key, String text) {
         long micros = upload(songs, key, text);
         archive.drain();
         return micros;
     }
 
     private OldEpoch found() throws IOException {
-        return place.find(Optional.empty(), Optional.empty(), "new");
+        return location.find(Optional.empty(), Optional.empty(), "new");
     }
 
     private OldArchive open() throws IOException {
-        OldArchive old = new OldArchive(place, found(), MEMORY_BYTES);
+        OldArchive old = new OldArchive(location, found(), MEMORY_BYTES);
         old.readAgain(true);
         return old;
     }
@@ -152,8 +152,9 @@ class OldArchiveTest {
     }
 
     @Test
-    void logObjectsOfNewRunsAndNewTablesAreFoldedAndTheArchiveStaysAsItWas() throws IOException {
-        fold(1, "folded");
+    void logObjectsOfNewIncarnationsAndTablesAreCompactedAndTheArchiveStaysAsItWas()
+            throws IOException {
+        compact(1, "folded");
         upload(songs, 2, "same run");
         archive.restart(0);
         upload(songs, 3, "next run");
@@ -172,8 +173,8 @@ class OldArchiveTest {
     }
 
     @Test
-    void layersBeyondTheHeapsShareGoToFiles() throws IOException {
-        fold(0, "folded");
+    void sortedRunsBeyondTheHeapsShareGoToFiles() throws IOException {
+        compact(0, "folded");
         Random random = new Random(1);
         List<String> texts = new ArrayList<>(List.of("folded"));
         for (int key = 1; key <= 20; key++) {
@@ -187,9 +188,9 @@ class OldArchiveTest {
 
     @Test
     void aMissingLogObjectEndsTheWindowUnlessAnotherNodeHasItsEntries() throws IOException {
-        fold(1, "one");
+        compact(1, "one");
         ArchiveRecord two = songs.put(2, "two");
-        objects.delete(archive.upload(0, two, songs.mark()));
+        objects.delete(archive.upload(0, two, songs.watermark()));
         upload(songs, 3, "three");
         try (OldArchive old = open()) {
             assertThat(latestTexts(read(old), songs)).containsExactly("one");
@@ -208,8 +209,8 @@ class OldArchiveTest {
     @Test
     void aDamagedManifestGivesWayToTheOneBefore() throws IOException {
         archive.level = 9;
-        fold(1, "one");
-        fold(2, "two");
+        compact(1, "one");
+        compact(2, "two");
         alter(names("/manifests/").getLast());
         try (OldArchive old = open()) {
             assertThat(latestTexts(read(old), songs)).containsExactly("one");
@@ -225,30 +226,30 @@ class OldArchiveTest {
     }
 
     @Test
-    void aCheckThatGoesOnReadsOnlyThePartsThatWereNotFoundSound() throws IOException {
-        fold(1, "first");
-        List<String> sound = new ArrayList<>();
+    void aCheckThatGoesOnReadsOnlyTheRunFilesThatWereNotFoundIntact() throws IOException {
+        compact(1, "first");
+        List<String> intact = new ArrayList<>();
         try (OldArchive old = open()) {
-            old.resumeCheck(_ -> false, sound::add);
+            old.resumeCheck(_ -> false, intact::add);
             read(old);
         }
-        assertThat(sound).isNotEmpty();
+        assertThat(intact).isNotEmpty();
 
         List<String> again = new ArrayList<>();
         try (OldArchive old = open()) {
-            old.resumeCheck(sound.subList(1, sound.size())::contains, again::add);
+            old.resumeCheck(intact.subList(1, intact.size())::contains, again::add);
             assertThat(latestTexts(read(old), songs)).containsExactly("first");
         }
 
-        assertThat(again).containsExactly(sound.getFirst());
+        assertThat(again).containsExactly(intact.getFirst());
     }
 
     @Test
-    void aDamagedLayerTakesTheMomentsFromItsOldestVersionOn() throws IOException {
-        fold(1, "one");
-        long lost = fold(2, "two");
+    void aDamagedSortedRunTakesTheTimesFromItsOldestVersionOn() throws IOException {
+        compact(1, "one");
+        long lost = compact(2, "two");
         String part = names("/layers/").getLast();
-        fold(3, "three");
+        compact(3, "three");
         try (OldArchive old = open()) {
             assertThat(isWindowDamaged(read(old))).isFalse();
         }
@@ -262,17 +263,17 @@ class OldArchiveTest {
     }
 
     @Test
-    void aJobReadsAnEarlierMomentPastADamagedLayerAndFailsAtALaterOne() throws IOException {
-        long sound = fold(1, "one");
-        archive.upload(0, songs.put(1, "later"), songs.put(2, "two"), songs.mark());
+    void aJobReadsAnEarlierTimePastADamagedSortedRunAndFailsAtALaterOne() throws IOException {
+        long intact = compact(1, "one");
+        archive.upload(0, songs.put(1, "later"), songs.put(2, "two"), songs.watermark());
         archive.drain();
         alter(names("/layers/").getLast());
-        archive.upload(0, songs.mark());
+        archive.upload(0, songs.watermark());
         try (OldArchives archives =
                 new OldArchives(
-                        _ -> place, "new", MEMORY_BYTES, () -> archive.nowMicros, () -> {})) {
+                        _ -> location, "new", MEMORY_BYTES, () -> archive.nowMicros, () -> {})) {
             ItemSource source = new OldSource((_, _) -> () -> null, archives, MEMORY_BYTES);
-            RestorePoint early = RestorePoint.of(found(), songs.table, sound);
+            RestorePoint early = RestorePoint.of(found(), songs.table, intact);
             KeyRange empty = new KeyRange(OneGroup.key(2), null);
             assertThatThrownBy(() -> source.open(early, empty))
                     .hasMessageContaining("reading the manifest");
@@ -292,13 +293,13 @@ class OldArchiveTest {
     @Test
     void aJobReadsAPartThatWasMissingForAWhile() throws IOException {
         archive.upload(0, songs.put(1, "one"));
-        long micros = fold(3, "three");
+        long micros = compact(3, "three");
         String part = names("/layers/").getLast();
         byte[] bytes = archive.store.read(part);
         archive.store.delete(part);
         try (OldArchives archives =
                 new OldArchives(
-                        _ -> place, "new", MEMORY_BYTES, () -> archive.nowMicros, () -> {})) {
+                        _ -> location, "new", MEMORY_BYTES, () -> archive.nowMicros, () -> {})) {
             ItemSource.Cursor cursor =
                     new ResumingCursor(
                             new OldSource((_, _) -> () -> null, archives, MEMORY_BYTES),
@@ -322,16 +323,16 @@ class OldArchiveTest {
     }
 
     @Test
-    void whatARunningArchivistDeletesIsNoDamage() throws IOException {
+    void whatARunningArchiverDeletesIsNoDamage() throws IOException {
         for (int stepsBefore = 1; stepsBefore <= 12; stepsBefore++) {
-            fold(1, "folded");
+            compact(1, "folded");
             upload(songs, 2, "unfolded");
             try (OldArchive old = open()) {
                 for (int step = 0; step < stepsBefore; step++) {
                     old.step(archive.nowMicros);
                 }
                 for (int key = 3; key < 10; key++) {
-                    fold(key, "merged");
+                    compact(key, "merged");
                 }
                 archive.drainAfter(TestArchive.SECOND * 20);
 
@@ -342,15 +343,15 @@ class OldArchiveTest {
 
     @Test
     void theLogObjectsOfAnotherHistoryAreLeftOut() throws IOException {
-        fold(1, "first history");
+        compact(1, "first history");
         archive.epochNumber = 3;
         archive.succeed();
         archive.restart(0);
         songs.lsn = 0;
-        fold(1, "second history");
+        compact(1, "second history");
         LogObjectName stray = new LogObjectName(TestArchive.CLUSTER, TestArchive.node(1), 99, 1);
         LogObjectWriter writer = new LogObjectWriter(stray, SEAL);
-        writer.add(List.of(songs.put(2, "first history"), songs.mark()));
+        writer.add(List.of(songs.put(2, "first history"), songs.watermark()));
         assertThat(objects.create(stray.toString(), writer.finish())).isTrue();
 
         try (OldArchive old = open()) {
@@ -363,20 +364,20 @@ class OldArchiveTest {
     @Test
     void aPlaceNamesWhatIsWrongWithTheChoice() throws IOException {
         assertThatThrownBy(this::found).hasMessageContaining("has no archive of another cluster");
-        fold(1, "one");
+        compact(1, "one");
         assertThatThrownBy(() ->
                         new Location("place", objects, BlockSeal.PLAIN)
                                 .find(Optional.empty(), Optional.empty(), ""))
                 .isInstanceOf(WrongKeyException.class);
-        assertThatThrownBy(() -> place.find(Optional.of("../x"), Optional.empty(), ""))
+        assertThatThrownBy(() -> location.find(Optional.of("../x"), Optional.empty(), ""))
                 .hasMessageContaining("It has cluster (last written");
-        assertThatThrownBy(() -> place.find(Optional.empty(), Optional.of(8L), ""))
+        assertThatThrownBy(() -> location.find(Optional.empty(), Optional.of(8L), ""))
                 .hasMessageContaining("but only 0000000000000007");
 
         assertThat(objects.create("new/0000000000000001/manifests/x", new byte[1])).isTrue();
 
         assertThat(found().cluster()).isEqualTo(TestArchive.CLUSTER);
-        assertThatThrownBy(() -> place.find(Optional.empty(), Optional.empty(), ""))
+        assertThatThrownBy(() -> location.find(Optional.empty(), Optional.empty(), ""))
                 .hasMessageContaining("choose one with --cluster");
     }
 
@@ -411,7 +412,7 @@ class OldArchiveTest {
 
     @Test
     void aGlobalIndexIsNoTableWhoseNameIsLost() throws IOException {
-        fold(1, "one");
+        compact(1, "one");
         recordWithIndex(new TableId(2));
         upload(new OneGroup(archive, 2), 1, "of the index");
         upload(new OneGroup(archive, 3), 1, "of a new table");
@@ -429,8 +430,9 @@ class OldArchiveTest {
 
     @ParameterizedTest
     @CsvSource({"240, false", "360, true"})
-    void aTableThatNeverGetsAMomentFallsBehind(int seconds, boolean isBehind) throws IOException {
-        fold(1, "before the table was open");
+    void aTableThatNeverBecomesRestorableFallsBehind(int seconds, boolean isBehind)
+            throws IOException {
+        compact(1, "before the table was open");
         archive.nowMicros += TestArchive.SECOND;
         TableDescriptor table = descriptorOfSongs(archive.nowMicros / 1_000);
         archive.nowMicros += seconds * TestArchive.SECOND;
@@ -447,13 +449,13 @@ class OldArchiveTest {
     @CsvSource({"ACTIVE, false", "CREATING, true"})
     void aReplicaThatWasStillBeingSeededIsLeftOut(GlobalTable.Status status, boolean isLeftOut)
             throws IOException {
-        fold(1, "one");
+        compact(1, "one");
         TableDescriptor table = descriptorOfSongs(0);
         var replicas = List.of(new GlobalTable.Replica("a", "id", status));
         recordTable(
                 table.withSettings(
                         table.settings().withGlobal(new GlobalTable("a", 1, 0, replicas))));
-        fold(2, "two");
+        compact(2, "two");
 
         try (OldArchive old = open()) {
             var plan =
@@ -469,7 +471,7 @@ class OldArchiveTest {
         recordCreating(Backup.Type.USER, Optional.of(new RestorePoint(epoch, songs.table, micros)));
     }
 
-    private void recordCreating(Backup.Type type, Optional<RestorePoint> moment) {
+    private void recordCreating(Backup.Type type, Optional<RestorePoint> restorePoint) {
         TableDescriptor table = descriptorOfSongs(0);
         BinaryWriter out = new BinaryWriter();
         DerivedCodec.writeBackup(
@@ -481,7 +483,7 @@ class OldArchiveTest {
                         table,
                         Contents.NONE,
                         1,
-                        new Backup.Creating(moment)));
+                        new Backup.Creating(restorePoint)));
         Item item =
                 new Item(
                         new LinkedHashMap<>(Map.of("Backup", new AttributeValue.B(out.toBytes()))));
@@ -494,7 +496,7 @@ class OldArchiveTest {
     @CsvSource({"USER, LEFT_OUT", "SYSTEM, LOST"})
     void aRestoreLosesTheDeletedTableWhoseBackupWasBeingCreated(
             Backup.Type type, ClusterRestore.State expected) throws IOException {
-        fold(1, "one");
+        compact(1, "one");
         recordCreating(type, Optional.empty());
 
         try (OldArchive old = open()) {
@@ -511,7 +513,7 @@ class OldArchiveTest {
 
     @Test
     void aPlanNamesTheReplicasThatATableComesBackWithout() throws IOException {
-        fold(1, "one");
+        compact(1, "one");
         TableDescriptor table = descriptorOfSongs(0);
         var replicas =
                 List.of(
@@ -520,7 +522,7 @@ class OldArchiveTest {
         recordTable(
                 table.withSettings(
                         table.settings().withGlobal(new GlobalTable("a", 1, 0, replicas))));
-        fold(2, "two");
+        compact(2, "two");
 
         try (OldArchive old = open()) {
             var plan =
@@ -534,10 +536,10 @@ class OldArchiveTest {
 
     @Test
     void whatIsLeftOfADamagedPartStillNeedsItsKey() throws IOException {
-        fold(1, "one");
+        compact(1, "one");
         String part = names("/layers/").getLast();
         alter(part);
-        archive.checkDemand++;
+        archive.checkRequest++;
         archive.drain();
         byte[] secret = new byte[ArchiveKey.BYTES];
         secret[0] = 1;
@@ -581,7 +583,7 @@ class OldArchiveTest {
         archive.upload(
                 0,
                 new ArchiveRecord.Entry(system.group, system.table, ++system.lsn, List.of(version)),
-                system.mark());
+                system.watermark());
         archive.drain();
     }
 
@@ -599,7 +601,7 @@ class OldArchiveTest {
     void aBackupWhoseRecordLagsIsJudgedByItsObjects(
             boolean isInEarlierEpoch, String part, ClusterRestore.State expected)
             throws IOException {
-        long micros = fold(1, "one") + (part.equals("unreached") ? TestArchive.DAY : 0);
+        long micros = compact(1, "one") + (part.equals("unreached") ? TestArchive.DAY : 0);
         long epoch = archive.epochNumber;
         String name = names("/layers/").getFirst();
         archive.pins.add(new Pin(songs.table, micros));
@@ -618,7 +620,7 @@ class OldArchiveTest {
         try (OldArchive old = open();
                 OldArchives archives =
                         new OldArchives(
-                                _ -> place,
+                                _ -> location,
                                 TestArchive.CLUSTER,
                                 MEMORY_BYTES,
                                 () -> archive.nowMicros,

@@ -55,17 +55,17 @@ final class OneGroup {
         return put(key, item(text));
     }
 
-    ArchiveRecord.Watermark mark() {
-        return mark(0);
+    ArchiveRecord.Watermark watermark() {
+        return watermark(0);
     }
 
-    ArchiveRecord.Watermark mark(long demand) {
+    ArchiveRecord.Watermark watermark(long request) {
         return new ArchiveRecord.Watermark(
-                group, table, lsn, KeyRange.ALL, archive.nowMicros, demand);
+                group, table, lsn, KeyRange.ALL, archive.nowMicros, request);
     }
 
     /** Returns a mark with its leader's clock, a second later. */
-    ArchiveRecord.Watermark laterMark() {
+    ArchiveRecord.Watermark laterWatermark() {
         long micros = archive.nowMicros += TestArchive.SECOND;
         return new ArchiveRecord.Watermark(
                 group,
@@ -78,14 +78,14 @@ final class OneGroup {
     }
 
     /** Returns a base that has the versions of these entries. */
-    ArchiveRecord[] base(ArchiveRecord.Entry... entries) {
+    ArchiveRecord[] fullCopy(ArchiveRecord.Entry... entries) {
         List<ItemVersion> items =
                 Stream.of(entries).flatMap(entry -> entry.versions().stream()).toList();
         return new ArchiveRecord[] {
             new ArchiveRecord.FullCopyPage(group, table, lsn, lsn, 0, items),
             new ArchiveRecord.FullCopyEnd(
                     group, table, lsn, lsn, 1, KeyRange.ALL, items.getLast().timestampMicros()),
-            mark()
+            watermark()
         };
     }
 
@@ -98,7 +98,7 @@ final class OneGroup {
             random.nextBytes(item);
             records.add(put(key, Bytes.wrap(item)));
         }
-        records.add(mark());
+        records.add(watermark());
         archive.upload(0, List.of(records));
         return archive.drain();
     }
@@ -110,6 +110,6 @@ final class OneGroup {
     }
 
     Window window() {
-        return archive.archivist.status().windowOf(table).orElseThrow();
+        return archive.archiver.status().windowOf(table).orElseThrow();
     }
 }

@@ -56,7 +56,7 @@ class TableBoundsTest {
         }
     }
 
-    private void mark(GroupId group, long lsn, long micros) {
+    private void watermark(GroupId group, long lsn, long micros) {
         table.log(group).add(new ArchivedLog.Watermark(lsn, micros));
     }
 
@@ -69,7 +69,7 @@ class TableBoundsTest {
         return table.toHistory().window(0).orElseThrow();
     }
 
-    private boolean base(GroupId group, long lsn, long validFromMicros) {
+    private boolean fullCopy(GroupId group, long lsn, long validFromMicros) {
         FullCopyEnd end = new FullCopyEnd(group, TABLE, lsn, 1, 0, rangeOf(group), validFromMicros);
         boolean isTaken = table.log(group).addEnd(NODE, end);
         if (isTaken) {
@@ -82,9 +82,9 @@ class TableBoundsTest {
 
     @ParameterizedTest
     @CsvSource({"10, 20, 10", "20, 10, 10"})
-    void theSlowestGroupDecidesTheLatestMoment(long lower, long upper, long latest) {
-        mark(LOWER, 0, lower);
-        mark(UPPER, 0, upper);
+    void theSlowestGroupDecidesTheLatestTime(long lower, long upper, long latest) {
+        watermark(LOWER, 0, lower);
+        watermark(UPPER, 0, upper);
 
         assertThat(window().latestMicros()).isEqualTo(latest);
     }
@@ -102,10 +102,10 @@ class TableBoundsTest {
         "4 2 1 3, 40"
     })
     void soDoesTheFirstEntryThatIsMissing(String lsns, long latest) {
-        mark(UPPER, 0, 99);
-        mark(LOWER, 0, 5);
+        watermark(UPPER, 0, 99);
+        watermark(LOWER, 0, 5);
         for (long lsn : new long[] {4, 1, 5, 3, 2}) {
-            mark(LOWER, lsn, 10 * lsn);
+            watermark(LOWER, lsn, 10 * lsn);
         }
         for (String lsn : lsns.split(" ", -1)) {
             entries(LOWER, Long.parseLong(lsn));
@@ -119,28 +119,28 @@ class TableBoundsTest {
     }
 
     @Test
-    void soDoesAStretchThatWasForgotten() {
-        mark(UPPER, 0, 99);
+    void soDoesARangeThatWasForgotten() {
+        watermark(UPPER, 0, 99);
         for (long lsn = 2; lsn <= 34; lsn += 2) {
             entries(LOWER, lsn);
         }
-        mark(LOWER, 1, 10);
-        mark(LOWER, 3, 30);
+        watermark(LOWER, 1, 10);
+        watermark(LOWER, 3, 30);
         entries(LOWER, 1, 3);
 
         assertThat(window().latestMicros()).isEqualTo(10);
         table.log(LOWER).breakAbove(0);
-        assertThat(base(LOWER, 33, 40)).as("a base below the highest entry").isFalse();
-        assertThat(base(LOWER, 34, 40)).isTrue();
+        assertThat(fullCopy(LOWER, 33, 40)).as("a base below the highest entry").isFalse();
+        assertThat(fullCopy(LOWER, 34, 40)).isTrue();
     }
 
     @Test
-    void soDoesTheChildOfASplitWhichHasOnlyTheMarksBeforeIt() {
-        mark(LOWER, 0, 99);
+    void soDoesTheChildOfASplitWhichHasOnlyTheWatermarksBeforeIt() {
+        watermark(LOWER, 0, 99);
         table.log(UPPER).add(new ArchivedLog.Split(3, CHILD, rangeOf(CHILD)));
-        mark(UPPER, 1, 10);
-        mark(UPPER, 2, 20);
-        mark(UPPER, 4, 40);
+        watermark(UPPER, 1, 10);
+        watermark(UPPER, 2, 20);
+        watermark(UPPER, 4, 40);
         entries(UPPER, 1, 3, 4);
         handToSuccessor();
         assertThat(window().latestMicros()).isEqualTo(10);
@@ -150,12 +150,12 @@ class TableBoundsTest {
         entries(UPPER, 2);
         assertThat(window().latestMicros()).isEqualTo(20);
         assertThat(table.log(CHILD).exactFromLsn()).isEqualTo(2);
-        mark(CHILD, 3, 50);
+        watermark(CHILD, 3, 50);
         assertThat(window().latestMicros()).isEqualTo(40);
     }
 
     @Test
-    void aParentThatWaitsForItsBaseKeepsTheMarksThatItsDescendantsNeed() {
+    void aParentThatWaitsForItsFullCopyKeepsTheWatermarksThatItsDescendantsNeed() {
         GroupId parent = new GroupId(4);
         GroupId grandchild = new GroupId(5);
         table = new DraftTable(TABLE, 0);
@@ -163,9 +163,9 @@ class TableBoundsTest {
         table.log(UPPER).add(new ArchivedLog.Split(4, grandchild, rangeOf(CHILD)));
         entries(UPPER, 4);
         entries(parent, 2, 3, 4);
-        mark(parent, 2, 20);
-        mark(parent, 4, 40);
-        demanded(UPPER, 0, 7);
+        watermark(parent, 2, 20);
+        watermark(parent, 4, 40);
+        requestedWatermark(UPPER, 0, 7);
         assertThat(table.log(UPPER).requested()).isEmpty();
         handToSuccessor();
         table.beginAt(table.log(parent), new FullCopyEnd(parent, TABLE, 1, 1, 0, KeyRange.ALL, 10));
@@ -175,16 +175,16 @@ class TableBoundsTest {
     }
 
     @Test
-    void aChildWhoseVersionsAreInDoubtTakesNoSpanOver() {
-        mark(LOWER, 0, 99);
+    void aChildWhoseVersionsAreUncertainTakesNoSpanOver() {
+        watermark(LOWER, 0, 99);
         entries(CHILD, 3);
         table.log(CHILD).breakAbove(0);
-        mark(CHILD, 3, 99);
+        watermark(CHILD, 3, 99);
         entries(UPPER, 1);
-        mark(UPPER, 1, 10);
+        watermark(UPPER, 1, 10);
         table.log(UPPER).add(new ArchivedLog.Split(2, CHILD, rangeOf(CHILD)));
         entries(UPPER, 2);
-        mark(UPPER, 2, 99);
+        watermark(UPPER, 2, 99);
 
         assertThat(window().latestMicros()).isEqualTo(10);
     }
@@ -192,15 +192,15 @@ class TableBoundsTest {
     // ---- Bases
 
     @Test
-    void aBaseEndsAGapAtItsHighestTimestamp() {
-        mark(UPPER, 0, 99);
-        mark(LOWER, 0, 10);
-        mark(LOWER, 5, 70);
-        assertThat(base(LOWER, 5, 60)).isTrue();
+    void aFullCopyEndsAGapAtItsHighestTimestamp() {
+        watermark(UPPER, 0, 99);
+        watermark(LOWER, 0, 10);
+        watermark(LOWER, 5, 70);
+        assertThat(fullCopy(LOWER, 5, 60)).isTrue();
 
         assertThat(window())
                 .isEqualTo(new Window(TABLE, 0, 70, List.of(new ArchiveStatus.Gap(11, 60))));
-        assertThat(base(LOWER, 5, 65)).as("a base that the span has reached").isFalse();
+        assertThat(fullCopy(LOWER, 5, 65)).as("a base that the span has reached").isFalse();
     }
 
     /** A page is its node, its base and its number. The base of node 0 has two pages. */
@@ -217,7 +217,7 @@ class TableBoundsTest {
         "110 111, false",
         "020 021, false"
     })
-    void aBaseCountsOnlyWithAllItsOwnPages(String pages, boolean isWhole) {
+    void aFullCopyCountsOnlyWithAllItsOwnPages(String pages, boolean isComplete) {
         for (String page : pages.split(" ", -1)) {
             var _ =
                     table.log(LOWER)
@@ -239,24 +239,24 @@ class TableBoundsTest {
                                 .addEnd(
                                         NODE,
                                         new FullCopyEnd(LOWER, TABLE, 5, 1, 2, rangeOf(LOWER), 0)))
-                .isEqualTo(isWhole);
+                .isEqualTo(isComplete);
     }
 
     // ---- What a backup waits for
 
-    private void demanded(GroupId group, long lsn, long demand) {
+    private void requestedWatermark(GroupId group, long lsn, long request) {
         table.log(group)
                 .noteRequest(
-                        new ArchiveRecord.Watermark(group, TABLE, lsn, rangeOf(group), 0, demand));
+                        new ArchiveRecord.Watermark(group, TABLE, lsn, rangeOf(group), 0, request));
     }
 
     @ParameterizedTest
     @CsvSource({"7, 8, 0, 7", "8, 7, 0, 7", "8, 8, 0, 8", "8, 8, 1, 6"})
-    void aDemandIsReachedByTheSlowestGroupOnceItHasTheEntriesBelowItsMark(
+    void anUploadRequestIsReachedByTheSlowestGroupOnceItHasTheEntriesBelowItsWatermark(
             long lower, long upper, long upperLsn, long reached) {
-        demanded(UPPER, 0, 6);
-        demanded(LOWER, 0, lower);
-        demanded(UPPER, upperLsn, upper);
+        requestedWatermark(UPPER, 0, 6);
+        requestedWatermark(LOWER, 0, lower);
+        requestedWatermark(UPPER, upperLsn, upper);
         table.noteTimestamp(30);
         table.noteTimestamp(20);
 
@@ -264,16 +264,16 @@ class TableBoundsTest {
     }
 
     @Test
-    void aDeletedTableIsSettledBeyondItsLastWriteOnlyWithTheLastMarkOfEachGroup() {
-        mark(LOWER, 0, 10);
-        mark(UPPER, 0, 10);
+    void aDeletedTableIsClosedBeyondItsLastWriteOnlyWithTheLastWatermarkOfEachGroup() {
+        watermark(LOWER, 0, 10);
+        watermark(UPPER, 0, 10);
         table.noteTimestamp(50);
-        demanded(LOWER, 0, ArchiveRecord.Watermark.LAST);
-        demanded(UPPER, 0, 6);
+        requestedWatermark(LOWER, 0, ArchiveRecord.Watermark.LAST);
+        requestedWatermark(UPPER, 0, 6);
         table.closeIfLast();
         assertThat(window().latestMicros()).isEqualTo(10);
 
-        demanded(UPPER, 0, ArchiveRecord.Watermark.LAST);
+        requestedWatermark(UPPER, 0, ArchiveRecord.Watermark.LAST);
         table.closeIfLast();
         assertThat(window().latestMicros()).isEqualTo(1_050);
     }
@@ -290,8 +290,8 @@ class TableBoundsTest {
     })
     void theHorizonFollowsTheClockOrTheSlowestGroupAndNeverReturns(
             long now, long lower, long upper, long slack, long horizon) {
-        mark(LOWER, 0, lower);
-        mark(UPPER, 0, upper);
+        watermark(LOWER, 0, lower);
+        watermark(UPPER, 0, upper);
         table.advanceHorizon(now, slack);
         assertThat(window().earliestMicros()).isEqualTo(horizon);
 
@@ -303,10 +303,10 @@ class TableBoundsTest {
     @ParameterizedTest
     @CsvSource({"150, 0, true", "151, 0, false", "151, 40, true", "151, 55, false"})
     void aSpanThatHasEndedStaysForTheHorizonOrAPin(long now, long pin, boolean stays) {
-        mark(UPPER, 0, 900);
-        mark(LOWER, 0, 50);
-        mark(LOWER, 5, 900);
-        assertThat(base(LOWER, 5, 60)).isTrue();
+        watermark(UPPER, 0, 900);
+        watermark(LOWER, 0, 50);
+        watermark(LOWER, 5, 900);
+        assertThat(fullCopy(LOWER, 5, 60)).isTrue();
         var _ = table.pin(pin == 0 ? List.of() : List.of(pin));
         table.advanceHorizon(now, 0);
 
@@ -315,8 +315,8 @@ class TableBoundsTest {
 
     @Test
     void belowTheHorizonOnlyAnEarlierPinHolds() {
-        mark(LOWER, 0, 900);
-        mark(UPPER, 0, 900);
+        watermark(LOWER, 0, 900);
+        watermark(UPPER, 0, 900);
         assertThat(table.pin(List.of(200L))).isTrue();
         table.advanceHorizon(500, 0);
         assertThat(table.pin(List.of(200L, 399L, 400L, 450L))).isTrue();
@@ -355,42 +355,42 @@ class TableBoundsTest {
     void aMergeDropsAVersionOnlyIfAReachedOneHidesItAtTheHorizonAndAtEachPin(
             String versions, long pin, String kept) {
         entries(LOWER, 1, 2, 3, 4, 6);
-        mark(LOWER, 4, 385);
-        mark(LOWER, 6, 900);
+        watermark(LOWER, 4, 385);
+        watermark(LOWER, 6, 900);
         var _ = table.pin(pin == 0 ? List.of() : List.of(pin));
         table.advanceHorizon(500, 0);
-        MergeFilter thinning = new MergeFilter(table.toHistory(), new HashMap<>());
-        thinning.beginKey(SortedRunKey.of(TABLE, OneGroup.key(1)));
+        MergeFilter filter = new MergeFilter(table.toHistory(), new HashMap<>());
+        filter.beginKey(SortedRunKey.of(TABLE, OneGroup.key(1)));
 
         assertThat(
                         Stream.of(versions.split(" ", -1))
                                 .map(version -> version.split("@", -1))
                                 .filter(version ->
-                                        thinning.keeps(
+                                        filter.keeps(
                                                 Rank.ofEntry(Long.parseLong(version[0])),
                                                 Long.parseLong(version[1])))
                                 .map(version -> version[0]))
                 .containsExactly(kept.split(" ", -1));
-        assertThat(thinning.hasAllBelow(Rank.ofEntry(4))).isTrue();
-        assertThat(thinning.hasAllBelow(Rank.ofEntry(6)))
+        assertThat(filter.hasAllBelow(Rank.ofEntry(4))).isTrue();
+        assertThat(filter.hasAllBelow(Rank.ofEntry(6)))
                 .as("a delete beyond the hole may go")
                 .isFalse();
     }
 
     /** Returns whether a merge keeps the only version of a key of a group. */
     private boolean keeps(GroupId group, long rank) {
-        MergeFilter thinning = new MergeFilter(table.toHistory(), new HashMap<>());
-        thinning.beginKey(SortedRunKey.of(TABLE, PlacementKey.FIRST));
-        thinning.beginKey(SortedRunKey.of(TABLE, rangeOf(group).from().next()));
-        return thinning.keeps(rank, 1);
+        MergeFilter filter = new MergeFilter(table.toHistory(), new HashMap<>());
+        filter.beginKey(SortedRunKey.of(TABLE, PlacementKey.FIRST));
+        filter.beginKey(SortedRunKey.of(TABLE, rangeOf(group).from().next()));
+        return filter.keeps(rank, 1);
     }
 
     @Test
-    void belowABaseAMergeKeepsWhatAnEndedSpanOrAnotherGroupNeeds() {
-        assertThat(base(LOWER, 5, 20)).isTrue();
-        mark(LOWER, 5, 30);
-        assertThat(base(LOWER, 9, 40)).isTrue();
-        mark(LOWER, 9, 900);
+    void belowAFullCopyAMergeKeepsWhatAnEndedSpanOrAnotherGroupNeeds() {
+        assertThat(fullCopy(LOWER, 5, 20)).isTrue();
+        watermark(LOWER, 5, 30);
+        assertThat(fullCopy(LOWER, 9, 40)).isTrue();
+        watermark(LOWER, 9, 900);
         table.advanceHorizon(130, 0);
         assertThat(keeps(LOWER, Rank.ofEntry(5))).isFalse();
         assertThat(keeps(LOWER, Rank.ofFullCopy(5))).isTrue();
@@ -404,9 +404,9 @@ class TableBoundsTest {
     }
 
     @Test
-    void itAlsoKeepsWhatAnUnfinishedBaseOrAGroupWithoutASpanMayNeed() {
-        assertThat(base(LOWER, 5, 20)).isTrue();
-        mark(LOWER, 5, 900);
+    void itAlsoKeepsWhatAnUnfinishedFullCopyOrAGroupWithoutASpanMayNeed() {
+        assertThat(fullCopy(LOWER, 5, 20)).isTrue();
+        watermark(LOWER, 5, 900);
         table.advanceHorizon(120, 0);
         assertThat(keeps(LOWER, Rank.ofFullCopy(9))).isFalse();
         assertThat(

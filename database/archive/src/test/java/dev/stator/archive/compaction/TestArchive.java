@@ -46,18 +46,18 @@ final class TestArchive {
     final FaultyStore store;
     final BlockSeal seal;
     ArchiverOptions options;
-    Archiver archivist;
+    Archiver archiver;
     long epochNumber = 7;
     long nowMicros = 1_800_000_000L * SECOND;
     private long jumpedMicros;
     boolean isConfirmed = true;
-    long checkDemand;
+    long checkRequest;
     long inheritedMillis;
     long confirmedMillis;
     long createdMillis;
     int level = FeatureLevel.HIGHEST;
     List<TableId> acceptedLosses = List.of();
-    List<TableId> demanded = List.of();
+    List<TableId> requestedTables = List.of();
     ArchiveAssignment.NewBackups newBackups = ArchiveAssignment.NewBackups.NONE;
     final List<Long> tokens = new ArrayList<>(List.of(1_000_000L));
     final Map<TableId, ArchiveAssignment.Table> tables = new TreeMap<>();
@@ -70,7 +70,7 @@ final class TestArchive {
         this.store = store;
         this.seal = seal;
         this.options = options;
-        archivist = new Archiver(store, seal, CLUSTER, options);
+        archiver = new Archiver(store, seal, CLUSTER, options);
         for (int node = 0; node < NODES; node++) {
             uploads.add(new ArrayList<>(List.of(new Uploaded(1, 0))));
         }
@@ -114,25 +114,25 @@ final class TestArchive {
     /** Begins a tenure with an archivist of its own. */
     void succeed() {
         tokens.add(tokens.getLast() + 1_000_000);
-        archivist = new Archiver(store, seal, CLUSTER, options);
+        archiver = new Archiver(store, seal, CLUSTER, options);
     }
 
     ArchiveAssignment assignment() {
-        List<ConfirmedUploads> vouched = new ArrayList<>();
+        List<ConfirmedUploads> confirmed = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
-            vouched.add(new ConfirmedUploads(node(node), uploads.get(node)));
+            confirmed.add(new ConfirmedUploads(node(node), uploads.get(node)));
         }
         return new ArchiveAssignment(
                 new Claim(epochNumber, tokens.getLast(), tokens, isConfirmed, inheritedMillis),
-                vouched,
+                confirmed,
                 List.copyOf(tables.values()),
                 pins,
                 contradictions,
-                checkDemand,
+                checkRequest,
                 level,
                 acceptedLosses,
                 needs,
-                demanded,
+                requestedTables,
                 confirmedMillis,
                 newBackups);
     }
@@ -153,7 +153,7 @@ final class TestArchive {
     }
 
     boolean step() {
-        return archivist.step(assignment(), nowMicros, nowNanos());
+        return archiver.step(assignment(), nowMicros, nowNanos());
     }
 
     /** Steps until nothing is left to do at this time, and lets pauses pass. */
@@ -177,10 +177,10 @@ final class TestArchive {
     /** Steps until nothing is left to do before the end of a pause. */
     ArchiveStatus work() {
         ArchiveAssignment assignment = assignment();
-        for (int steps = 0; archivist.step(assignment, nowMicros, nowNanos()); steps++) {
+        for (int steps = 0; archiver.step(assignment, nowMicros, nowNanos()); steps++) {
             assertThat(steps).as("steps without an end").isLessThan(STEPS_MAX);
         }
-        return archivist.status();
+        return archiver.status();
     }
 
     ArchiveStatus drainAfter(long micros) {

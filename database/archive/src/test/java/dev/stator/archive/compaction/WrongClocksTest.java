@@ -38,7 +38,7 @@ class WrongClocksTest {
             new TestArchive(store, BlockSeal.PLAIN, ArchiverOptions.of(1 << 20));
     private final OneGroup log = new OneGroup(archive, 1);
 
-    private Watermark mark(GroupId group, KeyRange range) {
+    private Watermark watermark(GroupId group, KeyRange range) {
         return new Watermark(
                 group,
                 log.table,
@@ -49,15 +49,16 @@ class WrongClocksTest {
                 new TimeRecord(archive.nowMicros, UncertainInterval.NONE));
     }
 
-    private Watermark mark() {
-        return mark(log.group, KeyRange.ALL);
+    private Watermark watermark() {
+        return watermark(log.group, KeyRange.ALL);
     }
 
     /** Folds the records and a mark, and returns the mark's moment. */
-    private long fold(ArchiveRecord... records) {
+    private long compact(ArchiveRecord... records) {
         archive.upload(
                 0,
-                List.of(List.of(records), List.of(mark())).subList(records.length == 0 ? 1 : 0, 2));
+                List.of(List.of(records), List.of(watermark()))
+                        .subList(records.length == 0 ? 1 : 0, 2));
         archive.drain();
         return archive.nowMicros;
     }
@@ -69,13 +70,13 @@ class WrongClocksTest {
         return entry;
     }
 
-    private Entry doubted(Entry entry, UncertainInterval doubt) {
+    private Entry withUncertainty(Entry entry, UncertainInterval uncertainty) {
         return new Entry(
                 log.group,
                 log.table,
                 entry.lsn(),
                 entry.versions(),
-                new TimeRecord(entry.versions().getFirst().timestampMicros(), doubt));
+                new TimeRecord(entry.versions().getFirst().timestampMicros(), uncertainty));
     }
 
     private void assertRefused(long micros) {
@@ -96,21 +97,21 @@ class WrongClocksTest {
             archive.succeed();
             archive.drain();
             archive.nowMicros += DAY;
-            fold();
+            compact();
         }
     }
 
     @ParameterizedTest
     @ValueSource(longs = {2 * 60 * SECOND, HOUR, YEAR})
-    void writesOfALeaderThatWasAheadCountFromTheNextMark(long aheadMicros) throws IOException {
-        long before = fold(log.put(1, "a"));
+    void writesOfALeaderThatWasAheadCountFromTheNextWatermark(long aheadMicros) throws IOException {
+        long before = compact(log.put(1, "a"));
         archive.nowMicros += SECOND;
         UncertainInterval jump =
                 UncertainInterval.between(archive.nowMicros, archive.nowMicros + aheadMicros);
-        archive.upload(1, doubted(putOffBy(aheadMicros, 1, "ahead"), jump));
+        archive.upload(1, withUncertainty(putOffBy(aheadMicros, 1, "ahead"), jump));
         archive.drain();
         archive.succeed();
-        long after = fold(log.put(2, "b"));
+        long after = compact(log.put(2, "b"));
 
         assertThat(log.textsAt(before)).containsExactly("a");
         assertRefused(before + SECOND);
@@ -122,22 +123,22 @@ class WrongClocksTest {
                 .isLessThan(after + SECOND);
 
         pin(after);
-        fold(log.put(1, "later"));
+        compact(log.put(1, "later"));
         passDays(4);
         assertThat(log.textsAt(after)).containsExactly("ahead", "b");
     }
 
     @Test
     void aShortJumpLeavesAGapUpToItsTimestamps() throws IOException {
-        long before = fold(log.put(1, "a"));
+        long before = compact(log.put(1, "a"));
         Gap gap = new Gap(before + SECOND, before + 6 * SECOND);
-        fold(
-                doubted(
+        compact(
+                withUncertainty(
                         putOffBy(5 * SECOND, 1, "b"),
                         new UncertainInterval(gap.fromMicros(), gap.toMicros(), false)));
         assertThat(archive.drain().findings()).singleElement().matches(Finding::isOpen);
         archive.nowMicros += 30 * SECOND;
-        fold();
+        compact();
 
         assertThat(log.window().gaps()).containsExactly(new Gap(before + 1, gap.toMicros()));
         assertThat(log.textsAt(gap.toMicros())).containsExactly("b");
@@ -145,50 +146,50 @@ class WrongClocksTest {
 
     @Test
     void aJumpOfAllClocksExpiresNothingAndChangesNoBackup() throws IOException {
-        long first = fold(log.put(1, "a"));
+        long first = compact(log.put(1, "a"));
         OneGroup deleted = new OneGroup(archive, 2);
         deleted.fill(0, 1, 10);
         long last = archive.nowMicros;
         archive.tables.remove(deleted.table);
-        fold(log.put(1, "b"));
+        compact(log.put(1, "b"));
         archive.jump(YEAR);
         archive.succeed();
         Pin pin =
                 pin(
-                        fold(
-                                doubted(
+                        compact(
+                                withUncertainty(
                                         log.put(2, "backed up"),
                                         UncertainInterval.between(0, archive.nowMicros))));
-        fold(log.put(2, "ahead"));
+        compact(log.put(2, "ahead"));
         assertThat(log.window().contains(first)).isTrue();
         archive.jump(-YEAR);
         archive.succeed();
-        assertRefused(fold(log.put(3, "c")));
+        assertRefused(compact(log.put(3, "c")));
         assertThat(archive.drain().findings())
                 .anyMatch(
                         finding -> finding.isOpen() && finding.detail().contains("confirm-clock"));
         archive.confirmClock();
-        long after = fold();
+        long after = compact();
         archive.nowMicros += SECOND;
-        fold();
+        compact();
         assertThat(archive.drain().findings()).noneMatch(Finding::isOpen);
 
         assertThat(log.window().latestMicros()).isEqualTo(archive.nowMicros);
         assertThat(log.textsAt(first)).containsExactly("a");
         assertThat(deleted.textsAt(last)).hasSize(1);
         assertThat(log.textsAt(after)).containsExactly("b", "ahead", "c");
-        fold(log.put(1, "later"));
+        compact(log.put(1, "later"));
         passDays(4);
         assertThat(log.textsAt(pin.micros())).containsExactly("b", "backed up");
     }
 
     @Test
-    void skippedMomentsAreRefusedWhileTheClockIsAheadButNoneThatTheLogHas() throws IOException {
-        long before = fold(log.put(1, "a"));
+    void skippedTimesAreRefusedWhileTheClockIsAheadButNoneThatTheLogHas() throws IOException {
+        long before = compact(log.put(1, "a"));
         archive.jump(HOUR);
         long ahead =
-                fold(
-                        doubted(
+                compact(
+                        withUncertainty(
                                 log.put(1, "b"),
                                 new UncertainInterval(before - YEAR, archive.nowMicros, true)));
 
@@ -198,41 +199,53 @@ class WrongClocksTest {
     }
 
     /** Returns a moment with one item, and goes on for a time. */
-    private long momentBefore(long micros) {
-        long moment = fold(log.put(1, "a"));
+    private long timeBefore(long micros) {
+        long pointInTime = compact(log.put(1, "a"));
         archive.nowMicros += micros;
-        fold();
-        return moment;
+        compact();
+        return pointInTime;
     }
 
     @Test
-    void aGroupWithoutWritesTellsOfAJumpInItsMark() throws IOException {
-        long before = fold(log.put(1, "a"));
+    void aGroupWithoutWritesReportsAJumpInItsWatermark() throws IOException {
+        long before = compact(log.put(1, "a"));
         archive.jump(HOUR);
-        TimeRecord dating =
+        TimeRecord timeRecord =
                 new TimeRecord(
                         archive.nowMicros,
                         UncertainInterval.between(before + SECOND, archive.nowMicros));
-        fold(
+        compact(
                 new Watermark(
-                        log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating));
+                        log.group,
+                        log.table,
+                        log.lsn,
+                        KeyRange.ALL,
+                        archive.nowMicros,
+                        0,
+                        timeRecord));
 
         assertThat(log.textsAt(before)).containsExactly("a");
         assertRefused(before + 2 * SECOND);
     }
 
     @Test
-    void aLateMarkThatWidensAGapIsReported() throws IOException {
-        long earlier = momentBefore(HOUR / 2);
+    void aLateWatermarkThatWidensAGapIsReported() throws IOException {
+        long earlier = timeBefore(HOUR / 2);
         archive.nowMicros += SECOND;
         UncertainInterval behind =
                 UncertainInterval.between(archive.nowMicros - YEAR, archive.nowMicros);
-        TimeRecord dating = new TimeRecord(archive.nowMicros, behind);
+        TimeRecord timeRecord = new TimeRecord(archive.nowMicros, behind);
         Watermark late =
                 new Watermark(
-                        log.group, log.table, log.lsn, KeyRange.ALL, archive.nowMicros, 0, dating);
-        fold(doubted(log.put(1, "b"), behind));
-        fold(log.put(1, "c"));
+                        log.group,
+                        log.table,
+                        log.lsn,
+                        KeyRange.ALL,
+                        archive.nowMicros,
+                        0,
+                        timeRecord);
+        compact(withUncertainty(log.put(1, "b"), behind));
+        compact(log.put(1, "c"));
         assertThat(log.textsAt(earlier)).containsExactly("a");
         assertThat(archive.drain().findings()).hasSize(1);
 
@@ -244,50 +257,50 @@ class WrongClocksTest {
 
     @Test
     void anOldConfirmationDoesNotCoverALaterStepBack() {
-        fold(log.put(1, "a"));
+        compact(log.put(1, "a"));
         archive.confirmClock();
         archive.nowMicros += 2 * HOUR;
-        fold();
+        compact();
         archive.jump(-HOUR);
-        fold();
+        compact();
         archive.nowMicros += SECOND;
 
-        assertRefused(fold());
+        assertRefused(compact());
     }
 
     @Test
-    void marksThatOvertakeAnEntryDoNotShortenItsDoubt() {
-        fold(log.put(1, "a"));
+    void watermarksThatOvertakeAnEntryDoNotShortenItsUncertainty() {
+        compact(log.put(1, "a"));
         long jumped = archive.nowMicros + SECOND;
         Entry ahead =
-                doubted(
+                withUncertainty(
                         putOffBy(HOUR, 1, "ahead"),
                         UncertainInterval.between(jumped, jumped + HOUR));
         archive.nowMicros += 90 * SECOND;
-        fold();
+        compact();
         archive.upload(1, ahead);
         archive.drain();
-        fold();
+        compact();
 
         assertRefused(jumped + 10 * SECOND);
     }
 
     @Test
     void aJumpThatIsUndoneInTimeKeepsThePastHoweverLateItIsConfirmed() throws IOException {
-        long before = momentBefore(SECOND);
+        long before = timeBefore(SECOND);
         archive.jump(HOUR);
-        fold(
-                doubted(
+        compact(
+                withUncertainty(
                         log.put(2, "b"),
                         UncertainInterval.between(archive.nowMicros - HOUR, archive.nowMicros)));
         archive.nowMicros += 2_400 * SECOND;
-        fold();
+        compact();
         archive.jump(-HOUR);
-        fold();
+        compact();
         archive.nowMicros += 1_300 * SECOND;
-        fold();
+        compact();
         archive.confirmClock();
-        long after = fold();
+        long after = compact();
 
         assertThat(log.textsAt(before)).containsExactly("a");
         assertThat(log.textsAt(after)).containsExactly("a", "b");
@@ -296,16 +309,16 @@ class WrongClocksTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void clocksThatAreFarBehindHideTheWindowUntilTheyReturn(boolean isAt1970) throws IOException {
-        long before = momentBefore(HOUR);
+        long before = timeBefore(HOUR);
         Pin pin = pin(archive.nowMicros);
         long behindMicros = isAt1970 ? archive.nowMicros - 30 * SECOND : YEAR;
         archive.jump(-behindMicros);
-        fold(log.put(1, "behind"));
+        compact(log.put(1, "behind"));
         assertRefused(before);
         assertThat(log.textsAt(pin.micros())).containsExactly("a");
         archive.succeed();
         archive.jump(behindMicros);
-        long after = fold(log.put(2, "b"));
+        long after = compact(log.put(2, "b"));
 
         assertThat(log.textsAt(before)).containsExactly("a");
         assertRefused(pin.micros() + 1);
@@ -316,19 +329,19 @@ class WrongClocksTest {
     @ValueSource(booleans = {false, true})
     void aLongJumpBackTakesTheWindowOnceItIsConfirmedOrRunThrough(boolean isConfirmed)
             throws IOException {
-        long before = momentBefore(5 * HOUR);
+        long before = timeBefore(5 * HOUR);
         archive.jump(-HOUR);
-        fold(log.put(2, "b"));
+        compact(log.put(2, "b"));
         if (isConfirmed) {
             archive.confirmClock();
         } else {
             archive.nowMicros += HOUR - 60 * SECOND;
-            fold();
+            compact();
             archive.nowMicros += 60 * SECOND;
         }
-        long after = fold();
+        long after = compact();
         archive.succeed();
-        fold();
+        compact();
 
         assertRefused(before);
         assertRefused(after - SECOND);
@@ -337,11 +350,11 @@ class WrongClocksTest {
 
     @Test
     void aShortJumpBackThatNoLeaderHasSeenTakesTheHourBefore() throws IOException {
-        long before = momentBefore(2 * HOUR);
+        long before = timeBefore(2 * HOUR);
         archive.jump(-600 * SECOND);
-        long low = fold(log.put(2, "b"));
+        long low = compact(log.put(2, "b"));
         archive.nowMicros += 601 * SECOND;
-        long after = fold();
+        long after = compact();
 
         assertThat(log.textsAt(before)).containsExactly("a");
         assertRefused(low - HOUR + SECOND);
@@ -351,32 +364,32 @@ class WrongClocksTest {
 
     @Test
     void aConfirmationChangesNothingWithRightClocksAndDoesNotCoverALaterJump() throws IOException {
-        long before = momentBefore(HOUR);
+        long before = timeBefore(HOUR);
         archive.confirmClock();
-        fold(log.put(2, "b"));
+        compact(log.put(2, "b"));
         assertThat(log.window().gaps()).isEmpty();
         archive.jump(-DAY);
-        fold();
+        compact();
         archive.jump(DAY);
-        fold();
+        compact();
 
         assertThat(log.textsAt(before)).containsExactly("a");
     }
 
     @Test
-    void aMarkThatIsUploadedLateOrFarBehindAloneRefusesNothing() {
-        fold(log.put(1, "a"));
-        Watermark late = mark();
+    void aWatermarkThatIsUploadedLateOrFarBehindAloneRefusesNothing() {
+        compact(log.put(1, "a"));
+        Watermark late = watermark();
         archive.jump(-YEAR);
-        Watermark behind = mark();
+        Watermark behind = watermark();
         archive.jump(YEAR);
         archive.nowMicros += HOUR;
-        fold();
+        compact();
         archive.upload(1, late);
         archive.drain();
         archive.upload(2, behind);
         archive.drain();
-        fold();
+        compact();
 
         assertThat(log.window().gaps()).isEmpty();
         assertThat(archive.drain().findings()).isEmpty();
@@ -385,27 +398,27 @@ class WrongClocksTest {
     @Test
     void aLostClusterWhoseClockWasNeverConfirmedGivesItsLastWrites() throws IOException {
         archive.jump(YEAR);
-        fold(log.put(1, "ahead"));
+        compact(log.put(1, "ahead"));
         archive.jump(-YEAR);
-        long last = fold(log.put(2, "b"));
+        long last = compact(log.put(2, "b"));
 
-        foldLast(last + HOUR);
+        runFinalCompaction(last + HOUR);
 
         assertThat(log.textsAt(last)).containsExactly("ahead", "b");
     }
 
     @Test
-    void aLostClusterWhoseClocksWereBehindGivesItsEarlierMoments() throws IOException {
-        long before = momentBefore(HOUR);
+    void aLostClusterWhoseClocksWereBehindGivesItsEarlierTimes() throws IOException {
+        long before = timeBefore(HOUR);
         archive.jump(-YEAR);
-        fold(log.put(2, "b"));
+        compact(log.put(2, "b"));
 
-        foldLast(before + DAY);
+        runFinalCompaction(before + DAY);
 
         assertThat(log.textsAt(before)).containsExactly("a");
     }
 
-    private void foldLast(long nowMicros) throws IOException {
+    private void runFinalCompaction(long nowMicros) throws IOException {
         Manifests manifests = new Manifests(archive.epoch());
         Manifest published = manifests.latestAbove(0).orElseThrow();
         Manifest.Head head =
@@ -423,56 +436,56 @@ class WrongClocksTest {
     }
 
     @Test
-    void aBaseWithTimestampsAheadCountsFromTheNextMark() throws IOException {
+    void aFullCopyWithTimestampsAheadCountsFromTheNextWatermark() throws IOException {
         log.lsn = 7;
-        assertThat(log.textsAt(fold(log.base(putOffBy(YEAR, 1, "a"))))).containsExactly("a");
+        assertThat(log.textsAt(compact(log.fullCopy(putOffBy(YEAR, 1, "a"))))).containsExactly("a");
     }
 
     @Test
     void theChildOfASplitCorrectsWhatItHasInherited() throws IOException {
-        fold(log.put(1, "a"));
+        compact(log.put(1, "a"));
         GroupId child = new GroupId(7);
         KeyRange upper = new KeyRange(OneGroup.key(5), null);
         archive.upload(
                 0,
                 putOffBy(YEAR, 6, "ahead"),
                 new ArchiveRecord.Split(log.group, log.table, ++log.lsn, child, upper),
-                mark(log.group, new KeyRange(PlacementKey.FIRST, upper.from())),
-                mark(child, upper));
+                watermark(log.group, new KeyRange(PlacementKey.FIRST, upper.from())),
+                watermark(child, upper));
         archive.drain();
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("a", "ahead");
     }
 
     @Test
-    void anEntryThatComesAfterItsMarkIsHeldAgainstIt() throws IOException {
-        long before = fold(log.put(1, "a"));
+    void anEntryThatComesAfterItsWatermarkIsHeldAgainstIt() throws IOException {
+        long before = compact(log.put(1, "a"));
         Entry ahead = putOffBy(HOUR, 1, "ahead");
-        long after = fold(log.put(2, "b"));
+        long after = compact(log.put(2, "b"));
         archive.upload(1, ahead);
         assertRefused(before + SECOND);
         assertThat(log.textsAt(after)).containsExactly("ahead", "b");
     }
 
     @Test
-    void aLostPartTakesTheMomentsAtWhichItsVersionsCountEarly() {
-        fold(log.put(1, "a"));
-        Pin pin = pin(fold(putOffBy(YEAR, 1, "ahead")));
+    void aLostRunFileTakesTheTimesAtWhichItsVersionsCountEarly() {
+        compact(log.put(1, "a"));
+        Pin pin = pin(compact(putOffBy(YEAR, 1, "ahead")));
         store.objects.delete(store.names(archive.epoch().sortedRunsPrefix()).getLast());
-        archive.checkDemand = 1;
+        archive.checkRequest = 1;
         assertThat(archive.drain().spans().lostPins()).containsKey(pin);
     }
 
     @Test
-    void belowTheLevelANewTenureKeepsTheGapAndTheBackupInIt() throws IOException {
+    void belowTheLevelANewTermKeepsTheGapAndTheBackupInIt() throws IOException {
         archive.level = FeatureLevel.ARCHIVE;
-        long before = fold(log.put(1, "a"));
+        long before = compact(log.put(1, "a"));
         archive.nowMicros += 20 * SECOND;
-        Pin pin = pin(fold());
+        Pin pin = pin(compact());
         archive.nowMicros += 5 * SECOND;
-        fold();
-        fold(putOffBy(-15 * SECOND, 2, "late"));
+        compact();
+        compact(putOffBy(-15 * SECOND, 2, "late"));
         archive.nowMicros += 5 * SECOND;
-        long after = fold();
+        long after = compact();
         archive.succeed();
         assertThat(archive.drain().windowOf(log.table).orElseThrow())
                 .matches(window -> !window.contains(pin.micros() + SECOND));
@@ -484,29 +497,29 @@ class WrongClocksTest {
     /** Leaves a manifest of version 1, whose window has gone on over writes that are ahead. */
     private Pin liftBelowTheLevel() {
         archive.level = FeatureLevel.ARCHIVE;
-        archive.upload(0, log.put(1, "a"), log.mark());
+        archive.upload(0, log.put(1, "a"), log.watermark());
         Pin pin = pin(archive.nowMicros);
-        archive.upload(0, putOffBy(YEAR, 1, "ahead"), putOffBy(YEAR, 2, "lifted"), log.mark());
+        archive.upload(0, putOffBy(YEAR, 1, "ahead"), putOffBy(YEAR, 2, "lifted"), log.watermark());
         archive.drain();
         return pin;
     }
 
     @Test
-    void anUpgradeKeepsTheBackupsAndBeginsTheWindowAnew() throws IOException {
+    void anUpgradeKeepsTheBackupsAndBeginsTheWindowAgain() throws IOException {
         Pin pin = liftBelowTheLevel();
         long lacking = archive.nowMicros;
         archive.level = FeatureLevel.TIME_RECORDS;
         archive.succeed();
         assertRefused(lacking);
-        assertThat(log.textsAt(fold(log.put(3, "c")))).containsExactly("ahead", "lifted", "c");
+        assertThat(log.textsAt(compact(log.put(3, "c")))).containsExactly("ahead", "lifted", "c");
         assertRefused(lacking);
         assertThat(log.textsAt(pin.micros())).containsExactly("a");
     }
 
     @Test
-    void theLastMomentOfALostClusterBelowTheLevelHasItsLiftedWrites() throws IOException {
+    void theLastTimeOfALostClusterBelowTheLevelHasItsLiftedWrites() throws IOException {
         Pin pin = liftBelowTheLevel();
-        foldLast(archive.nowMicros + 2 * YEAR);
+        runFinalCompaction(archive.nowMicros + 2 * YEAR);
 
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("ahead", "lifted");
         assertThatThrownBy(() -> log.textsAt(archive.nowMicros - SECOND))
@@ -535,53 +548,54 @@ class WrongClocksTest {
     }
 
     @Test
-    void aTableWhoseFirstLeaderAloneIsBehindGivesNoMomentBeforeTheNextMark() throws IOException {
+    void aTableWhoseFirstLeaderAloneIsBehindGivesNoTimeBeforeTheNextWatermark() throws IOException {
         long created = archive.nowMicros;
         archive.createdMillis = created / 1000;
         log.name();
-        long after = fold(putOffBy(-HOUR, 1, "behind"));
+        long after = compact(putOffBy(-HOUR, 1, "behind"));
 
         assertRefused(created);
         assertThat(log.textsAt(after)).containsExactly("behind");
     }
 
     @Test
-    void aLaterBaseWithTheTimestampsOfAJumpTakesNoMomentSinceItsCorrection() throws IOException {
-        fold(log.put(1, "a"));
+    void aLaterFullCopyWithTheTimestampsOfAJumpTakesNoTimeSinceItsCorrection() throws IOException {
+        compact(log.put(1, "a"));
         Entry ahead = putOffBy(HOUR, 1, "ahead");
-        long corrected = fold(ahead);
+        long corrected = compact(ahead);
         archive.nowMicros += 30 * SECOND;
-        fold();
+        compact();
         archive.contradictions.add(new Contradiction(log.group, log.lsn));
         archive.drain();
-        fold(log.base(ahead));
+        compact(log.fullCopy(ahead));
 
         assertThat(log.textsAt(corrected + SECOND)).containsExactly("ahead");
     }
 
     @Test
-    void aLogObjectThatReadsWellLaterBringsTheDoubtsOfItsMarks() throws IOException {
-        long before = fold(log.put(1, "a"));
+    void aLogObjectThatReadsWellLaterBringsTheUncertaintiesOfItsWatermarks() throws IOException {
+        long before = compact(log.put(1, "a"));
         Entry ahead = log.put(1, "b");
         long now = archive.nowMicros;
-        TimeRecord dating = new TimeRecord(now, new UncertainInterval(before + 1, now, false));
+        TimeRecord timeRecord = new TimeRecord(now, new UncertainInterval(before + 1, now, false));
         String name =
                 archive.upload(
                         0,
                         ahead,
-                        new Watermark(log.group, log.table, log.lsn, KeyRange.ALL, now, 0, dating));
+                        new Watermark(
+                                log.group, log.table, log.lsn, KeyRange.ALL, now, 0, timeRecord));
         byte[] bytes = store.objects.read(name);
         store.replace(name, new byte[bytes.length]);
-        long after = fold(log.put(1, "c"));
+        long after = compact(log.put(1, "c"));
         for (int hour = 0; hour < 4; hour++) {
             archive.nowMicros += HOUR;
-            fold();
+            compact();
         }
         assertThat(log.window().contains(after)).isFalse();
 
         store.replace(name, bytes);
         archive.nowMicros += HOUR;
-        fold();
+        compact();
         assertThat(log.textsAt(after)).containsExactly("c");
         assertRefused(now - 1);
     }

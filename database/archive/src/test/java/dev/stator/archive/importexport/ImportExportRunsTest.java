@@ -489,7 +489,7 @@ class ImportExportRunsTest {
                         new ImportExportRuns((_, _) -> bucket, none, () -> 0),
                         new JobRun.Context(port, nanos::get, () -> {}),
                         ArchiveWorker.Concurrency.NONE);
-        ImportExport transfer =
+        ImportExport importExport =
                 transferOf(
                         new ImportExportSpec.Import(
                                 PATH,
@@ -503,7 +503,7 @@ class ImportExportRunsTest {
                         new JobOrder(
                                 1,
                                 "a",
-                                new JobOrder.Import(transfer, true),
+                                new JobOrder.Import(importExport, true),
                                 JobProgress.NONE,
                                 true)));
         for (int i = 0; i < 1_000; i++) {

@@ -104,10 +104,10 @@ class IncrementalExportTest {
                         first.map(it -> it.item().item())));
     }
 
-    private ItemSource.Cursor open(RestorePoint moment, KeyRange range) {
-        assertThat(moment.atMicros()).isIn(BEFORE_MICROS, LAST_MICROS);
+    private ItemSource.Cursor open(RestorePoint restorePoint, KeyRange range) {
+        assertThat(restorePoint.atMicros()).isIn(BEFORE_MICROS, LAST_MICROS);
         Iterator<ItemSource.Entry> entries =
-                (moment.atMicros() == BEFORE_MICROS ? before : after)
+                (restorePoint.atMicros() == BEFORE_MICROS ? before : after)
                         .stream()
                                 .filter(entry -> range.contains(entry.key()))
                                 .sorted(Comparator.comparing(ItemSource.Entry::key))
@@ -143,14 +143,14 @@ class IncrementalExportTest {
                         2_000,
                         2_000,
                         ImportExport.Outcome.inProgress(ImportExport.Counts.NONE));
-        List<RestorePoint> moments =
+        List<RestorePoint> restorePoints =
                 export.pointsInTime().stream()
                         .map(micros -> new RestorePoint(1, TABLE.id(), micros))
                         .toList();
         ExportRecords records =
                 new ExportRecords(
                         this::open,
-                        new JobOrder.Export(export, moments),
+                        new JobOrder.Export(export, restorePoints),
                         new JobProgress(checkpoint, 0, 0));
         List<ExportRecord> found = new ArrayList<>();
         for (ExportRecords.KeyResult next = next(records); next != null; next = next(records)) {

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 class ArchiveWorkerTest {
     private static final int ITEMS = 10 * Loader.BATCH_ITEMS_MAX + 5;
     private static final int ITEM_BYTES = 10;
-    private static final RestorePoint MOMENT = new RestorePoint(1, new TableId(99), 5);
+    private static final RestorePoint RESTORE_POINT = new RestorePoint(1, new TableId(99), 5);
     private static final Outcome LOADED = new LoadPort.Loaded();
 
     private record Sent(TableId table, List<Row> rows, Consumer<Outcome> then) {}
@@ -69,7 +69,7 @@ class ArchiveWorkerTest {
     private int opens;
 
     /** The store never answers a step that runs on a virtual thread. */
-    private final Semaphore silentCalls = new Semaphore(0);
+    private final Semaphore unansweredCalls = new Semaphore(0);
 
     /** Whether that store is a directory, whose calls return once the mount has a permit. */
     private boolean hangs;
@@ -90,7 +90,7 @@ class ArchiveWorkerTest {
         }
     }
 
-    private ItemSource.Cursor open(RestorePoint moment, KeyRange range) {
+    private ItemSource.Cursor open(RestorePoint restorePoint, KeyRange range) {
         opens++;
         Iterator<Map.Entry<PlacementKey, Item>> rest =
                 items.entrySet().stream().filter(item -> range.contains(item.getKey())).iterator();
@@ -100,14 +100,14 @@ class ArchiveWorkerTest {
                         .execute(
                                 "layer",
                                 () -> {
-                                    silentCalls.release();
+                                    unansweredCalls.release();
                                     mount.acquireUninterruptibly();
                                     throw failure;
                                 });
             }
             if (Thread.currentThread().isVirtual()) {
                 return StoreCalls.execute(() -> {
-                    silentCalls.release();
+                    unansweredCalls.release();
                     while (!Thread.interrupted()) {
                         LockSupport.park();
                     }
@@ -123,12 +123,13 @@ class ArchiveWorkerTest {
             }
             Map.Entry<PlacementKey, Item> next = rest.next();
             return new ItemSource.Entry(
-                    next.getKey(), StoredItem.of(next.getValue(), moment.atMicros(), ITEM_BYTES));
+                    next.getKey(),
+                    StoredItem.of(next.getValue(), restorePoint.atMicros(), ITEM_BYTES));
         };
     }
 
     private static JobOrder order(long id, JobProgress from) {
-        return new JobOrder(id, "a", new JobOrder.Load(MOMENT, new TableId(id)), from, true);
+        return new JobOrder(id, "a", new JobOrder.Load(RESTORE_POINT, new TableId(id)), from, true);
     }
 
     private static JobOrder order(long id, String account, boolean isCounted) {
@@ -283,7 +284,7 @@ class ArchiveWorkerTest {
     }
 
     @Test
-    void aStoreThatIsAwayIsWaitedFor() {
+    void aStoreThatIsDownIsWaitedFor() {
         failingRead = Loader.BATCH_ITEMS_MAX + 3;
         begin();
         answer(0, LOADED);
@@ -343,11 +344,11 @@ class ArchiveWorkerTest {
     }
 
     @Test
-    void singleItemsAreFoundOrTheReasonIsTold() {
+    void singleItemsAreFoundOrTheReasonIsReported() {
         failingRead = 2;
-        var present = worker.find(MOMENT, items.firstKey());
-        var absent = worker.find(MOMENT, items.firstKey().next());
-        var failed = worker.find(MOMENT, items.firstKey());
+        var present = worker.find(RESTORE_POINT, items.firstKey());
+        var absent = worker.find(RESTORE_POINT, items.firstKey().next());
+        var failed = worker.find(RESTORE_POINT, items.firstKey());
         assertThat(present.get()).isEmpty();
         settle();
 
@@ -415,12 +416,12 @@ class ArchiveWorkerTest {
 
     @Test
     @Timeout(60)
-    void aJobWhoseStoreFallsSilentGivesItsSlotUp() throws InterruptedException {
+    void aJobWhoseStoreBecomesUnresponsiveGivesItsSlotUp() throws InterruptedException {
         begin();
         List<Thread> steps = new ArrayList<>();
         executor = step -> steps.add(Thread.startVirtualThread(step));
         answer(0, LOADED);
-        silentCalls.acquire();
+        unansweredCalls.acquire();
         executor = Runnable::run;
         List<JobOrder> both = List.of(order(1, "a", true), order(2, "a", true));
         worker.assign(both);
@@ -463,7 +464,7 @@ class ArchiveWorkerTest {
             nowNanos += TimeUnit.MILLISECONDS.toNanos(100);
             worker.step();
         }
-        silentCalls.acquire();
+        unansweredCalls.acquire();
         pass(50);
         assertThat(inFlight).isEmpty();
 

@@ -95,7 +95,7 @@ class LogObjectTest {
     }
 
     @Test
-    void aSoundBlockThatHoldsNoRecordIsDamage() {
+    void anIntactBlockThatHoldsNoRecordIsDamage() {
         byte[] unknownKind = {99, 5, 6, 1};
         assertDamaged(
                 NAME,

@@ -44,10 +44,10 @@ class ManifestCodecTest {
     private static final KeyRange RANGE =
             new KeyRange(PlacementKey.atHash(1), PlacementKey.atHash(2));
     private static final NodeId NODE = new NodeId(3, 4);
-    private static final SortedRun.Id LAYER = new SortedRun.Id(5, 6);
+    private static final SortedRun.Id SORTED_RUN = new SortedRun.Id(5, 6);
     private static final TableId TABLE = new TableId(7);
     private static final GroupId GROUP = new GroupId(8);
-    private static final List<CompactedUploads> FOLDED =
+    private static final List<CompactedUploads> COMPACTED =
             List.of(new CompactedUploads(NODE, List.of(new Uploaded(9, 10))));
 
     @Test
@@ -55,8 +55,8 @@ class ManifestCodecTest {
         Manifest manifest =
                 new Manifest(
                         new Manifest.Head(2, 11, 12, 13, 14, 1_800_000_000_000_000L),
-                        FOLDED,
-                        List.of(layer()),
+                        COMPACTED,
+                        List.of(sortedRun()),
                         List.of(table()),
                         List.of(new Finding(Kind.COPY, 16, Optional.of(GROUP), 17, "detail", true)),
                         sharing());
@@ -71,10 +71,10 @@ class ManifestCodecTest {
         return Bytes.wrap(new byte[] {(byte) only});
     }
 
-    private static SortedRun layer() {
+    private static SortedRun sortedRun() {
         Damage damage = new Damage(true, "cause", List.of(new Damage.Keys(key(18), key(19))));
         return new SortedRun(
-                LAYER,
+                SORTED_RUN,
                 key(20),
                 List.of(
                         new SortedRun.RunFile(
@@ -89,7 +89,7 @@ class ManifestCodecTest {
     }
 
     private static TableHistory table() {
-        ArchivedLog chain =
+        ArchivedLog archivedLog =
                 new ArchivedLog(
                         GROUP,
                         new Span(RANGE, 28, 29, 30),
@@ -114,8 +114,10 @@ class ManifestCodecTest {
                 List.of(59L),
                 List.of(new FrozenPin(new Span(RANGE, 60, 61, 62), 63)),
                 List.of(new Span(KeyRange.ALL, 64, 65, 66)),
-                List.of(chain),
-                List.of(new DamageGap(LAYER, 67, RANGE, new TreeSet<>(List.of(68L)), 69, true)),
+                List.of(archivedLog),
+                List.of(
+                        new DamageGap(
+                                SORTED_RUN, 67, RANGE, new TreeSet<>(List.of(68L)), 69, true)),
                 new Clocks(
                         List.of(clock),
                         List.of(new Clocks.Correction(RANGE, 70, 71, 72, List.of(73L))),
@@ -132,6 +134,6 @@ class ManifestCodecTest {
                         new Sharing.OtherEpoch(82, 83, 84, Sharing.Order.EARLIER),
                         new Sharing.OtherEpoch(85, 86, 87, Sharing.Order.UNKNOWN),
                         new Sharing.OtherEpoch(88, 89, 90, Sharing.Order.CONCURRENT)),
-                List.of(new TermEnd(91, FOLDED)));
+                List.of(new TermEnd(91, COMPACTED)));
     }
 }

@@ -43,11 +43,11 @@ class CallBufferTest {
         WritableByteChannel hanging =
                 new WritableByteChannel() {
                     @Override
-                    public int write(ByteBuffer piece) {
+                    public int write(ByteBuffer chunk) {
                         buffer.close();
                         System.gc();
                         assertThat(content.refersTo(null)).as("the bytes are collected").isTrue();
-                        return piece.remaining();
+                        return chunk.remaining();
                     }
 
                     @Override

@@ -109,14 +109,14 @@ class DirectoryObjectStoreTest {
         Path incoming = Files.createDirectory(directory.resolve(".incoming"));
         Files.setLastModifiedTime(
                 Files.write(incoming.resolve("abandoned"), BYTES), FileTime.fromMillis(0));
-        Path underWay = Files.write(incoming.resolve("recent"), BYTES);
+        Path unfinished = Files.write(incoming.resolve("recent"), BYTES);
         ObjectStore store = new DirectoryObjectStore(directory);
 
         store.create("a/b/c", BYTES);
         store.delete("a/b/c");
 
         try (var left = Files.walk(directory)) {
-            assertThat(left).containsExactlyInAnyOrder(directory, incoming, underWay);
+            assertThat(left).containsExactlyInAnyOrder(directory, incoming, unfinished);
         }
         assertThat(store.list("", "", 10)).isEmpty();
     }

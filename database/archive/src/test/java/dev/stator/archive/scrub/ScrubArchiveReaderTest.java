@@ -26,7 +26,7 @@ class ScrubArchiveReaderTest {
 
     private final CountingObjectStore store = new CountingObjectStore(new MemoryObjectStore());
     private long nowNanos;
-    private final ScrubArchiveReader witness =
+    private final ScrubArchiveReader scrubReader =
             new ScrubArchiveReader(
                     epoch ->
                             new ArchiveReader(
@@ -34,11 +34,12 @@ class ScrubArchiveReaderTest {
                     () -> nowNanos);
 
     private void order(long epoch, boolean spoolsAll) {
-        witness.apply(new ArchiveOrders(epoch, spoolsAll, List.of(TABLE), List.of(), 0));
+        scrubReader.apply(new ArchiveOrders(epoch, spoolsAll, List.of(TABLE), List.of(), 0));
     }
 
     private Outcome read(TableId table, boolean isUrgent) {
-        return witness.read(new Read(GROUP, table, KeyRange.ALL, 3, 4, isUrgent), (_, _) -> true);
+        return scrubReader.read(
+                new Read(GROUP, table, KeyRange.ALL, 3, 4, isUrgent), (_, _) -> true);
     }
 
     @Test
@@ -56,14 +57,14 @@ class ScrubArchiveReaderTest {
     }
 
     @Test
-    void readsShareOneLookForTheManifestAndOneWishForUploads() {
+    void readsShareOneManifestPollAndOneUploadRequest() {
         order(5, true);
         assertThat(read(TABLE, false)).isEqualTo(Outcome.BEHIND);
-        assertThat(witness.scrubRequests().uploadsWanted()).isZero();
+        assertThat(scrubReader.scrubRequests().uploadsWanted()).isZero();
         read(TABLE, true);
         read(TABLE, true);
         assertThat(store.requests(Request.LIST)).isOne();
-        assertThat(witness.scrubRequests().uploadsWanted()).isOne();
+        assertThat(scrubReader.scrubRequests().uploadsWanted()).isOne();
         nowNanos += ScrubArchiveReader.MANIFEST_NANOS;
         read(TABLE, false);
         assertThat(store.requests(Request.LIST)).isEqualTo(2);
@@ -73,10 +74,10 @@ class ScrubArchiveReaderTest {
     void aContradictionIsOnlyAboutTheEpochThatWasRead() {
         order(5, true);
         read(TABLE, false);
-        witness.contradict(GROUP, 4);
-        assertThat(witness.scrubRequests().contradictions())
+        scrubReader.contradict(GROUP, 4);
+        assertThat(scrubReader.scrubRequests().contradictions())
                 .containsExactly(new Contradiction(GROUP, 4));
         order(6, true);
-        assertThat(witness.scrubRequests().contradictions()).isEmpty();
+        assertThat(scrubReader.scrubRequests().contradictions()).isEmpty();
     }
 }

@@ -81,10 +81,11 @@ class EntryRecordsTest {
     }
 
     @Test
-    void aDatingGivesTheTimeAndHasItsBytes() {
-        TimeRecord dating = new TimeRecord(9, new TimeRecord.UncertainInterval(3, 8, true));
+    void aTimeRecordGivesTheTimeAndHasItsBytes() {
+        TimeRecord timeRecord = new TimeRecord(9, new TimeRecord.UncertainInterval(3, 8, true));
         byte[] command =
-                CommandCodec.withTimeRecord(CommandCodec.encode(new Command.Changes(PUT)), dating);
+                CommandCodec.withTimeRecord(
+                        CommandCodec.encode(new Command.Changes(PUT)), timeRecord);
         ArchiveRecord record =
                 EntryRecords.of(
                         GROUP, TABLE, new LogEntry(4, Ballot.NONE, LogEntry.Kind.COMMAND, command));
@@ -98,15 +99,15 @@ class EntryRecordsTest {
                                 TABLE,
                                 4,
                                 List.of(new ItemVersion(KEY, 9, Bytes.wrap(ITEM.bytes()))),
-                                dating));
+                                timeRecord));
         assertThat(command).endsWith(9, 3, 8, 1);
         assertThat(bytes.toByteArray()).startsWith(17).containsSequence(4, 9, 3, 8, 1);
     }
 
     @Test
     void whatChangesNoItemOfATableIsAPlaceholder() {
-        var mark = new TransactionIntent(TRANSACTION, "id", 70);
-        assertThat(versionsOf(new Command.Prepared(KEY, mark, Optional.of(PUT.getFirst()))))
+        var intent = new TransactionIntent(TRANSACTION, "id", 70);
+        assertThat(versionsOf(new Command.Prepared(KEY, intent, Optional.of(PUT.getFirst()))))
                 .isEmpty();
         assertThat(
                         versionsOf(

@@ -28,14 +28,14 @@ class HeldCopiesTest extends SpoolFixture {
     @BeforeEach
     void follow() {
         leads = false;
-        foldedUpTo(0);
+        compactedUpTo(0);
         give(10);
         spool.submit(OF_ANOTHER_GROUP);
         passPeriod();
     }
 
-    private void foldedUpTo(long lsn) {
-        CompactedLogs folded = new CompactedLogs(List.of(new CompactedLsn(GROUP, lsn)));
+    private void compactedUpTo(long lsn) {
+        CompactedLogs compacted = new CompactedLogs(List.of(new CompactedLsn(GROUP, lsn)));
         uploader.apply(
                 new ArchiveOrders(
                         1,
@@ -43,18 +43,18 @@ class HeldCopiesTest extends SpoolFixture {
                         List.of(),
                         List.of(),
                         0,
-                        Optional.of(new ArchiveOrders.Detail(Optional.of(folded), List.of()))));
+                        Optional.of(new ArchiveOrders.Detail(Optional.of(compacted), List.of()))));
         work();
     }
 
     @Test
     void theyStayUntilAManifestHasThemAll() throws IOException {
-        foldedUpTo(9);
+        compactedUpTo(9);
         assertThat(files()).hasSize(1);
         assertThat(uploader.report().heldGroups()).containsExactly(GROUP);
         assertThat(uploader.report().spool().bytes()).as("waits for an upload").isZero();
 
-        foldedUpTo(10);
+        compactedUpTo(10);
         assertThat(files()).isEmpty();
         assertThat(uploader.report().heldGroups()).isEmpty();
         passPeriod();
@@ -82,14 +82,14 @@ class HeldCopiesTest extends SpoolFixture {
 
     @Test
     void theyAreUploadedAtOnceWhenTheManifestHasAHole() throws IOException {
-        foldedUpTo(CompactedLsn.HOLE);
+        compactedUpTo(CompactedLsn.HOLE);
 
         assertThat(uploadedLsns()).isEqualTo(lsns(1, 10));
         assertThat(files()).isEmpty();
     }
 
     @Test
-    void aNewLeaderUploadsThemBeforeItsMark() throws IOException {
+    void aNewLeaderUploadsThemBeforeItsWatermark() throws IOException {
         give(5);
         leads = true;
         passPeriod();
@@ -101,7 +101,7 @@ class HeldCopiesTest extends SpoolFixture {
 
     @Test
     void theyOutlastAFailedUpload() throws IOException {
-        store = Store.IS_AWAY;
+        store = Store.IS_DOWN;
         for (int period = 0; period <= Uploader.HOLD_PERIODS; period++) {
             passPeriod();
         }
@@ -112,9 +112,9 @@ class HeldCopiesTest extends SpoolFixture {
     }
 
     @Test
-    void theNextRunUploadsThemAndRepeatsNoMark() throws IOException {
+    void theNextIncarnationUploadsThemAndRepeatsNoWatermark() throws IOException {
         start();
-        foldedUpTo(0);
+        compactedUpTo(0);
 
         assertThat(uploadedLsns()).isEqualTo(lsns(1, 10));
         assertThat(uploaded()).containsOnlyOnce(OF_ANOTHER_GROUP);
@@ -122,7 +122,7 @@ class HeldCopiesTest extends SpoolFixture {
     }
 
     @Test
-    void aNodeThatMayNotHoldThemUploadsThemBeforeItServesADemand() throws IOException {
+    void aNodeThatMayNotHoldThemUploadsThemBeforeItServesAnUploadRequest() throws IOException {
         uploader.apply(new ArchiveOrders(1, true, List.of(), List.of(), 7));
         while (uploader.report().servedRequest() != 7) {
             uploader.step(nowNanos);
@@ -148,7 +148,7 @@ class HeldCopiesTest extends SpoolFixture {
 
     @Test
     void theyGiveWayToAFullDiskBeforeWhatWaitsForAnUpload() throws IOException {
-        store = Store.IS_AWAY;
+        store = Store.IS_DOWN;
         leads = true;
         give(62);
         spool.flush();
@@ -167,7 +167,7 @@ class HeldCopiesTest extends SpoolFixture {
     void manyGroupsTakeTurnsInTheReports() throws IOException {
         options = new SpoolOptions(true, 1 << 20, 1 << 20, 1 << 24);
         start();
-        foldedUpTo(0);
+        compactedUpTo(0);
         int count = ArchiveReport.HELD_MAX + 10;
         for (int i = 0; i < count; i++) {
             spool.submit(new ArchiveRecord.Entry(new GroupId(100 + i), TABLE, 1, List.of()));
@@ -175,7 +175,7 @@ class HeldCopiesTest extends SpoolFixture {
         passPeriod();
         Set<GroupId> asked = new HashSet<>();
         for (int round = 0; round < 2; round++) {
-            foldedUpTo(0);
+            compactedUpTo(0);
             assertThat(uploader.report().heldGroups().size()).isLessThan(count);
             asked.addAll(uploader.report().heldGroups());
         }

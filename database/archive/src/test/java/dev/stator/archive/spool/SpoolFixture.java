@@ -46,17 +46,17 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
 
     enum Store {
         ANSWERS,
-        IS_AWAY,
+        IS_DOWN,
         LOSES_ANSWERS
     }
 
     final SimulatedDisk disk = new SimulatedDisk();
     final MemoryObjectStore objects = new MemoryObjectStore();
-    final List<String> told = new ArrayList<>();
+    final List<String> reported = new ArrayList<>();
     SpoolOptions options = new SpoolOptions(true, FILE_BYTES, 1 << 20, 10 * FILE_BYTES);
     Store store = Store.ANSWERS;
     boolean isAllowed = true;
-    boolean marks = true;
+    boolean givesWatermarks = true;
     boolean leads = true;
     boolean opensFiles = true;
     boolean hasBug;
@@ -64,8 +64,8 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     long nowNanos = 100 * PERIOD_NANOS;
     long lastLsn;
     long run;
-    List<ArchiveOrders.FullCopyOrder> baseOrders = List.of();
-    FullCopies.Listener baseListener = (_, _) -> {};
+    List<ArchiveOrders.FullCopyOrder> fullCopyOrders = List.of();
+    FullCopies.Listener fullCopyListener = (_, _) -> {};
     Spool spool;
     Uploader uploader;
     private Disk directory;
@@ -152,7 +152,7 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
         markedTables.add(order.tables());
         if (!leads) {
             then.run();
-        } else if (marks) {
+        } else if (givesWatermarks) {
             spool.submit(
                     new ArchiveRecord.Watermark(
                             GROUP,
@@ -168,8 +168,8 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
     @Override
     public void orderFullCopies(
             List<ArchiveOrders.FullCopyOrder> orders, FullCopies.Listener listener) {
-        baseOrders = orders;
-        baseListener = listener;
+        fullCopyOrders = orders;
+        fullCopyListener = listener;
     }
 
     @Override
@@ -228,13 +228,13 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
 
     @Override
     public void lost(String what) {
-        told.add(what);
+        reported.add(what);
     }
 
     private final class Faulty implements ObjectStore {
         @Override
         public boolean create(String name, byte[] bytes) throws IOException {
-            boolean created = store != Store.IS_AWAY && objects.create(name, bytes);
+            boolean created = store != Store.IS_DOWN && objects.create(name, bytes);
             if (store != Store.ANSWERS) {
                 throw new IOException("no answer");
             }

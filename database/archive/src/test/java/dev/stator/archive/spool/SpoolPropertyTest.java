@@ -41,13 +41,13 @@ class SpoolPropertyTest extends SpoolFixture {
 
     private final List<Log> logs = List.of(new Log(1), new Log(2), new Log(3));
     private final Map<Long, Long> readSequences = new TreeMap<>();
-    private final Set<Watermark> uploadedMarks = new HashSet<>();
+    private final Set<Watermark> uploadedWatermarks = new HashSet<>();
 
     /** The first marks that each demand has got in this run. */
-    private final Map<Long, List<Watermark>> demandedMarks = new TreeMap<>();
+    private final Map<Long, List<Watermark>> requestedWatermarks = new TreeMap<>();
 
     private Random random = new Random(0);
-    private long demand;
+    private long request;
 
     private static final class Log {
         final GroupId group;
@@ -59,7 +59,7 @@ class SpoolPropertyTest extends SpoolFixture {
         final List<LogEntry> unflushed = new ArrayList<>();
 
         long lsn;
-        long foldedLsn;
+        long compactedLsn;
         boolean leads;
 
         Log(int number) {
@@ -74,7 +74,7 @@ class SpoolPropertyTest extends SpoolFixture {
 
     @ParameterizedTest(name = "-Dstator.seed={0} -Dstator.seeds=1")
     @MethodSource("seeds")
-    void everyEntryIsUploadedBeforeTheMarksAboveIt(long seed) throws IOException {
+    void everyEntryIsUploadedBeforeTheWatermarksAboveIt(long seed) throws IOException {
         random = new Random(new SplittableRandom(seed).nextLong());
         options = new SpoolOptions(true, 100 << random.nextInt(4), 1 << 20, 1 << 20);
         start();
@@ -109,7 +109,7 @@ class SpoolPropertyTest extends SpoolFixture {
                     store =
                             random.nextInt(3) > 0
                                     ? Store.ANSWERS
-                                    : random.nextBoolean() ? Store.IS_AWAY : Store.LOSES_ANSWERS;
+                                    : random.nextBoolean() ? Store.IS_DOWN : Store.LOSES_ANSWERS;
             case 11, 12 -> nowNanos += random.nextLong(PERIOD_NANOS);
             case 13, 14 -> order(log);
             case 15 -> {
@@ -140,20 +140,20 @@ class SpoolPropertyTest extends SpoolFixture {
 
     /** The manifest has more of one group, by the uploads of other nodes. */
     private void order(Log log) {
-        log.foldedLsn = random.nextLong(log.foldedLsn, log.lsn + 1);
-        log.owed.headSet(log.foldedLsn, true).clear();
-        demand += random.nextInt(2);
-        List<CompactedLsn> told =
+        log.compactedLsn = random.nextLong(log.compactedLsn, log.lsn + 1);
+        log.owed.headSet(log.compactedLsn, true).clear();
+        request += random.nextInt(2);
+        List<CompactedLsn> reported =
                 logs.stream()
                         .map(each ->
                                 new CompactedLsn(
                                         each.group,
                                         random.nextInt(10) == 0
                                                 ? CompactedLsn.HOLE
-                                                : each.foldedLsn))
+                                                : each.compactedLsn))
                         .toList();
-        Optional<ArchiveOrders.CompactedLogs> folded =
-                Optional.of(new ArchiveOrders.CompactedLogs(told))
+        Optional<ArchiveOrders.CompactedLogs> compacted =
+                Optional.of(new ArchiveOrders.CompactedLogs(reported))
                         .filter(_ -> random.nextInt(8) > 0);
         uploader.apply(
                 new ArchiveOrders(
@@ -161,14 +161,14 @@ class SpoolPropertyTest extends SpoolFixture {
                         true,
                         List.of(),
                         List.of(),
-                        demand,
-                        Optional.of(new ArchiveOrders.Detail(folded, List.of()))));
+                        request,
+                        Optional.of(new ArchiveOrders.Detail(compacted, List.of()))));
     }
 
     private void cutPower() throws IOException {
         disk.crashLosingUnsynced();
         start();
-        demandedMarks.clear();
+        requestedWatermarks.clear();
         for (Log log : logs) {
             log.leads = false;
             spool.resubmit(log.group, TABLE, log.unflushed);
@@ -190,7 +190,7 @@ class SpoolPropertyTest extends SpoolFixture {
                                         order.uploadRequest()))
                         .toList();
         given.forEach(spool::submit);
-        demandedMarks.putIfAbsent(order.uploadRequest(), given);
+        requestedWatermarks.putIfAbsent(order.uploadRequest(), given);
         then.run();
     }
 
@@ -205,9 +205,9 @@ class SpoolPropertyTest extends SpoolFixture {
             readSequences.put(each.incarnation(), each.sequence());
         }
         if (report.servedRequest() > 0) {
-            assertThat(demandedMarks.get(report.servedRequest()))
+            assertThat(requestedWatermarks.get(report.servedRequest()))
                     .as("the marks of a served demand")
-                    .allMatch(uploadedMarks::contains);
+                    .allMatch(uploadedWatermarks::contains);
         }
     }
 
@@ -216,11 +216,11 @@ class SpoolPropertyTest extends SpoolFixture {
                 new LogObjectReader(name, objects.read(name.toString()), BlockSeal.PLAIN);
         for (ArchiveRecord record = reader.next(); record != null; record = reader.next()) {
             Log log = logs.get((int) record.group().value() - 1);
-            if (record instanceof Watermark mark) {
-                assertThat(log.owed.headSet(mark.lsn(), true))
-                        .as("the entries that %s has overtaken", mark)
+            if (record instanceof Watermark watermark) {
+                assertThat(log.owed.headSet(watermark.lsn(), true))
+                        .as("the entries that %s has overtaken", watermark)
                         .isEmpty();
-                uploadedMarks.add(mark);
+                uploadedWatermarks.add(watermark);
             } else if (record instanceof ArchiveRecord.Entry) {
                 log.owed.remove(record.lsn());
             }

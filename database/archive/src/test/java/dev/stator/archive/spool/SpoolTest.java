@@ -78,7 +78,7 @@ class SpoolTest extends SpoolFixture {
 
     @Test
     void aFullSpoolKeepsTheOldestEntriesAndTakesNewOnesAfterAnUpload() throws IOException {
-        store = Store.IS_AWAY;
+        store = Store.IS_DOWN;
         for (int i = 0; i < 100; i++) {
             give(10);
             spool.write();
@@ -87,7 +87,7 @@ class SpoolTest extends SpoolFixture {
         assertThat(files()).hasSizeLessThanOrEqualTo(12);
         assertThat(uploader.report().spool().lostBytes()).isPositive();
         assertThat(spool.hasSpaceForFullCopy()).isFalse();
-        assertThat(told).singleElement().asString().contains("it is full");
+        assertThat(reported).singleElement().asString().contains("it is full");
 
         store = Store.ANSWERS;
         work();
@@ -117,7 +117,7 @@ class SpoolTest extends SpoolFixture {
         options = new SpoolOptions(true, FILE_BYTES, 10_000, 1 << 20);
         start();
         give(1_000);
-        assertThat(told).singleElement().asString().contains("does not keep up");
+        assertThat(reported).singleElement().asString().contains("does not keep up");
         spool.write();
         passPeriod();
         assertThat(uploadedLsns()).hasSizeBetween(30, 50).startsWith(1L);
@@ -132,7 +132,7 @@ class SpoolTest extends SpoolFixture {
         give(1);
         spool.flush();
         assertThat(spool.lostBytes()).isPositive();
-        assertThat(told).hasSize(1);
+        assertThat(reported).hasSize(1);
 
         give(1);
         spool.flush();
@@ -150,7 +150,7 @@ class SpoolTest extends SpoolFixture {
         passPeriod();
 
         assertThat(uploadedLsns()).contains(1L, 100L).doesNotContain(25L);
-        assertThat(told).singleElement().asString().contains("is not intact");
+        assertThat(reported).singleElement().asString().contains("is not intact");
         assertThat(files()).isEmpty();
     }
 
@@ -169,7 +169,7 @@ class SpoolTest extends SpoolFixture {
         passPeriod();
         nowNanos += Spool.UNREADABLE_MILLIS_MAX * 1_000_000;
         work();
-        assertThat(told).singleElement().asString().contains("too many open files");
+        assertThat(reported).singleElement().asString().contains("too many open files");
     }
 
     @Test
@@ -189,14 +189,14 @@ class SpoolTest extends SpoolFixture {
     }
 
     @Test
-    void aDamagedStateVouchesForNothing() throws IOException {
+    void aDamagedStateConfirmsNothing() throws IOException {
         give(1);
         passPeriod();
         disk.flipBit("spool/state", 180);
         start();
 
         assertThat(uploader.report().uploads()).isEmpty();
-        assertThat(told).singleElement().asString().contains("forgotten its earlier uploads");
+        assertThat(reported).singleElement().asString().contains("forgotten its earlier uploads");
     }
 
     @Test
@@ -207,6 +207,6 @@ class SpoolTest extends SpoolFixture {
         passPeriod();
 
         assertThat(uploadedLsns()).containsExactly(1L);
-        assertThat(told).singleElement().asString().contains("cannot be decoded");
+        assertThat(reported).singleElement().asString().contains("cannot be decoded");
     }
 }

@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class UploaderTest extends SpoolFixture {
-    private void order(long demand, ArchiveOrders.FullCopyOrder... bases) {
-        uploader.apply(new ArchiveOrders(1, true, List.of(), List.of(bases), demand));
+    private void order(long request, ArchiveOrders.FullCopyOrder... fullCopies) {
+        uploader.apply(new ArchiveOrders(1, true, List.of(), List.of(fullCopies), request));
     }
 
     private ArchiveReport report() {
@@ -24,31 +24,31 @@ class UploaderTest extends SpoolFixture {
     }
 
     @Test
-    void aPeriodMakesOneObjectThatEndsWithTheMarks() throws IOException {
+    void aPeriodMakesOneObjectThatEndsWithTheWatermarks() throws IOException {
         give(3);
         work();
         assertThat(report().uploads()).isEmpty();
 
         passPeriod();
         assertThat(report().uploads()).containsExactly(new Uploaded(run, 1));
-        long settledMicros = wallClockMillis() * 1000 - LAG_MICROS;
+        long closedMicros = wallClockMillis() * 1000 - LAG_MICROS;
         assertThat(uploaded())
                 .hasSize(4)
                 .endsWith(
                         new ArchiveRecord.Watermark(
-                                GROUP, TABLE, 3, KeyRange.ALL, settledMicros, 0));
+                                GROUP, TABLE, 3, KeyRange.ALL, closedMicros, 0));
         assertThat(report().spool()).isEqualTo(ArchiveReport.Spool.EMPTY);
     }
 
     @Test
-    void aDemandForSomeTablesDoesNotPutOffTheMarksOfAll() throws IOException {
+    void anUploadRequestForSomeTablesDoesNotPutOffTheWatermarksOfAll() throws IOException {
         give(1);
         var detail = Optional.of(new ArchiveOrders.Detail(Optional.empty(), List.of(TABLE)));
-        for (int demand = 1; demand <= 3; demand++) {
+        for (int request = 1; request <= 3; request++) {
             nowNanos += PERIOD_NANOS / 3;
-            uploader.apply(new ArchiveOrders(1, true, List.of(), List.of(), demand, detail));
+            uploader.apply(new ArchiveOrders(1, true, List.of(), List.of(), request, detail));
             work();
-            assertThat(report().servedRequest()).isEqualTo(demand);
+            assertThat(report().servedRequest()).isEqualTo(request);
         }
         assertThat(markedTables).containsExactly(List.of(TABLE), List.of(TABLE), List.of());
     }
@@ -62,8 +62,8 @@ class UploaderTest extends SpoolFixture {
     }
 
     @Test
-    void aDemandIsServedOnceAndOnlyByAnUpload() throws IOException {
-        store = Store.IS_AWAY;
+    void anUploadRequestIsServedOnceAndOnlyByAnUpload() throws IOException {
+        store = Store.IS_DOWN;
         give(1);
         order(7);
         work();
@@ -83,8 +83,8 @@ class UploaderTest extends SpoolFixture {
     }
 
     @Test
-    void aShardThatGivesNoMarksHoldsAnUploadUpBriefly() throws IOException {
-        marks = false;
+    void aShardThatGivesNoWatermarksHoldsAnUploadUpBriefly() throws IOException {
+        givesWatermarks = false;
         give(1);
         passPeriod();
         assertThat(uploadedLsns()).isEmpty();
@@ -95,8 +95,8 @@ class UploaderTest extends SpoolFixture {
     }
 
     @Test
-    void anHourWithoutTheStoreLeavesAllMarksInFewFiles() throws IOException {
-        store = Store.IS_AWAY;
+    void anHourWithoutTheStoreLeavesAllWatermarksInFewFiles() throws IOException {
+        store = Store.IS_DOWN;
         for (int period = 0; period < 120; period++) {
             give(1);
             passPeriod();
@@ -167,25 +167,25 @@ class UploaderTest extends SpoolFixture {
     }
 
     @Test
-    void aBaseIsUnderWayUntilItsEndIsUploadedOrItIsGivenUp() throws IOException {
+    void aFullCopyIsInFlightUntilItsEndIsUploadedOrItIsGivenUp() throws IOException {
         var taken = new ArchiveOrders.FullCopyOrder(GROUP, 1);
         var refused = new ArchiveOrders.FullCopyOrder(new GroupId(9), 2);
         order(0, taken, refused);
-        assertThat(baseOrders).containsExactly(taken, refused);
-        assertThat(report().fullCopiesUnderWay()).containsExactly(GROUP, refused.group());
+        assertThat(fullCopyOrders).containsExactly(taken, refused);
+        assertThat(report().fullCopiesInProgress()).containsExactly(GROUP, refused.group());
 
-        store = Store.IS_AWAY;
+        store = Store.IS_DOWN;
         var end = new ArchiveRecord.FullCopyEnd(GROUP, TABLE, 4, 1, 0, KeyRange.ALL, 0);
         spool.submit(end);
-        baseListener.ended(taken, true);
-        baseListener.ended(refused, false);
+        fullCopyListener.ended(taken, true);
+        fullCopyListener.ended(refused, false);
         work();
-        assertThat(report().fullCopiesUnderWay()).containsExactly(GROUP);
+        assertThat(report().fullCopiesInProgress()).containsExactly(GROUP);
 
         store = Store.ANSWERS;
         work();
         order(0, taken, refused);
-        assertThat(report().fullCopiesUnderWay()).isEmpty();
+        assertThat(report().fullCopiesInProgress()).isEmpty();
         assertThat(uploaded()).containsExactly(end);
     }
 }

@@ -283,7 +283,7 @@ final class DiskReplacement {
                     unlistedInRound = round;
                 }
             } else if (joining instanceof JoinAccepted listed) {
-                updateNodes(listed);
+                setNodes(listed);
             } else if (joining instanceof JoinMessage.Refused refused) {
                 throw ClusterJoin.failure(refused);
             } else if (message == null && joining == null) {
@@ -297,7 +297,7 @@ final class DiskReplacement {
         }
     }
 
-    private void updateNodes(JoinAccepted listed) {
+    private void setNodes(JoinAccepted listed) {
         if (acceptance.isEmpty() || listed.nodes().version() > acceptance.get().nodes().version()) {
             acceptance = Optional.of(listed);
             acceptedInRound = round;

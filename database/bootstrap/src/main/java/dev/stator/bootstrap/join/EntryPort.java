@@ -13,7 +13,7 @@ public interface EntryPort {
     /** Returns the time of a monotonic clock. */
     long nanos();
 
-    void after(long nanos, Continuation step);
+    void after(long nanos, Continuation continuation);
 
     /**
      * Returns a sender of single messages to another node, which any thread may use. A message may

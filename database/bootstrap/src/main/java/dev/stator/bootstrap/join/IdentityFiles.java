@@ -76,12 +76,12 @@ public record IdentityFiles(Disk disk) {
      *
      * @param isRefused whether it is certain that no cluster has accepted a new identity
      */
-    public void undoStart(PriorState before, boolean isRefused) throws IOException {
-        if (before.incarnations().isPresent()) {
-            if (!before.incarnations().equals(incarnations())) {
-                before.incarnations().get().store(disk);
+    public void undoStart(PriorState priorState, boolean isRefused) throws IOException {
+        if (priorState.incarnations().isPresent()) {
+            if (!priorState.incarnations().equals(incarnations())) {
+                priorState.incarnations().get().store(disk);
             }
-        } else if (!before.hasIdentity() && isRefused && isUnused() && identity().isPresent()) {
+        } else if (!priorState.hasIdentity() && isRefused && isUnused() && identity().isPresent()) {
             deleteIdentity();
         }
     }

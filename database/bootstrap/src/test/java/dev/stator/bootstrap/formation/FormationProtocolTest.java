@@ -72,11 +72,11 @@ class FormationProtocolTest {
             FormationProtocol.Port port =
                     new FormationProtocol.Port() {
                         @Override
-                        public void send(String to, Handshake hello) {
-                            if (earlier.contains(to) && hello.encode()[0] > 2) {
+                        public void send(String to, Handshake handshake) {
+                            if (earlier.contains(to) && handshake.encode()[0] > 2) {
                                 return;
                             }
-                            Handshake carried = Handshake.decode(hello.encode());
+                            Handshake carried = Handshake.decode(handshake.encode());
                             pending.add(() -> {
                                 FormationProtocol target = running.get(to);
                                 if (target != null && random.nextInt(6) > 0) {
@@ -86,8 +86,8 @@ class FormationProtocolTest {
                         }
 
                         @Override
-                        public void persist(InitialCluster genesis) {
-                            writes.add(() -> persisted(name, id, genesis));
+                        public void persist(InitialCluster initialCluster) {
+                            writes.add(() -> persisted(name, id, initialCluster));
                         }
 
                         @Override
@@ -117,11 +117,11 @@ class FormationProtocolTest {
         }
 
         /** The write is lost where the node crashed meanwhile, or its disk was emptied. */
-        private void persisted(String name, NodeId id, InitialCluster genesis) {
+        private void persisted(String name, NodeId id, InitialCluster initialCluster) {
             if (id.equals(identities.get(name)) && random.nextInt(4) > 0) {
-                disks.put(name, InitialCluster.decode(genesis.encode()));
+                disks.put(name, InitialCluster.decode(initialCluster.encode()));
                 if (random.nextInt(4) > 0) {
-                    receiver(name).onPersisted(genesis);
+                    receiver(name).onPersisted(initialCluster);
                 } else {
                     start(name);
                 }
@@ -189,7 +189,7 @@ class FormationProtocolTest {
 
     /** Node b is refused after node a has heard it, and comes back with another identity. */
     @Test
-    void aNodeThatHasGoneSinceItWasHeardIsNoFounder() {
+    void aNodeThatHasGoneSinceItsHandshakeIsNoInitialNode() {
         Nodes nodes = new Nodes(1);
         nodes.running.remove("c");
         for (int i = 0; i < 200; i++) {
@@ -235,8 +235,8 @@ class FormationProtocolTest {
         }
         assertThat(nodes.disks.values())
                 .hasSize(3)
-                .allSatisfy(genesis ->
-                        assertThat(genesis.members())
+                .allSatisfy(initialCluster ->
+                        assertThat(initialCluster.members())
                                 .extracting(InitialCluster.InitialNode::roles)
                                 .containsExactly(NodeRoles.ALL, storage, NodeRoles.ALL));
     }
@@ -274,16 +274,16 @@ class FormationProtocolTest {
             offers.remove(earlier);
             assertThat(formed(nodes, offers))
                     .as("seed " + seed)
-                    .allSatisfy(genesis -> assertThat(genesis.encode()[0]).isOne());
+                    .allSatisfy(initialCluster -> assertThat(initialCluster.encode()[0]).isOne());
         }
     }
 
     @Test
     void aBeginningWithShardsHasTheseBytes() {
-        InitialCluster genesis = new InitialCluster(new UUID(0, 0), List.of(), 4);
+        InitialCluster initialCluster = new InitialCluster(new UUID(0, 0), List.of(), 4);
         byte[] bytes = HexFormat.of().parseHex("03" + "00".repeat(16) + "00" + "04");
-        assertThat(genesis.encode()).isEqualTo(bytes);
-        assertThat(InitialCluster.decode(bytes)).isEqualTo(genesis);
+        assertThat(initialCluster.encode()).isEqualTo(bytes);
+        assertThat(InitialCluster.decode(bytes)).isEqualTo(initialCluster);
         for (int wrong : List.of(0, 3, 32)) {
             bytes[bytes.length - 1] = (byte) wrong;
             assertThatThrownBy(() -> InitialCluster.decode(bytes))

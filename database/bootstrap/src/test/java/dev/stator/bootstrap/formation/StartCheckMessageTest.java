@@ -25,9 +25,9 @@ class StartCheckMessageTest {
                     List.of("y", "z"),
                     Optional.of(new IncarnationHistory(5, List.of(6L))));
 
-    private static void assertBytes(StartCheckMessage inquiry, String hex) {
-        assertThat(HexFormat.of().formatHex(inquiry.encode())).isEqualTo(hex);
-        assertThat(StartCheckMessage.decode(HexFormat.of().parseHex(hex))).isEqualTo(inquiry);
+    private static void assertBytes(StartCheckMessage message, String hex) {
+        assertThat(HexFormat.of().formatHex(message.encode())).isEqualTo(hex);
+        assertThat(StartCheckMessage.decode(HexFormat.of().parseHex(hex))).isEqualTo(message);
     }
 
     @Test

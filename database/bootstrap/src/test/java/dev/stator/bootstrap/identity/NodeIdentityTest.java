@@ -87,7 +87,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    void theLevelAndTheMarkOfUseKeepEachOther() throws IOException {
+    void theLevelAndTheInitializedFlagKeepEachOther() throws IOException {
         Disk disk = simulated.open();
 
         NodeIdentity marked =

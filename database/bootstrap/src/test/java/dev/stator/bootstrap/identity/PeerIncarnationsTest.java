@@ -89,7 +89,7 @@ class PeerIncarnationsTest {
     }
 
     @Test
-    void newsOfAnyNodeIsNoted() throws IOException {
+    void anUpdateOfAnyNodeIsRecorded() throws IOException {
         UUID other = new UUID(NODE.getMostSignificantBits(), NODE.getLeastSignificantBits() + 1);
         Disk disk = nodeDisk.open();
         IncarnationHistory first = start(disk);

@@ -41,18 +41,18 @@ class DiskReplacementTest {
     private static final NodeId LOST = new NodeId(0, 1);
     private static final Optional<IncarnationHistory> THIRD_RUN =
             Optional.of(new IncarnationHistory(3, List.of(13L)));
-    private static final InitialCluster GENESIS =
+    private static final InitialCluster INITIAL_CLUSTER =
             new InitialCluster(
                     new UUID(0, 9), List.of(new InitialCluster.InitialNode("a", "a", LOST)), 1);
 
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Disk disk = new MemoryDisk();
     private final ScriptedPeers peers = new ScriptedPeers();
 
     /** Other nodes that answer at once. Time passes only when nothing else is left to do. */
     private static final class ScriptedPeers implements EntryPort {
-        private record Timer(long atNanos, Continuation step) {}
+        private record Timer(long atNanos, Continuation continuation) {}
 
         final Map<String, UnaryOperator<byte[]>> answers = new HashMap<>();
         final Inbox inbox = new Inbox(this);
@@ -63,8 +63,8 @@ class DiskReplacementTest {
         void runNext() throws IOException {
             Timer next = timers.remove();
             nowNanos = next.atNanos();
-            assertThat(nowNanos).isLessThan(PATIENCE_NANOS);
-            next.step().run();
+            assertThat(nowNanos).isLessThan(TIMEOUT_NANOS);
+            next.continuation().run();
         }
 
         @Override
@@ -73,8 +73,8 @@ class DiskReplacementTest {
         }
 
         @Override
-        public void after(long nanos, Continuation step) {
-            timers.add(new Timer(nowNanos + nanos, step));
+        public void after(long nanos, Continuation continuation) {
+            timers.add(new Timer(nowNanos + nanos, continuation));
         }
 
         @Override
@@ -149,13 +149,14 @@ class DiskReplacementTest {
      * Answers as a node of a cluster whose nodes can change. The control plane returns the given
      * list.
      */
-    private void answer(MemberInfo tell, Supplier<NodeList> list) {
+    private void answer(MemberInfo memberInfo, Supplier<NodeList> list) {
         peers.answers.put(
-                tell.name(),
+                memberInfo.name(),
                 question ->
                         JoinMessage.decode(question).isPresent()
-                                ? new JoinAccepted(tell.name(), GENESIS, list.get()).encode()
-                                : tell.encode());
+                                ? new JoinAccepted(memberInfo.name(), INITIAL_CLUSTER, list.get())
+                                        .encode()
+                                : memberInfo.encode());
     }
 
     private static NodeList listOf(long version, String... names) {
@@ -172,7 +173,7 @@ class DiskReplacementTest {
         return run(List.of(names), new EntryConfig.Flags(true, false, true));
     }
 
-    private static MemberInfo tell(
+    private static MemberInfo memberInfo(
             String name, Optional<IncarnationHistory> lastRun, long lastGroup) {
         return new MemberInfo(name, LOST, lastRun, lastGroup, FeatureLevel.NODES_JOIN);
     }
@@ -180,8 +181,8 @@ class DiskReplacementTest {
     @Test
     void theNodesOfTheClusterCountAndNotThoseOfTheFile() throws Exception {
         Supplier<NodeList> list = () -> listOf(5, "a", "b", "c");
-        answer(tell("b", Optional.empty(), 40), list);
-        answer(tell("c", THIRD_RUN, 50), list);
+        answer(memberInfo("b", Optional.empty(), 40), list);
+        answer(memberInfo("c", THIRD_RUN, 50), list);
 
         assertThat(replaceWithFileOf("a", "b", "gone"))
                 .map(JoinAccepted::nodes)
@@ -195,7 +196,7 @@ class DiskReplacementTest {
     void aDeadNodeIsWaitedForUntilItIsDrained() throws Exception {
         AtomicInteger asked = new AtomicInteger();
         answer(
-                tell("b", THIRD_RUN, 1),
+                memberInfo("b", THIRD_RUN, 1),
                 () -> {
                     NodeList list = listOf(5, "a", "b", "dead");
                     return asked.getAndIncrement() == 0
@@ -218,10 +219,10 @@ class DiskReplacementTest {
                     ReplacementMessage answer =
                             asked.getAndIncrement() < 2
                                     ? new ReplacementMessage.Unlisted("late")
-                                    : tell("late", Optional.empty(), 1);
+                                    : memberInfo("late", Optional.empty(), 1);
                     return answer.encode();
                 });
-        answer(tell("b", THIRD_RUN, 1), () -> listOf(5, "a", "b", "late"));
+        answer(memberInfo("b", THIRD_RUN, 1), () -> listOf(5, "a", "b", "late"));
 
         assertThat(isInFile ? replaceWithFileOf("a", "b", "late") : replaceWithFileOf("a", "b"))
                 .isPresent();
@@ -230,7 +231,7 @@ class DiskReplacementTest {
     @Test
     void twoNodesThatHaveLostTheirDisksDoNotWaitForEachOther() throws Exception {
         peers.answers.put("c", _ -> new ReplacementMessage.Request("c", "").encode());
-        answer(tell("b", Optional.empty(), 7), () -> listOf(5, "a", "b", "c"));
+        answer(memberInfo("b", Optional.empty(), 7), () -> listOf(5, "a", "b", "c"));
 
         assertThat(replaceWithFileOf("a", "b")).isPresent();
 

@@ -17,23 +17,23 @@ import org.junit.jupiter.api.Test;
 class KnownNodesTest {
     @Test
     void onlyALaterListIsTakenAndItOutlastsARestart() throws IOException {
-        InitialCluster genesis =
+        InitialCluster initialCluster =
                 new InitialCluster(
                         new UUID(1, 2),
                         List.of(new InitialCluster.InitialNode("a", "a", new NodeId(0, 1))),
                         1);
         Disk disk = new MemoryDisk();
-        KnownNodes nodes = KnownNodes.open(disk, genesis);
+        KnownNodes nodes = KnownNodes.open(disk, initialCluster);
         NodeList first = nodes.current();
         NodeList second = first.adding(new ClusterNode(new NodeId(0, 2), "b"));
-        List<NodeList> told = new ArrayList<>();
-        nodes.subscribe(told::add);
+        List<NodeList> reported = new ArrayList<>();
+        nodes.subscribe(reported::add);
 
         nodes.update(second);
         nodes.update(first);
 
-        assertThat(told).containsExactly(first, second);
+        assertThat(reported).containsExactly(first, second);
         assertThat(nodes.current()).isEqualTo(second);
-        assertThat(KnownNodes.open(disk, genesis).current()).isEqualTo(second);
+        assertThat(KnownNodes.open(disk, initialCluster).current()).isEqualTo(second);
     }
 }

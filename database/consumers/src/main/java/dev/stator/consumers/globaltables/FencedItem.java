@@ -22,7 +22,7 @@ final class FencedItem {
     private final ConsumerTable table;
     private final ItemKey key;
     private final FencedCheckpoint checkpoint;
-    private final RetryBackoff retries;
+    private final RetryBackoff backoff;
     private boolean isReading;
 
     /**
@@ -32,7 +32,7 @@ final class FencedItem {
         this.table = context.table;
         this.key = key;
         checkpoint = new FencedCheckpoint(table, key, LAYOUT, holder);
-        retries = new RetryBackoff(context.port);
+        backoff = new RetryBackoff(context.port);
     }
 
     boolean isLost() {
@@ -58,7 +58,7 @@ final class FencedItem {
     }
 
     Optional<String> cause() {
-        return retries.lastingCause();
+        return backoff.lastingCause();
     }
 
     /**
@@ -92,12 +92,12 @@ final class FencedItem {
     }
 
     private void succeeded(Runnable then) {
-        retries.succeeded();
+        backoff.succeeded();
         then.run();
     }
 
     private void failed(ApiError error) {
         isReading = false;
-        retries.failed(error);
+        backoff.failed(error);
     }
 }

@@ -115,7 +115,7 @@ public final class Membership {
         boolean wasRemoved =
                 remover.isPresent()
                         || changes.stream().anyMatch(ReplicaChange.FollowRemoval.class::isInstance);
-        if (global.own().status().isLeaving() && !(wasRemoved && mustRecordHandover(table))) {
+        if (global.own().status().isLeaving() && !(wasRemoved && mustRecordDelivery(table))) {
             if (table.status() == TableStatus.ACTIVE && leave(table, own, descriptions)) {
                 changes.addFirst(end);
             }
@@ -199,7 +199,7 @@ public final class Membership {
                 boolean isExpected =
                         remote.status().isLeaving()
                                 || (globalOf(table).own().status().isLeaving()
-                                        && !mustRecordHandover(table));
+                                        && !mustRecordDelivery(table));
                 changes.add(
                         isExpected
                                 ? new ReplicaChange.Remove(remote.id())
@@ -341,7 +341,7 @@ public final class Membership {
                                                 hasWrites(remote, own)
                                                         || refusesWrites(theirs, table))
                                         .isPresent())) {
-            if (mustRecordHandover(table)) {
+            if (mustRecordDelivery(table)) {
                 submit(table, new ReplicaChange.StoreIntent(0, GlobalTable.Intent.LEAVING));
             } else {
                 waiting.forEach(remote ->
@@ -358,8 +358,9 @@ public final class Membership {
      * Returns whether the handover of the last writes has yet to be recorded. Until it is, the
      * answer {@code Removed} means that an operator has removed this replica.
      */
-    private boolean mustRecordHandover(TableDescriptor table) {
-        return port.featureLevel() >= FeatureLevel.FAILBACK && !globalOf(table).hasHandedOver();
+    private boolean mustRecordDelivery(TableDescriptor table) {
+        return port.featureLevel() >= FeatureLevel.FAILBACK
+                && !globalOf(table).hasDeliveredWrites();
     }
 
     private boolean hasWrites(Replica remote, ReplicaProgress own) {

@@ -27,7 +27,7 @@ final class Pass {
     private boolean isClosed;
 
     private final class Range implements PageComparison.Owner {
-        private final RetryBackoff retries = new RetryBackoff(scope.replica().context.port);
+        private final RetryBackoff backoff = new RetryBackoff(scope.replica().context.port);
 
         /** The findings of a page are counted once, however often their repair fails. */
         private final Set<PlacementKey> reported = new TreeSet<>();
@@ -69,7 +69,7 @@ final class Pass {
                     next);
             running--;
             isBusy = false;
-            retries.succeeded();
+            backoff.succeeded();
             reported.clear();
             next.filter(left::contains)
                     .ifPresentOrElse(
@@ -82,7 +82,7 @@ final class Pass {
             running--;
             ranges.remove(this);
             ranges.add(this);
-            scope.replica().context.port.after(retries.failed(error), this::retry);
+            scope.replica().context.port.after(backoff.failed(error), this::retry);
             tick();
         }
 
@@ -116,7 +116,7 @@ final class Pass {
     }
 
     Optional<String> cause() {
-        return ranges.stream().flatMap(range -> range.retries.lastingCause().stream()).findFirst();
+        return ranges.stream().flatMap(range -> range.backoff.lastingCause().stream()).findFirst();
     }
 
     void tick() {

@@ -89,22 +89,24 @@ public final class Replicator {
     private @Nullable Runnable stopped;
 
     /**
-     * @param remotes with {@link RemoteRegions#NONE}, it looks for tables only if some have been
-     *     replicated
+     * @param remoteRegions with {@link RemoteRegions#NONE}, it looks for tables only if some have
+     *     been replicated
      * @param incarnationId differs for each incarnation of each process, such as a random UUID
      * @param memoryBytes bounds the encoded items that are being sent or compared
      */
     public Replicator(
             ConsumerPort port,
             RequestPort requests,
-            RemoteRegions remotes,
+            RemoteRegions remoteRegions,
             String incarnationId,
             long memoryBytes,
             Timing timing) {
         ConsumerTable table = new ConsumerTable(requests);
-        context = new ReplicatorContext(port, table, remotes, memoryBytes, timing.roundMillis());
+        context =
+                new ReplicatorContext(
+                        port, table, remoteRegions, memoryBytes, timing.roundMillis());
         this.requests = requests;
-        hasRemotes = !remotes.equals(RemoteRegions.NONE);
+        hasRemotes = !remoteRegions.equals(RemoteRegions.NONE);
         leases = new Leases(port, table, incarnationId, ProgressStore.LEASES);
         cleaner = new StateCleaner(context);
         takeovers = new Takeovers(context, leases);

@@ -103,7 +103,7 @@ final class ShardSender {
     private final Owner owner;
     private final String shardId;
     private final ShardReader reader;
-    private final RetryBackoff retries;
+    private final RetryBackoff backoff;
     private final Deque<Batch> batches = new ArrayDeque<>();
 
     /** The oldest and the newest watermark that the cursor has yet to pass. */
@@ -142,7 +142,7 @@ final class ShardSender {
         this.owner = owner;
         this.shardId = cursor.shardId();
         this.reader = reader;
-        retries = new RetryBackoff(context.port);
+        backoff = new RetryBackoff(context.port);
         acknowledgedLsn = cursor.lowestLsn();
         readLsn = acknowledgedLsn;
     }
@@ -164,7 +164,7 @@ final class ShardSender {
     }
 
     Optional<String> cause() {
-        return retries.lastingCause();
+        return backoff.lastingCause();
     }
 
     boolean hasEnded() {
@@ -212,7 +212,7 @@ final class ShardSender {
     }
 
     void read() {
-        int batchesMax = retries.isFailing() ? 1 : BATCHES_MAX;
+        int batchesMax = backoff.isFailing() ? 1 : BATCHES_MAX;
         if (state != State.IDLE || readLsn == Cursor.END || batches.size() >= batchesMax) {
             return;
         }
@@ -321,7 +321,7 @@ final class ShardSender {
             pendingSinceMillis = Math.min(pendingSinceMillis, context.port.wallMillis());
         } else {
             pendingSinceMillis = NOTHING_PENDING;
-            retries.succeeded();
+            backoff.succeeded();
         }
         for (Batch batch : List.copyOf(batches)) {
             if (!batch.isSent
@@ -354,7 +354,7 @@ final class ShardSender {
                 _ -> {
                     batch.isAcknowledged = true;
                     if (batches.peekFirst() == batch) {
-                        retries.succeeded();
+                        backoff.succeeded();
                     }
                     answered(batch, this::send);
                     read();
@@ -383,7 +383,7 @@ final class ShardSender {
         boolean isSending = !batches.isEmpty();
         long expectedGeneration = enter(State.PAUSED);
         dropBatches();
-        context.port.after(retries.failed(error), () -> resume(expectedGeneration, isSending));
+        context.port.after(backoff.failed(error), () -> resume(expectedGeneration, isSending));
     }
 
     private void pause(long nanos) {

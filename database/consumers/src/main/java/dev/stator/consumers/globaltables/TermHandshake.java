@@ -20,7 +20,7 @@ final class TermHandshake {
 
     private final LocalReplica replica;
     private final RemoteReplica remote;
-    private final RetryBackoff retries;
+    private final RetryBackoff backoff;
 
     private Optional<RemoteAnswer.Verdict> verdict = Optional.empty();
 
@@ -34,7 +34,7 @@ final class TermHandshake {
     TermHandshake(LocalReplica replica, RemoteReplica remote) {
         this.replica = replica;
         this.remote = remote;
-        retries = new RetryBackoff(replica.context.port);
+        backoff = new RetryBackoff(replica.context.port);
         nextNanos = replica.context.port.nowNanos();
     }
 
@@ -44,7 +44,7 @@ final class TermHandshake {
 
     /** Returns why the term is not admitted. */
     Optional<String> cause() {
-        return retries.lastingCause().filter(_ -> !remote.isAdmitted());
+        return backoff.lastingCause().filter(_ -> !remote.isAdmitted());
     }
 
     void tick(Runnable answered) {
@@ -107,7 +107,7 @@ final class TermHandshake {
 
     private void onAdmission(RemoteAnswer.Admission admission, long saves) {
         isCalling = false;
-        retries.succeeded();
+        backoff.succeeded();
         verdict = Optional.of(admission.verdict());
         remote.setAdmitted(admission.verdict() == RemoteAnswer.Verdict.ADMITTED);
         switch (admission.verdict()) {
@@ -132,7 +132,7 @@ final class TermHandshake {
 
     private void failed(ApiError error) {
         isCalling = false;
-        pause(retries.failed(error));
+        pause(backoff.failed(error));
     }
 
     private void pause(long nanos) {

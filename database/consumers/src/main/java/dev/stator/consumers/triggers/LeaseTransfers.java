@@ -92,7 +92,7 @@ final class LeaseTransfers {
         held.keySet().removeIf(name -> !leases.mayInvoke(name));
         successors.keySet().removeIf(name -> !leases.holds(name) || cancels(name, functions));
         expireHistories(held);
-        if (port.featureLevel() < FeatureLevel.TRIGGER_HANDOVERS) {
+        if (port.featureLevel() < FeatureLevel.TRIGGER_LEASE_TRANSFERS) {
             return; // The successor would not learn the counts of retries.
         }
         held.keySet().removeIf(this::isLeaving);

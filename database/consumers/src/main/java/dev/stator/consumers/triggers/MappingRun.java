@@ -349,7 +349,7 @@ final class MappingRun {
         Map<String, AttributeValue> all = new TreeMap<>();
         all.put("checkpoint", new AttributeValue.B(writer.toBytes()));
         all.put("progress", MappingItems.encode(saved));
-        if (context.port().featureLevel() >= FeatureLevel.TRIGGER_HANDOVERS) {
+        if (context.port().featureLevel() >= FeatureLevel.TRIGGER_LEASE_TRANSFERS) {
             List<BatchRetry> open = delivery == null ? retries : delivery.retries();
             MappingFailures now =
                     new MappingFailures(totals.discardedAtMillis, retriesRevision, open);

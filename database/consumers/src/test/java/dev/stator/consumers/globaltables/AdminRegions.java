@@ -59,7 +59,7 @@ final class AdminRegions {
     /** Is run once, while the answer to a region's call back is on its way. */
     @Nullable Runnable duringCallBack;
 
-    private int callsUnderWay;
+    private int callsInFlight;
 
     AdminRegions(String... names) {
         for (String name : names) {
@@ -75,7 +75,7 @@ final class AdminRegions {
         cut.addAll(List.of(pairs));
     }
 
-    void heal() {
+    void endFaults() {
         cut.clear();
     }
 
@@ -95,7 +95,7 @@ final class AdminRegions {
         final List<String> warnings = new ArrayList<>();
         SmallWorld world = new SmallWorld(1);
         int featureLevel = FeatureLevel.HIGHEST;
-        List<String> strangers = List.of();
+        List<String> unlistedRegions = List.of();
 
         /** Whether its writes stay behind, and it seeds no peer. */
         boolean isStalled;
@@ -112,7 +112,7 @@ final class AdminRegions {
         /** All that was done to the world. A part of it, done again, gives an old copy. */
         private final List<Consumer<SmallWorld>> history = new ArrayList<>();
 
-        private final Map<String, RemoteAnswer.Description> told = new TreeMap<>();
+        private final Map<String, RemoteAnswer.Description> descriptions = new TreeMap<>();
         private final Map<String, ReplicaProgress.ToRemote> sent = new TreeMap<>();
         private Membership membership = new Membership(this, this);
         private String replicaId = "";
@@ -201,7 +201,7 @@ final class AdminRegions {
             if (!replicaId.equals(ReplicaChanges.idOf(table))) {
                 replicaId = ReplicaChanges.idOf(table);
                 membership = new Membership(this, this);
-                told.clear();
+                descriptions.clear();
                 sent.clear();
             }
             for (GlobalTable.Replica peer : global().remotes()) {
@@ -209,7 +209,7 @@ final class AdminRegions {
                         peer.region(),
                         new RemoteCall.DescribeReplica(GlobalChanges.target(table, peer)),
                         answer -> {
-                            told.put(peer.id(), answer);
+                            descriptions.put(peer.id(), answer);
                             if (answer instanceof RemoteAnswer.Replica && !isStalled) {
                                 sent.put(
                                         peer.id(),
@@ -221,7 +221,7 @@ final class AdminRegions {
                         },
                         _ -> {});
             }
-            membership.step(state, progress(), told);
+            membership.step(state, progress(), descriptions);
         }
 
         ApiResponse run(ApiRequest request) {
@@ -298,7 +298,7 @@ final class AdminRegions {
         @Override
         public List<String> regionsOf(String accountId) {
             return regions.keySet().stream()
-                    .filter(other -> !other.equals(name) && !strangers.contains(other))
+                    .filter(other -> !other.equals(name) && !unlistedRegions.contains(other))
                     .toList();
         }
 
@@ -317,10 +317,10 @@ final class AdminRegions {
                 failed.accept(new ApiError.AccessDenied("not shared"));
                 return;
             }
-            callsUnderWay++;
+            callsInFlight++;
             Object ending = peer.end(new RemoteRequest(name, call));
             Runnable meanwhile = duringCallBack;
-            if (--callsUnderWay > 0 && meanwhile != null) {
+            if (--callsInFlight > 0 && meanwhile != null) {
                 duringCallBack = null;
                 meanwhile.run();
             }

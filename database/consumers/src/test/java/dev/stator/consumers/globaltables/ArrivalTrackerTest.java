@@ -27,7 +27,7 @@ class ArrivalTrackerTest implements ConsumerPort {
     }
 
     @Test
-    void aMarkCountsOnlyForPollsThatShowedFewerSaves() {
+    void aWatermarkCountsOnlyForPollsThatShowedFewerSaves() {
         poll(5);
         long second = poll(5);
         poll(6);

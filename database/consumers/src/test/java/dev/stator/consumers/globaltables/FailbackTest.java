@@ -109,7 +109,7 @@ class FailbackTest {
     }
 
     @Test
-    void aLateViewOfARemovalDoesNotBringBackAReplicaThatHasHandedOver() {
+    void aLateViewOfARemovalDoesNotBringBackAReplicaThatIsLeaving() {
         createIn(regions, "a", "b");
         b.isStalled = true;
         a.run(replica(DELETE, "b"));
@@ -126,8 +126,8 @@ class FailbackTest {
 
     @ParameterizedTest
     @ValueSource(ints = {FeatureLevel.GLOBAL_TABLES, FeatureLevel.FAILBACK})
-    void aRefusedReplicaChangesNoOther(int levelOfSoundOne) {
-        a.featureLevel = levelOfSoundOne;
+    void aRefusedReplicaChangesNoOther(int levelOfValidOne) {
+        a.featureLevel = levelOfValidOne;
         createIn(regions, "a", "b");
         a.run(
                 new ChangeReplicasRequest(
@@ -202,7 +202,7 @@ class FailbackTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ab", "ba"})
-    void capacityChangesWhileARegionIsAwayAndTheLatestChangeWins(String order) {
+    void capacityChangesWhileARegionIsDownAndTheLatestChangeWins(String order) {
         createIn(regions, "a", "b");
         Region first = regions.get(order.substring(0, 1));
         Region last = regions.get(order.substring(1));
@@ -216,7 +216,7 @@ class FailbackTest {
                 .allMatch(it -> it.table().describedStatus() == TableStatus.ACTIVE);
         assertThat(last.refuse(expiry(true)).message()).contains("is unreachable");
 
-        regions.heal();
+        regions.endFaults();
         a.run(expiry(true));
         regions.settle();
         assertThat(List.of(a, b)).allMatch(it -> writeUnits(it) == 10);
@@ -229,7 +229,7 @@ class FailbackTest {
         regions.cut("ab");
         b.run(onDemand());
         regions.settle();
-        regions.heal();
+        regions.endFaults();
         regions.settle();
 
         assertThat(SharedTables.checked(a.table()).schema())
@@ -249,7 +249,7 @@ class FailbackTest {
         regions.cut("ab");
         b.run(provision(5, 5));
         regions.settle();
-        regions.heal();
+        regions.endFaults();
         regions.settle();
 
         assertThat(b.table().settings().billing().mode()).isEqualTo(BillingMode.PAY_PER_REQUEST);
@@ -257,7 +257,7 @@ class FailbackTest {
     }
 
     @Test
-    void capacityAndReadOverridesChangeWhileANewReplicaIsAway() {
+    void capacityAndReadOverridesChangeWhileANewReplicaIsDown() {
         createIn(regions, "a");
         a.isStalled = true;
         a.run(replica(CREATE, "b"));
@@ -279,7 +279,7 @@ class FailbackTest {
                 .isEqualTo(GlobalTable.Status.CREATING);
 
         a.isStalled = false;
-        regions.heal();
+        regions.endFaults();
         regions.settle();
         assertThat(List.of(writeUnits(a), writeUnits(b))).containsOnly(9L);
         assertThat(a.table().settings().billing().throughput().provisioned().readUnits())
@@ -301,7 +301,7 @@ class FailbackTest {
         regions.cut("ab", "bc");
         a.run(removeRegion("b", true));
         regions.settle();
-        regions.heal();
+        regions.endFaults();
         regions.settle();
 
         assertThat(List.of(a, c))
@@ -326,7 +326,7 @@ class FailbackTest {
         a.run(removeRegion("b", true));
         c.run(removeRegion("a", true));
         regions.settle();
-        regions.heal();
+        regions.endFaults();
         regions.cut("ac");
         regions.settle();
 

@@ -133,10 +133,10 @@ class MembershipTest {
                                                 UpdateTableRequest.STRONG))
                                 .message())
                 .contains("zones are regions");
-        c.strangers = List.of("a");
+        c.unlistedRegions = List.of("a");
         assertThat(a.refuse(replica(CREATE, "c")).message())
                 .startsWith("Region a is not supported");
-        c.strangers = List.of();
+        c.unlistedRegions = List.of();
         c.sharesAccount = false;
         assertThat(a.refuse(replica(CREATE, "c")).message()).startsWith("not shared. Its operator");
         c.sharesAccount = true;
@@ -287,7 +287,7 @@ class MembershipTest {
                         name -> regions.get(Character.toString(name)).run(removeRegion("a", true)));
         regions.poll(4);
         c.run(expiry(true));
-        regions.heal();
+        regions.endFaults();
         regions.poll(8);
 
         assertActive("bc", b, c);
@@ -304,10 +304,10 @@ class MembershipTest {
         b.run(removeRegion("a", true));
         b.run(removeRegion("c", true));
 
-        regions.heal();
+        regions.endFaults();
         regions.cut(cutLonger);
         regions.poll(4);
-        regions.heal();
+        regions.endFaults();
         regions.poll(8);
 
         assertActive("", b);
@@ -317,7 +317,7 @@ class MembershipTest {
     @Test
     void aRegionCanBeRemovedIfATableOrTheConfigurationNamesIt() {
         createIn(regions, "a", "b");
-        a.strangers = List.of("b");
+        a.unlistedRegions = List.of("b");
         assertThat(a.refuse(removeRegion("x", true)).message()).endsWith("other regions: [c]");
         a.run(removeRegion("c", true));
         a.run(removeRegion("b", true));
@@ -407,7 +407,7 @@ class MembershipTest {
         regions.settle();
         a.run(DELETE_TABLE);
         regions.settle();
-        regions.heal();
+        regions.endFaults();
 
         b.run(replica(DELETE, "a"));
         regions.settle();

@@ -73,7 +73,7 @@ abstract class ReplicatorFixture {
     long memoryBytes = 16 << 20;
     long mostHeldBytes;
 
-    private final TaskQueue agenda = new TaskQueue();
+    private final TaskQueue taskQueue = new TaskQueue();
     private final List<Runnable> parked = new ArrayList<>();
     private int writes;
     long verifications;
@@ -131,7 +131,7 @@ abstract class ReplicatorFixture {
 
         @Override
         public long nowNanos() {
-            return agenda.nowNanos();
+            return taskQueue.nowNanos();
         }
 
         @Override
@@ -141,7 +141,7 @@ abstract class ReplicatorFixture {
 
         @Override
         public void after(long delayNanos, Runnable task) {
-            agenda.after(
+            taskQueue.after(
                     delayNanos,
                     () -> {
                         if (isFrozen) {
@@ -187,12 +187,12 @@ abstract class ReplicatorFixture {
                 after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
             } else if (timesOut.getAsBoolean()) {
                 after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
-                serveUnheard(localMillis.getAsLong(), () -> serve(request));
+                serveAndDropAnswer(localMillis.getAsLong(), () -> serve(request));
             } else if (request instanceof GetRecordsRequest read && read.waitMillis() > 0) {
                 wake(() -> isOpen[0] && isAlive && isQuiet(read), serve);
-                agenda.after(read.waitMillis() * MILLI, serve);
+                taskQueue.after(read.waitMillis() * MILLI, serve);
             } else {
-                agenda.after(localMillis.getAsLong() * MILLI, serve);
+                taskQueue.after(localMillis.getAsLong() * MILLI, serve);
             }
         }
 
@@ -243,17 +243,17 @@ abstract class ReplicatorFixture {
             Supplier<R> serve = () -> call.answerType().cast(serve(made));
             if (timesOut.getAsBoolean()) {
                 after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
-                serveUnheard(linkMillis.getAsLong(), serve);
+                serveAndDropAnswer(linkMillis.getAsLong(), serve);
                 return;
             }
-            agenda.after(
+            taskQueue.after(
                     linkMillis.getAsLong() * MILLI,
                     () -> after(linkMillis.getAsLong() * MILLI, outcome(serve, answered, failed)));
         }
     }
 
-    private void serveUnheard(long millis, Supplier<?> serve) {
-        agenda.after(millis * MILLI, () -> outcome(serve, _ -> {}, _ -> {}).run());
+    private void serveAndDropAnswer(long millis, Supplier<?> serve) {
+        taskQueue.after(millis * MILLI, () -> outcome(serve, _ -> {}, _ -> {}).run());
     }
 
     private <R> Runnable outcome(
@@ -277,7 +277,7 @@ abstract class ReplicatorFixture {
     }
 
     long nowMillis() {
-        return FakeCluster.NOW_MILLIS + agenda.nowNanos() / MILLI;
+        return FakeCluster.NOW_MILLIS + taskQueue.nowNanos() / MILLI;
     }
 
     ModelRegion region(String name) {
@@ -318,11 +318,11 @@ abstract class ReplicatorFixture {
         List<Runnable> waiting = List.copyOf(parked);
         parked.clear();
         waiting.forEach(Runnable::run);
-        long endNanos = agenda.nowNanos() + Math.round(seconds * 1e9);
-        while (agenda.nowNanos() < endNanos) {
-            long before = agenda.nowNanos();
-            agenda.begin(before + Math.min(agenda.idleNanos(before), endNanos - before));
-            agenda.finish();
+        long endNanos = taskQueue.nowNanos() + Math.round(seconds * 1e9);
+        while (taskQueue.nowNanos() < endNanos) {
+            long before = taskQueue.nowNanos();
+            taskQueue.begin(before + Math.min(taskQueue.idleNanos(before), endNanos - before));
+            taskQueue.finish();
         }
     }
 

@@ -263,7 +263,7 @@ class ReplicatorOrderTest extends ReplicatorFixture {
     }
 
     @Test
-    void aNewEpochBeginsAPassAnew() {
+    void aNewEpochBeginsAPassAgain() {
         var _ = stallVerification();
         VersionedItem write = strand(PlacementKey.atHash(key("stalled").hash() + Long.MIN_VALUE));
         pass(5);

@@ -42,7 +42,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
     private final Map<String, Deque<Written>> missing = new TreeMap<>();
 
     /** What some region has yet to learn. */
-    private final Deque<Runnable> news = new ArrayDeque<>();
+    private final Deque<Runnable> notifications = new ArrayDeque<>();
 
     /**
      * @param trueMillis by a clock without skew
@@ -81,8 +81,8 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
             if (step % (STEPS / 4) == 0) {
                 tellAll();
                 changes.removeLast().run();
-            } else if (!news.isEmpty() && random.nextInt(20) == 0) {
-                news.remove().run();
+            } else if (!notifications.isEmpty() && random.nextInt(20) == 0) {
+                notifications.remove().run();
             }
             act(random);
             pass(0.1);
@@ -91,7 +91,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
             }
         }
         tellAll();
-        heal();
+        endFaults();
         losesAnswer = () -> false;
         pass(15);
         passUntil(90, requestVerification("a"));
@@ -134,7 +134,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
                 checkBounds();
             }
         }
-        heal();
+        endFaults();
         fails = _ -> false;
         losesAnswer = () -> false;
         timesOut = losesAnswer;
@@ -175,7 +175,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
             }
             fails = _ -> false;
             passWithinBounds(4);
-            heal();
+            endFaults();
             passUntil(30, () -> arrivals.owedAmong(names).isEmpty());
         }
 
@@ -239,8 +239,8 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
     }
 
     private void tellAll() {
-        news.forEach(Runnable::run);
-        news.clear();
+        notifications.forEach(Runnable::run);
+        notifications.clear();
     }
 
     private void removeRegion() {
@@ -249,7 +249,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
         names.remove("c");
         for (String name : names) {
             ModelRegion region = region(name);
-            news.add(() -> {
+            notifications.add(() -> {
                 region.global =
                         region.global.withReplicas(
                                 region.global.replicas().stream()
@@ -264,7 +264,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
         GlobalTable.Replica added = new GlobalTable.Replica("d", "id-d", GlobalTable.Status.ACTIVE);
         for (String name : names) {
             ModelRegion region = region(name);
-            news.add(() ->
+            notifications.add(() ->
                     region.global =
                             region.global.withReplicas(
                                     Stream.concat(
@@ -272,7 +272,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
                                                     Stream.of(added))
                                             .toList()));
         }
-        news.remove().run();
+        notifications.remove().run();
         regions.put("d", new ModelRegion(region("a").global.withRegion("d")));
         region("d").featureLevel = featureLevel;
         names.add("d");
@@ -282,7 +282,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
 
     private void raiseLevel() {
         featureLevel = FeatureLevel.HIGHEST;
-        names.forEach(name -> news.add(() -> region(name).featureLevel = featureLevel));
+        names.forEach(name -> notifications.add(() -> region(name).featureLevel = featureLevel));
     }
 
     private void act(Random random) {
@@ -312,7 +312,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
             case 7, 8 -> region.stream.trim();
             case 9, 10, 11, 12, 13, 14 -> region.stream.endShard(key(key), random.nextBoolean());
             case 15 -> region.state().ifPresent(_ -> requestVerification(name));
-            case 16, 17, 18, 19, 20, 21, 22, 23, 24 -> heal();
+            case 16, 17, 18, 19, 20, 21, 22, 23, 24 -> endFaults();
             default -> {
                 if (random.nextInt(5) == 0) {
                     region.stream.list();
@@ -332,7 +332,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
                                         .isPresent());
     }
 
-    private void heal() {
+    private void endFaults() {
         isCut = _ -> false;
         hangs = _ -> false;
         hosts.forEach(host -> host.freeze(false));

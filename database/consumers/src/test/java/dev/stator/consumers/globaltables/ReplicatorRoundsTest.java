@@ -157,7 +157,7 @@ class ReplicatorRoundsTest extends ReplicatorFixture {
     }
 
     @Test
-    void aVerificationHealsAndReportsWhatAnyRegionHasLost() {
+    void aVerificationRepairsAndReportsWhatAnyRegionHasLost() {
         begin("a", "b", "c");
         VersionedItem own = put("a", "own");
         VersionedItem foreign = put("c", "foreign");
@@ -219,7 +219,7 @@ class ReplicatorRoundsTest extends ReplicatorFixture {
     }
 
     @Test
-    void aFindingIsSavedBeforeItIsHealed() {
+    void aFindingIsSavedBeforeItIsRepaired() {
         begin("a", "b");
         VersionedItem write = put("a", "key");
         pass(3);
@@ -235,7 +235,7 @@ class ReplicatorRoundsTest extends ReplicatorFixture {
     }
 
     @Test
-    void writesThatAreUnderWayAreNoFindings() {
+    void writesThatAreInFlightAreNoFindings() {
         begin("a", "b", "c");
         VersionedItem write = put("c", "key");
         isCut =
@@ -253,7 +253,7 @@ class ReplicatorRoundsTest extends ReplicatorFixture {
     }
 
     @Test
-    void anItemThatAThirdRegionHasKeptIsNoFindingWhileItIsUnderWay() {
+    void anItemThatAThirdRegionHasKeptIsNoFindingWhileItIsInFlight() {
         begin("a", "b", "c");
         VersionedItem write = put("a", "key");
         pass(3);

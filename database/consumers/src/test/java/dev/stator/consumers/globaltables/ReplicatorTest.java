@@ -118,7 +118,7 @@ class ReplicatorTest extends ReplicatorFixture {
     }
 
     @Test
-    void aSilentPeerHoldsUpNoOtherAndTakesOnlyItsShareOfTheMemory() {
+    void anUnresponsiveRegionHoldsUpNoOtherAndTakesOnlyItsShareOfTheMemory() {
         memoryBytes = 4 << 20;
         begin("a", "b", "c");
         hangs = call -> call.touches("c");

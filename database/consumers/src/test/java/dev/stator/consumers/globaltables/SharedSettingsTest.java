@@ -247,10 +247,10 @@ class SharedSettingsTest {
         set(b, new TableChange.DeletionProtection(true));
         set(b, new TableChange.DisassociationProtection(false));
 
-        var told =
+        var response =
                 (RemoteResponse)
                         b.run(new RemoteRequest("a", new RemoteCall.DescribeReplica(fromAToB())));
-        assertThat(((RemoteAnswer.Replica) told.answer()).table()).isEqualTo(before);
+        assertThat(((RemoteAnswer.Replica) response.answer()).table()).isEqualTo(before);
         assertThat(before.allPartitions()).isEmpty();
         for (RemoteCall.Control call :
                 List.of(

@@ -204,7 +204,7 @@ class CheckpointsTest {
 
         assertThat(cluster.refuse(at(shard, AFTER_SEQUENCE_NUMBER, gone.getFirst())))
                 .isInstanceOf(ApiError.TrimmedDataAccess.class);
-        assertThat(cluster.streams.waitsForSilentNodes).isTrue();
+        assertThat(cluster.streams.waitsForUnresponsiveNodes).isTrue();
         assertThat(cluster.refuse(at(shard, AT_SEQUENCE_NUMBER, gone.getLast())))
                 .isInstanceOf(ApiError.TrimmedDataAccess.class);
         assertThat(numbers(at(shard, AFTER_SEQUENCE_NUMBER, gone.getLast()))).hasSize(1);

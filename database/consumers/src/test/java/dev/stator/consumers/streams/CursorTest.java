@@ -16,13 +16,13 @@ class CursorTest {
         String shardId =
                 StreamPositions.shardId(new StreamShardName(4_000_000_000_000L, 1_000_000));
         long lsn = 30_000_000_000L;
-        List<Long> lanes =
+        List<Long> queues =
                 LongStream.range(0, 10)
                         .mapToObj(i -> i < 9 ? lsn + i * 30_000_000 : Cursor.END)
                         .toList();
 
         assertThat(
-                        1_000 * sizeOf(new Cursor(shardId, lanes, lsn + 1))
+                        1_000 * sizeOf(new Cursor(shardId, queues, lsn + 1))
                                 + 7_192 * sizeOf(new Cursor(shardId, List.of(Cursor.END), lsn)))
                 .isLessThan(200_000);
     }

@@ -184,8 +184,8 @@ class TriggerBatchesTest extends TriggerFixture {
     }
 
     @Test
-    void aFailingRecordHoldsUpOnlyItsLane() {
-        settings.lanes = 4;
+    void aFailingRecordHoldsUpOnlyItsQueue() {
+        settings.queueCount = 4;
         settings.batchSize = 1;
         function = event -> event.numbers().contains(1) ? FAILURE : SUCCESS;
         deliver(1_000, 10);
@@ -221,7 +221,7 @@ class TriggerBatchesTest extends TriggerFixture {
     void stalledFunctionsLeaveMemoryForTheOthers() {
         memoryBytes = 1 << 20;
         concurrency = 100;
-        settings.lanes = 10;
+        settings.queueCount = 10;
         recordBytes = 5_000;
         settings.batchSize = 10_000;
         callMillis = event -> event.mapping().uuid().equals(ID) ? 5L : 900_000L;
@@ -263,9 +263,9 @@ class TriggerBatchesTest extends TriggerFixture {
     }
 
     @Test
-    void shardsBeyondAThousandHaveOneLane() {
+    void shardsBeyondAThousandHaveOneQueue() {
         memoryBytes = 1 << 30;
-        settings.lanes = 2;
+        settings.queueCount = 2;
         createTable(1_100);
         put(1_000);
         create(ID);

@@ -94,7 +94,7 @@ abstract class TriggerFixture {
     /** The bytes of records that each of their reads has brought. */
     final List<Long> pageBytes = new ArrayList<>();
 
-    private final TaskQueue agenda = new TaskQueue();
+    private final TaskQueue taskQueue = new TaskQueue();
     final ConsumerTable table =
             new ConsumerTable((_, request, answered, failed) -> runNow(request, answered, failed));
     private final MappingStore store = new MappingStore(table);
@@ -125,7 +125,7 @@ abstract class TriggerFixture {
         boolean isEnabled = true;
         int batchSize = 100;
         int windowSeconds;
-        int lanes = 1;
+        int queueCount = 1;
         int ageSeconds = MappingSettings.UNLIMITED;
         int retries = MappingSettings.UNLIMITED;
         boolean bisects;
@@ -140,7 +140,7 @@ abstract class TriggerFixture {
                     isEnabled,
                     batchSize,
                     windowSeconds,
-                    lanes,
+                    queueCount,
                     ageSeconds,
                     retries,
                     bisects,
@@ -189,7 +189,7 @@ abstract class TriggerFixture {
 
         @Override
         public long nowNanos() {
-            return agenda.nowNanos();
+            return taskQueue.nowNanos();
         }
 
         @Override
@@ -199,7 +199,7 @@ abstract class TriggerFixture {
 
         @Override
         public void after(long delayNanos, Runnable task) {
-            agenda.after(
+            taskQueue.after(
                     delayNanos,
                     () -> {
                         if (isFrozen) {
@@ -237,7 +237,7 @@ abstract class TriggerFixture {
                 after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
             } else if (timesOut.getAsBoolean()) {
                 after(MILLI, () -> failed.accept(FakeCluster.UNKNOWN));
-                agenda.after(
+                taskQueue.after(
                         requestMillis.getAsLong() * MILLI,
                         () -> serve(accountId, request, _ -> {}, _ -> {}));
             } else {
@@ -381,14 +381,14 @@ abstract class TriggerFixture {
     }
 
     void pass(double seconds) {
-        long endNanos = agenda.nowNanos() + Math.round(seconds * 1e9);
-        while (agenda.nowNanos() < endNanos) {
-            long before = agenda.nowNanos();
-            agenda.begin(before + Math.min(agenda.idleNanos(before), endNanos - before));
-            long millis = agenda.nowNanos() / MILLI - before / MILLI;
+        long endNanos = taskQueue.nowNanos() + Math.round(seconds * 1e9);
+        while (taskQueue.nowNanos() < endNanos) {
+            long before = taskQueue.nowNanos();
+            taskQueue.begin(before + Math.min(taskQueue.idleNanos(before), endNanos - before));
+            long millis = taskQueue.nowNanos() / MILLI - before / MILLI;
             cluster.nowMillis += millis;
             cluster.streams.pass(millis);
-            agenda.finish();
+            taskQueue.finish();
         }
     }
 

@@ -114,7 +114,7 @@ class TriggerIsolationTest extends TriggerFixture {
     void fortyFunctionsThatStopReadingTogetherDelayAnotherByLessThanASecond() {
         memoryBytes = 6_400_000;
         concurrency = 10;
-        settings.lanes = 10;
+        settings.queueCount = 10;
         createTable(1);
         for (int i = 0; i < 40; i++) {
             settings.function = "stalled" + i;
@@ -242,7 +242,7 @@ class TriggerIsolationTest extends TriggerFixture {
     void callsBeyondTheirMemoryWaitAndEachFunctionGetsOne() {
         memoryBytes = 1 << 20;
         concurrency = 100;
-        settings.lanes = 10;
+        settings.queueCount = 10;
         settings.batchSize = 1;
         callMillis = event -> event.mapping().uuid().equals(ID) ? 5L : 900_000L;
         createTable(4);

@@ -109,7 +109,7 @@ class TriggerLifecycleTest extends TriggerFixture {
         put(900);
         for (int round = 0; round < 12; round++) {
             Host next = start();
-            settings.lanes = 1 + round * 3 % 10;
+            settings.queueCount = 1 + round * 3 % 10;
             settings.isEnabled = round % 4 != 1;
             settings.function = FUNCTION + round / 3;
             update(ID, State.UPDATING);
@@ -353,7 +353,7 @@ class TriggerLifecycleTest extends TriggerFixture {
 
     @Test
     void aRepairedFunctionGetsTheRecordsOfShardsThatHaveLeftTheStream() {
-        settings.lanes = 3;
+        settings.queueCount = 3;
         function = _ -> new FunctionPort.Invocation.NotStarted("down");
         begin(1);
         expireShards(3);
@@ -368,7 +368,7 @@ class TriggerLifecycleTest extends TriggerFixture {
 
     @Test
     void allRecordsOfExpiredShardsAreCounted() {
-        settings.lanes = 3;
+        settings.queueCount = 3;
         function = _ -> FAILURE;
         begin(1);
         expireShards(4);

@@ -156,7 +156,7 @@ class TriggerOrderTest extends TriggerFixture {
     @Test
     void aRecordThatBecomesTooOldWhileItAwaitsItsTurnGoesToTheDestination() {
         settings.ageSeconds = 60;
-        settings.lanes = 10;
+        settings.queueCount = 10;
         callMillis = event -> event.numbers().contains(1) ? 70_000L : 5L;
         begin();
         put(1);
@@ -247,15 +247,15 @@ class TriggerOrderTest extends TriggerFixture {
     }
 
     @Test
-    void aLowerParallelizationFactorHoldsOnceTheLanesHaveMet() {
-        settings.lanes = 4;
+    void aLowerParallelizationFactorHoldsOnceTheQueuesHaveMet() {
+        settings.queueCount = 4;
         settings.batchSize = 1;
         concurrency = 4;
         callMillis = event -> 50L + event.numbers().getFirst() % 3 * 50L;
         begin();
         put(60);
         pass(0.3);
-        settings.lanes = 1;
+        settings.queueCount = 1;
         update(ID, State.UPDATING);
         pass(8);
         put(20);

@@ -105,7 +105,7 @@ class TriggerPropertyTest extends TriggerFixture {
                 act();
             }
 
-            heal();
+            endFaults();
             timesOut = () -> false;
             function = event -> answer(event, event.numbers().size(), SUCCESS);
             checkers.forEach((uuid, checker) -> {
@@ -284,7 +284,7 @@ class TriggerPropertyTest extends TriggerFixture {
                 }
             }
             case 36 -> featureLevel = FeatureLevel.HIGHEST;
-            case 37, 38, 39, 40, 41, 42 -> heal();
+            case 37, 38, 39, 40, 41, 42 -> endFaults();
             case 43 -> holder.knowsFunctions = false;
             default -> {}
         }
@@ -293,12 +293,12 @@ class TriggerPropertyTest extends TriggerFixture {
     /** Starts a successor, and returns the given process, which is to end. */
     private Host replace(Host host) {
         hosts.set(hosts.indexOf(host), start());
-        heal(host);
+        endFaults(host);
         return host;
     }
 
-    private void heal() {
-        hosts.forEach(this::heal);
+    private void endFaults() {
+        hosts.forEach(this::endFaults);
         listShards();
     }
 
@@ -307,7 +307,7 @@ class TriggerPropertyTest extends TriggerFixture {
         areShardsListed = true;
     }
 
-    private void heal(Host host) {
+    private void endFaults(Host host) {
         host.freeze(false);
         host.isCutOff = false;
         host.reachesBucket = true;

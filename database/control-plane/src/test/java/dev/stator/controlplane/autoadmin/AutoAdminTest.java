@@ -475,7 +475,7 @@ class AutoAdminTest {
     }
 
     @Test
-    void replicasOfTheSystemGroupAreNotStrangers() {
+    void replicasOfTheSystemGroupAreNotTreatedAsUnknown() {
         world.host(NODE_A)
                 .held
                 .put(
@@ -488,7 +488,7 @@ class AutoAdminTest {
     }
 
     @Test
-    void aMemDsNodeThatStartsAnewIsToldEverything() {
+    void aMemDsNodeThatRestartsIsSentEverything() {
         for (int i = 0; i < 5; i++) {
             create("table-" + i);
         }
@@ -509,13 +509,13 @@ class AutoAdminTest {
         world.crash(NODE_A);
         world.lead(NODE_B);
         world.run(2_000);
-        List<Integer> told =
+        List<Integer> tablesPerPush =
                 world.transmitted.stream()
                         .map(Envelope::message)
                         .filter(PushChunks.class::isInstance)
                         .map(push -> ((PushChunks) push).headers().page().tables().size())
                         .toList();
-        assertThat(told).isNotEmpty().allMatch(tables -> tables == 3);
+        assertThat(tablesPerPush).isNotEmpty().allMatch(tables -> tables == 3);
     }
 
     @Test
@@ -619,7 +619,7 @@ class AutoAdminTest {
     }
 
     @Test
-    void aNodeThatIsAwayForLongHoldsUpNothingMore() {
+    void aNodeThatIsDownForLongHoldsUpNothingMore() {
         world.crash(NODE_C);
         create("orders");
         long began = world.nowMillis;
@@ -648,7 +648,7 @@ class AutoAdminTest {
     }
 
     @Test
-    void whoseTurnDoesNotComeInTimeIsToldThatNothingWasDone() {
+    void aRequestThatTimesOutInTheQueueIsAnsweredAsNotDone() {
         List<Long> asked = new ArrayList<>();
         world.faults = SLOW_NETWORK;
         for (int i = 0; i < 60; i++) {
@@ -685,7 +685,7 @@ class AutoAdminTest {
     /** The news that the leadership has ended overtakes the answer to the write. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void aChangeThatMeetsAHandOverIsDoneOrSentElsewhere(int afterMillis) {
+    void aChangeThatMeetsALeadershipTransferIsDoneOrSentElsewhere(int afterMillis) {
         world.run(1_000);
         long call = world.ask(NODE_A, new CreateTable(wanted("orders")));
         world.run(afterMillis);

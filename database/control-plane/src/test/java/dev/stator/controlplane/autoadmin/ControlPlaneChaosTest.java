@@ -32,12 +32,12 @@ class ControlPlaneChaosTest {
     private static final int CHAOS_MILLIS = 60_000;
 
     /** Longer than all waits of auto-admin together, the reading of everything anew included. */
-    private static final int CALM_MILLIS = 90_000;
+    private static final int RECOVERY_MILLIS = 90_000;
 
     private static final int CREATION_MILLIS = 5_000;
 
     /** No write is in doubt, so nothing waits until everything is read anew. */
-    private static final int CALM_AFTER_ONE_FAULT_MILLIS = 15_000;
+    private static final int RECOVERY_AFTER_ONE_FAULT_MILLIS = 15_000;
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 211})
@@ -65,7 +65,7 @@ class ControlPlaneChaosTest {
         world.faults = Faults.NONE;
         NODES.forEach(world::restart);
         world.lead(NODES.get(world.random.nextInt(NODES.size())));
-        world.run(CALM_MILLIS);
+        world.run(RECOVERY_MILLIS);
         world.answers.clear();
         world.ask(
                 world.systemLeader().orElseThrow(),
@@ -142,7 +142,7 @@ class ControlPlaneChaosTest {
             if (world.systemLeader().equals(Optional.of(NODE_A))) {
                 world.lead(NODE_C);
             }
-            world.run(CALM_AFTER_ONE_FAULT_MILLIS);
+            world.run(RECOVERY_AFTER_ONE_FAULT_MILLIS);
             world.checkSettled();
             assertThat(world.store.table(ACCOUNT, "orders"))
                     .as("leader changed at message %s", step)

@@ -111,13 +111,13 @@ class ManyGroupsTest {
                                         sent.from().equals(Address.admin(NODE_C))
                                                 && sent.to().equals(Address.memDs(NODE_A)))
                                 .flatMap(sent -> ((PushChunks) sent.message()).chunks().stream())
-                                .mapToInt(piece -> piece.partitions().size())
+                                .mapToInt(chunk -> chunk.partitions().size())
                                 .sum())
                 .isEqualTo(33 * 64);
     }
 
     @Test
-    void aLostNodesGroupsDoNotWaitForTheSweep() {
+    void aLostNodesGroupsDoNotWaitForThePeriodicScan() {
         begin(17);
         NodeId spare = new NodeId(0xD, 4);
         world.start(spare);

@@ -92,7 +92,7 @@ public final class SmallWorld {
         AutoAdmin admin;
         public MemDs memDs;
         boolean up = true;
-        long toldMillis;
+        long notifiedMillis;
 
         /** The round in which its replica of the system group last led. */
         long round;
@@ -115,7 +115,7 @@ public final class SmallWorld {
         private AutoAdmin newAdmin() {
             return new AutoAdmin(
                     Address.admin(node),
-                    founders,
+                    initialNodes,
                     new AdminPeriods(
                             TableCaching.CACHES_ELSEWHERE_NANOS,
                             streamPeriods,
@@ -200,7 +200,7 @@ public final class SmallWorld {
     public final DefinedPartitions partitions = new DefinedPartitions();
 
     /** The founders that auto-admins get when they start. */
-    public List<ClusterNode> founders = SampleTables.NODES;
+    public List<ClusterNode> initialNodes = SampleTables.NODES;
 
     /** The nodes whose replicas still fetch stream records. */
     public List<NodeId> lackRecords = List.of();
@@ -497,7 +497,7 @@ public final class SmallWorld {
             return new PartitionResponse.NotLeader(systemLeader);
         }
         if (chance(faults.unknownOutcomes)) {
-            store.serveUntold(call.request(), random.nextBoolean());
+            store.serveUnconfirmed(call.request(), random.nextBoolean());
             return new PartitionResponse.Indeterminate();
         }
         if (chance(faults.lost)) {
@@ -585,13 +585,13 @@ public final class SmallWorld {
     private void tell(Host host, long round, boolean leading) {
         host.round = round;
         int delay = faults.maxDelayMillis * (leading ? 1 : 3);
-        host.toldMillis = Math.max(host.toldMillis, nowMillis + random.nextInt(delay));
-        AutoAdmin told = host.admin;
+        host.notifiedMillis = Math.max(host.notifiedMillis, nowMillis + random.nextInt(delay));
+        AutoAdmin notified = host.admin;
         at(
-                host.toldMillis,
+                host.notifiedMillis,
                 () -> {
-                    if (host.up && told == host.admin) {
-                        told.systemLeadership(round, leading, nowNanos(), wallMillis());
+                    if (host.up && notified == host.admin) {
+                        notified.systemLeadership(round, leading, nowNanos(), wallMillis());
                     }
                 });
     }

@@ -98,7 +98,8 @@ final class WorldChecker {
         TreeSet<GroupReplica> held = new TreeSet<>();
         for (SmallWorld.Host host : world.hosts.values()) {
             host.held.keySet().forEach(group -> held.add(new GroupReplica(group, host.node)));
-            if (world.founders.stream().noneMatch(founder -> founder.node().equals(host.node))) {
+            if (world.initialNodes.stream()
+                    .noneMatch(initialNode -> initialNode.node().equals(host.node))) {
                 continue; // A node that has joined has no MemDS.
             }
             assertThat(host.memDs.isReady()).isTrue();

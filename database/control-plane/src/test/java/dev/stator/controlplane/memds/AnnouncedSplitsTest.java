@@ -52,8 +52,8 @@ class AnnouncedSplitsTest {
     }
 
     private void push(TableDescriptor table, List<PartitionDescriptor> some) {
-        TableEntry outline = new TableEntry(table.header(), 1, List.of());
-        TablePage all = new TablePage(TablePage.START, TablePage.END, List.of(outline));
+        TableEntry headerOnly = new TableEntry(table.header(), 1, List.of());
+        TablePage all = new TablePage(TablePage.START, TablePage.END, List.of(headerOnly));
         List<OwnedPartition> owned =
                 some.stream().map(each -> new OwnedPartition(table.id(), each)).toList();
         tell(
@@ -109,7 +109,7 @@ class AnnouncedSplitsTest {
     }
 
     @Test
-    void aDeletedTableStaysAway() {
+    void aDeletedTableStaysDeleted() {
         push(FIRST);
         push(SampleTables.active("other", 8, 1));
         tell(announcement(SampleTables.split(FIRST, 0, LATER, 900), 0));

@@ -349,7 +349,7 @@ class MemDsTest {
     }
 
     @Test
-    void aTableThatIsToldAgainKeepsItsRoutes() {
+    void aTableThatIsPushedAgainKeepsItsRoutes() {
         tell(everything(1, 1, entry("orders", 7, 3)));
         tell(new PushRoutes(List.of(route(700, NODE_B, 5))));
         GroupRoute older = route(700, NODE_A, 3);

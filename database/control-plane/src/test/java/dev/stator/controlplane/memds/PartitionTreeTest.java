@@ -62,7 +62,7 @@ class PartitionTreeTest {
                 .orElseThrow();
     }
 
-    private static PartitionTree toldInAnyOrder(TableDescriptor table, Random random) {
+    private static PartitionTree builtInAnyOrder(TableDescriptor table, Random random) {
         List<PartitionDescriptor> shuffled = new ArrayList<>(table.partitions());
         Collections.shuffle(shuffled, random);
         PartitionTree tree = new PartitionTree();
@@ -80,7 +80,7 @@ class PartitionTreeTest {
     void findsWhatAListWould(long seed) {
         Random random = new Random(seed);
         TableDescriptor table = grown(random);
-        PartitionTree tree = toldInAnyOrder(table, random);
+        PartitionTree tree = builtInAnyOrder(table, random);
 
         for (int i = 0; i < 1_000; i++) {
             PlacementKey key = key(random);
@@ -106,15 +106,15 @@ class PartitionTreeTest {
     void theDigestFollowsFromWhatIsKnownAndNotFromTheOrder(long seed) {
         Random random = new Random(seed);
         TableDescriptor table = grown(random);
-        PartitionTree one = toldInAnyOrder(table, random);
-        PartitionTree other = toldInAnyOrder(table, random);
+        PartitionTree one = builtInAnyOrder(table, random);
+        PartitionTree other = builtInAnyOrder(table, random);
         assertThat(one.digest(Bytes.EMPTY)).isEqualTo(other.digest(Bytes.EMPTY));
 
         one.put(route(1_100, NODE_A, 5_000), true);
         assertThat(one.digest(Bytes.EMPTY)).isNotEqualTo(other.digest(Bytes.EMPTY));
 
         one.remove(TABLE);
-        PartitionTree never = toldInAnyOrder(table.header(), random);
+        PartitionTree never = builtInAnyOrder(table.header(), random);
         assertThat(one.digest(Bytes.EMPTY)).isEqualTo(never.digest(Bytes.EMPTY));
         assertThat(one.find(TABLE, new GroupId(1_100))).isEmpty();
         for (long group : List.of(300L, 301L, 302L)) {

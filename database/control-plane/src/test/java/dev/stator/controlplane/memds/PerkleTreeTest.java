@@ -122,18 +122,18 @@ class PerkleTreeTest {
         List<Bytes> order = new ArrayList<>(content.keySet());
         Collections.shuffle(order, random);
         PerkleTree<Integer> tree = emptyTree();
-        List<Bytes> strangers = new ArrayList<>();
+        List<Bytes> absentKeys = new ArrayList<>();
         for (Bytes key : order) {
-            Bytes stranger = randomKey(random);
-            if (!content.containsKey(stranger)) {
-                strangers.add(stranger);
-                tree = tree.with(stranger, 1);
+            Bytes absentKey = randomKey(random);
+            if (!content.containsKey(absentKey)) {
+                absentKeys.add(absentKey);
+                tree = tree.with(absentKey, 1);
             }
             tree = tree.with(key, 99).with(key, content.getOrDefault(key, 0));
             assertThat(tree.digest()).isNotNull();
         }
-        for (Bytes stranger : strangers) {
-            tree = tree.without(stranger);
+        for (Bytes absentKey : absentKeys) {
+            tree = tree.without(absentKey);
         }
         return tree.digest();
     }

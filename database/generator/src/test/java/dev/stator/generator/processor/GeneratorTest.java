@@ -88,7 +88,7 @@ class GeneratorTest {
     }
 
     @Test
-    void onlyAnInterfaceWithATagNumbersItsRecordsAnew() {
+    void onlyAnInterfaceWithATagRestartsTheNumbersOfItsRecords() {
         String family =
                 "@To({}) sealed interface Family extends M {} @Tag(value = 1, since = 1) record Inner() implements Family {}";
 

@@ -37,7 +37,7 @@ final class CsvRows implements Closeable {
 
     private static final int NOT_CLOSED = -1;
 
-    private final LookaheadBuffer window;
+    private final LookaheadBuffer lookahead;
     private final Dialect dialect;
     private final char separator;
     private long lookaheadBudget = WASTED_BYTES_MAX;
@@ -53,20 +53,20 @@ final class CsvRows implements Closeable {
     record Dialect(char separator, Rules rules, long headerLine, int width, boolean isExported) {}
 
     CsvRows(InputStream in, String file, Dialect dialect) {
-        window = new LookaheadBuffer(in, file);
+        lookahead = new LookaheadBuffer(in, file);
         this.dialect = dialect;
         separator = dialect.separator;
     }
 
     @Nullable CsvRow next() throws IOException {
         while (true) {
-            window.skipOversize();
-            while (isLineEnd(window.at(0))) {
-                window.advance(1);
+            lookahead.skipOversize();
+            while (isLineEnd(lookahead.at(0))) {
+                lookahead.advance(1);
             }
-            int lineLength = window.measure(c -> !isLineEnd(c));
+            int lineLength = lookahead.measure(c -> !isLineEnd(c));
             if (lineLength == LookaheadBuffer.TOO_FAR) {
-                oversize = window.streamOversize(c -> !isLineEnd(c));
+                oversize = lookahead.streamOversize(c -> !isLineEnd(c));
                 return brokenRow(Defect.OVERSIZE, 0);
             }
             if (lineLength == 0) {
@@ -78,14 +78,14 @@ final class CsvRows implements Closeable {
             lookaheadBudget += (long) WASTE_PER_BYTE * length - Math.max(0, reached - length);
             if (lookaheadBudget < 0) {
                 throw new UnreadableFileException(
-                        window.position().file(),
+                        lookahead.position().file(),
                         CsvRow.Defect.ofQuotes(
                                 "line "
                                         + row.line()
                                         + " has a quote that is not closed, as many before it",
                                 "reads quotes as text"));
             }
-            window.advance(length);
+            lookahead.advance(length);
             if (!row.isBlank()) {
                 return row;
             }
@@ -150,7 +150,7 @@ final class CsvRows implements Closeable {
         int at = 0;
         while (cells.size() < CELLS_MAX) {
             int first = skipSpaces(at);
-            boolean hasQuote = dialect.rules != Rules.NO_QUOTES && window.at(first) == '"';
+            boolean hasQuote = dialect.rules != Rules.NO_QUOTES && lookahead.at(first) == '"';
             int close = hasQuote ? closingQuote(first, isOneLine) : NOT_CLOSED;
             int end = close == NOT_CLOSED ? cellEnd(at) : skipSpaces(close + 1);
             if (close != NOT_CLOSED) {
@@ -162,12 +162,12 @@ final class CsvRows implements Closeable {
                 defect = hasQuote ? Defect.QUOTE_AS_TEXT : defect;
                 cells.add(text(at, end));
             }
-            if (window.at(end) == LookaheadBuffer.TOO_FAR) {
+            if (lookahead.at(end) == LookaheadBuffer.TOO_FAR) {
                 return brokenRow(Defect.BROKEN_QUOTE, lineLength);
             }
-            if (window.at(end) != separator) {
+            if (lookahead.at(end) != separator) {
                 return new CsvRow(
-                        window.position().line(), cells, quoted, window.copy(0, end), defect);
+                        lookahead.position().line(), cells, quoted, lookahead.copy(0, end), defect);
             }
             at = end + 1;
             reached = Math.max(reached, at);
@@ -186,19 +186,23 @@ final class CsvRows implements Closeable {
     /** Returns the offset of the quote that ends a cell, or {@link #NOT_CLOSED}. */
     private int closingQuote(int opening, boolean isOneLine) throws IOException {
         int at = opening + 1;
-        for (int c = window.at(at); c >= 0 && !(isOneLine && isLineEnd(c)); c = window.at(at)) {
-            if (c == '"' && window.at(at + 1) != '"') {
+        for (int c = lookahead.at(at);
+                c >= 0 && !(isOneLine && isLineEnd(c));
+                c = lookahead.at(at)) {
+            if (c == '"' && lookahead.at(at + 1) != '"') {
                 break;
             }
             at += c == '"' ? 2 : 1;
         }
         reached = Math.max(reached, at);
-        return window.at(at) == '"' && isCellEnd(window.at(skipSpaces(at + 1))) ? at : NOT_CLOSED;
+        return lookahead.at(at) == '"' && isCellEnd(lookahead.at(skipSpaces(at + 1)))
+                ? at
+                : NOT_CLOSED;
     }
 
     private int cellEnd(int from) throws IOException {
         int at = from;
-        while (!isCellEnd(window.at(at))) {
+        while (!isCellEnd(lookahead.at(at))) {
             at++;
         }
         return at;
@@ -206,7 +210,9 @@ final class CsvRows implements Closeable {
 
     private int skipSpaces(int from) throws IOException {
         int at = from;
-        for (int c = window.at(at); (c == ' ' || c == '\t') && c != separator; c = window.at(at)) {
+        for (int c = lookahead.at(at);
+                (c == ' ' || c == '\t') && c != separator;
+                c = lookahead.at(at)) {
             at++;
         }
         return at;
@@ -221,16 +227,20 @@ final class CsvRows implements Closeable {
     }
 
     private String text(int from, int to) {
-        return from == to ? "" : new String(window.copy(from, to), ISO_8859_1);
+        return from == to ? "" : new String(lookahead.copy(from, to), ISO_8859_1);
     }
 
     private CsvRow brokenRow(Defect defect, int length) {
         return new CsvRow(
-                window.position().line(), List.of(), new BitSet(), window.copy(0, length), defect);
+                lookahead.position().line(),
+                List.of(),
+                new BitSet(),
+                lookahead.copy(0, length),
+                defect);
     }
 
     @Override
     public void close() throws IOException {
-        window.close();
+        lookahead.close();
     }
 }

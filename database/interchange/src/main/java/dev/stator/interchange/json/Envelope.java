@@ -68,19 +68,19 @@ enum Envelope {
      * @param followsItems whether plain items precede it; it may then have no unknown member
      */
     static Optional<Envelope> of(byte[] text, JsonTarget target, boolean followsItems) {
-        Classifier members = new Classifier(target);
+        Classifier classifier = new Classifier(target);
         try (JsonParser parser = Documents.parser(text)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT || !members.read(parser)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT || !classifier.read(parser)) {
                 return Optional.empty();
             }
         } catch (JacksonException e) {
             // The members so far decide. What is malformed is reported when the reader gets there.
-            members.hasUnknown |= members.kind == PAGE;
+            classifier.hasUnknown |= classifier.kind == PAGE;
         }
-        boolean isItem = members.hasCountAsKey && !members.hasScannedCount;
-        return isItem || (followsItems && members.hasUnknown)
+        boolean isItem = classifier.hasCountAsKey && !classifier.hasScannedCount;
+        return isItem || (followsItems && classifier.hasUnknown)
                 ? Optional.empty()
-                : Optional.ofNullable(members.kind);
+                : Optional.ofNullable(classifier.kind);
     }
 
     private static final class Classifier {

@@ -45,7 +45,7 @@ class ColumnGuessTest {
     }
 
     @Test
-    void whatKeptAColumnFromBeingNumbersIsTold() {
+    void whatKeptAColumnFromBeingNumbersIsReported() {
         assertThat(guess(',', "1", "007", "2").warning())
                 .get()
                 .asString()

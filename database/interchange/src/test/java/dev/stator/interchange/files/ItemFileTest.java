@@ -236,7 +236,7 @@ class ItemFileTest {
     }
 
     @Test
-    void marksOfNumbersAreReadAsTheWholeColumnTells() throws IOException {
+    void marksOfNumbersAreReadAsTheWholeColumnImplies() throws IOException {
         assertThat(numbers(false, "1.234,56", "1.234", "7"))
                 .containsExactly("1234.56", "1234", "7");
         assertThat(numbers(false, "3,5", "1,234")).containsExactly("3.5", "1.234");
@@ -284,7 +284,7 @@ class ItemFileTest {
     }
 
     @Test
-    void aRowIsToldWithAllThatItsMeaningHangsOn() throws IOException {
+    void aRowIsReportedWithAllThatItsMeaningDependsOn() throws IOException {
         assertThat(rowsAgain("id:S,'=f:S,e:S,none:S\nu1,'=1+1,\"\",\n"))
                 .isEqualTo("id:S,'=f:S,e:S,none:S\nu1,'=1+1,\"\",\n");
         assertThat(rowsAgain(",id,name\n0,u1,\"a,\"\"b\"\"\"\n"))

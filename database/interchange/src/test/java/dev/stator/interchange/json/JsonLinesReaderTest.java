@@ -111,7 +111,7 @@ class JsonLinesReaderTest {
     }
 
     @Test
-    void whatIsWrongIsToldWithItsPlace() throws Exception {
+    void anErrorIsReportedWithItsPosition() throws Exception {
         assertBad("{\"id\":\"é\",\"n\":}", "f:1:15", "no JSON");
         assertBad("{\"id\":1,\"id\":2}", "f:1:14", "\"id\" comes twice");
         assertBad("[1]", "f:1:1", "an item is an object");

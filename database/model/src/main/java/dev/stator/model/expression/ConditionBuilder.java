@@ -15,22 +15,22 @@ public final class ConditionBuilder {
     private static final int MAX_OPERATORS = 300;
     private static final int MAX_IN_OPERANDS = 100;
 
-    private final ExpressionErrors problems;
+    private final ExpressionErrors errors;
     private final ConditionFunctions functions;
     private final int reportedOperatorsMax;
     private int operators;
 
-    ConditionBuilder(ExpressionErrors problems) {
-        this(problems, Integer.MAX_VALUE);
+    ConditionBuilder(ExpressionErrors errors) {
+        this(errors, Integer.MAX_VALUE);
     }
 
     /**
      * @param reportedOperatorsMax the highest count that the error for too many operators reports
      */
-    private ConditionBuilder(ExpressionErrors problems, int reportedOperatorsMax) {
-        this.problems = problems;
+    private ConditionBuilder(ExpressionErrors errors, int reportedOperatorsMax) {
+        this.errors = errors;
         this.reportedOperatorsMax = reportedOperatorsMax;
-        functions = new ConditionFunctions(problems);
+        functions = new ConditionFunctions(errors);
     }
 
     /** Returns a builder for a PartiQL statement, whose messages name no expression parameter. */
@@ -55,9 +55,9 @@ public final class ConditionBuilder {
      * @throws ApiException (validation) if something was wrong
      */
     public void refuseAny() {
-        problems.refuseAny();
+        errors.refuseAny();
         if (operators > MAX_OPERATORS) {
-            throw problems.refusal(
+            throw errors.refusal(
                     "The expression contains too many operators; operator count: "
                             + Math.min(operators, reportedOperatorsMax));
         }
@@ -98,7 +98,7 @@ public final class ConditionBuilder {
             requireDistinct("IN", value, candidate);
         }
         if (candidates.size() > MAX_IN_OPERANDS) {
-            problems.addSemanticError(
+            errors.addSemanticError(
                     "The IN operator is provided with too many operands; number of operands: "
                             + candidates.size());
         }
@@ -120,7 +120,7 @@ public final class ConditionBuilder {
 
     /** Records the error of a size where AND, OR or NOT needs a condition, and returns a dummy. */
     public Condition sizeAsCondition(String operator) {
-        problems.addSemanticError(OperandTypes.wrongType(operator, "N"));
+        errors.addSemanticError(OperandTypes.wrongType(operator, "N"));
         return new Condition.And(List.of());
     }
 
@@ -132,7 +132,7 @@ public final class ConditionBuilder {
             problem = "upper bound to be greater than or equal to lower bound";
         }
         if (problem != null) {
-            problems.addSemanticError(
+            errors.addSemanticError(
                     "The BETWEEN operator requires "
                             + problem
                             + "; lower bound operand: AttributeValue: "
@@ -145,17 +145,17 @@ public final class ConditionBuilder {
     private void requireOrder(String operator, Operand operand) {
         if (operand instanceof Operand.Constant(AttributeValue value)
                 && !ValueOrder.isOrdered(value)) {
-            problems.addSemanticError(wrongType(operator, value.typeName()));
+            errors.addSemanticError(wrongType(operator, value.typeName()));
         }
         if (operand instanceof Operand.Truth) {
-            problems.addSemanticError(wrongType(operator, "BOOL"));
+            errors.addSemanticError(wrongType(operator, "BOOL"));
         }
     }
 
     /** A path is never compared with itself; constants and sizes may be. */
     private void requireDistinct(String operator, Operand first, Operand other) {
         if (first instanceof Operand.Path(DocumentPath path) && first.equals(other)) {
-            problems.addSemanticError(notDistinct(operator, path));
+            errors.addSemanticError(notDistinct(operator, path));
         }
     }
 }

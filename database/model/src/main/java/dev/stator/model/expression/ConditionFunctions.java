@@ -59,25 +59,25 @@ final class ConditionFunctions {
 
     private static final Operand NO_OPERAND = new Operand.Constant(AttributeValue.Null.INSTANCE);
 
-    private final ExpressionErrors problems;
+    private final ExpressionErrors errors;
 
-    ConditionFunctions(ExpressionErrors problems) {
-        this.problems = problems;
+    ConditionFunctions(ExpressionErrors errors) {
+        this.errors = errors;
     }
 
     Operand size(List<Operand> operands) {
         if (operands.size() != 1) {
-            problems.addSemanticError(wrongNumber(SIZE, operands.size()));
+            errors.addSemanticError(wrongNumber(SIZE, operands.size()));
             return NO_OPERAND;
         }
         Operand of = operands.getFirst();
         if (of instanceof Operand.Truth) {
-            problems.addSemanticError(wrongType(SIZE, "BOOL"));
+            errors.addSemanticError(wrongType(SIZE, "BOOL"));
         } else if (of instanceof Operand.Size) {
-            problems.addSemanticError(wrongType(SIZE, "N"));
+            errors.addSemanticError(wrongType(SIZE, "N"));
         } else if (of instanceof Operand.Constant(AttributeValue value)
                 && !OperandTypes.hasSize(value)) {
-            problems.addSemanticError(wrongType(SIZE, value.typeName()));
+            errors.addSemanticError(wrongType(SIZE, value.typeName()));
         }
         return new Operand.Size(of);
     }
@@ -87,7 +87,7 @@ final class ConditionFunctions {
         boolean isUnary =
                 function.equals(ATTRIBUTE_EXISTS) || function.equals(ATTRIBUTE_NOT_EXISTS);
         if (operands.size() != (isUnary ? 1 : 2)) {
-            problems.addSemanticError(wrongNumber(function, operands.size()));
+            errors.addSemanticError(wrongNumber(function, operands.size()));
             return NO_CONDITION;
         }
         Operand first = operands.getFirst();
@@ -96,7 +96,7 @@ final class ConditionFunctions {
         }
         Operand second = operands.getLast();
         if (first instanceof Operand.Path(DocumentPath path) && first.equals(second)) {
-            problems.addSemanticError(notDistinct(function, path));
+            errors.addSemanticError(notDistinct(function, path));
         }
         return switch (function) {
             case ATTRIBUTE_TYPE -> attributeType(first, second);
@@ -107,7 +107,7 @@ final class ConditionFunctions {
 
     private Condition existence(String function, Operand operand) {
         if (!(operand instanceof Operand.Path(DocumentPath path))) {
-            problems.addSemanticError(needsPath(function));
+            errors.addSemanticError(needsPath(function));
             return NO_CONDITION;
         }
         return function.equals(ATTRIBUTE_EXISTS)
@@ -124,11 +124,11 @@ final class ConditionFunctions {
                         case Operand.Truth ignored -> "BOOL";
                         case Operand.Path ignored -> ANY_TYPE;
                     };
-            problems.addSemanticError(wrongType(ATTRIBUTE_TYPE, actual));
+            errors.addSemanticError(wrongType(ATTRIBUTE_TYPE, actual));
             return NO_CONDITION;
         }
         if (!TYPE_NAMES.contains(typeName)) {
-            problems.addSemanticError(
+            errors.addSemanticError(
                     "Invalid attribute type name found; type: "
                             + typeName
                             + ", valid types: {"
@@ -147,11 +147,11 @@ final class ConditionFunctions {
     private void requireText(Operand operand) {
         switch (operand) {
             case Operand.Path ignored -> {}
-            case Operand.Size ignored -> problems.addSemanticError(wrongType(BEGINS_WITH, "N"));
-            case Operand.Truth ignored -> problems.addSemanticError(wrongType(BEGINS_WITH, "BOOL"));
+            case Operand.Size ignored -> errors.addSemanticError(wrongType(BEGINS_WITH, "N"));
+            case Operand.Truth ignored -> errors.addSemanticError(wrongType(BEGINS_WITH, "BOOL"));
             case Operand.Constant(AttributeValue value) -> {
                 if (!(value instanceof AttributeValue.S || value instanceof AttributeValue.B)) {
-                    problems.addSemanticError(wrongType(BEGINS_WITH, value.typeName()));
+                    errors.addSemanticError(wrongType(BEGINS_WITH, value.typeName()));
                 }
             }
         }

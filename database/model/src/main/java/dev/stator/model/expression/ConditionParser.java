@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConditionParser {
     private final ExpressionReader reader;
-    private final ExpressionErrors problems;
+    private final ExpressionErrors errors;
     private final ConditionBuilder operators;
 
     private ConditionParser(ExpressionReader reader) {
         this.reader = reader;
-        this.problems = reader.problems();
-        this.operators = new ConditionBuilder(problems);
+        this.errors = reader.errors();
+        this.operators = new ConditionBuilder(errors);
     }
 
     static Condition parse(ExpressionReader reader) {
@@ -82,7 +82,7 @@ final class ConditionParser {
         if (term.function() == null) {
             throw reader.syntaxError();
         }
-        problems.addUsageError(term.position(), misplacedFunction(term.function()));
+        errors.addUsageError(term.position(), misplacedFunction(term.function()));
         return new Condition.And(List.of());
     }
 
@@ -93,7 +93,7 @@ final class ConditionParser {
         if (term.function() == null) {
             throw reader.syntaxError();
         }
-        problems.addUsageError(term.position(), misplacedFunction(term.function()));
+        errors.addUsageError(term.position(), misplacedFunction(term.function()));
         return new Operand.Constant(AttributeValue.Null.INSTANCE);
     }
 
@@ -182,7 +182,7 @@ final class ConditionParser {
 
     private Subexpression parenthesised(Subexpression content) {
         if (content.isParenthesised()) {
-            throw problems.redundantParentheses();
+            throw errors.redundantParentheses();
         }
         return content.parenthesised();
     }
@@ -236,7 +236,7 @@ final class ConditionParser {
         String function = reader.openCall();
         boolean isKnown = ConditionFunctions.isKnown(function);
         if (!isKnown) {
-            problems.addUsageError(position, ConditionFunctions.unknown(function));
+            errors.addUsageError(position, ConditionFunctions.unknown(function));
         }
         List<Operand> operands = new ArrayList<>(2);
         do {

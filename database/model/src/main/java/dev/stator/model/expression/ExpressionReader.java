@@ -33,7 +33,7 @@ final class ExpressionReader {
 
     private static final DocumentPath NO_PATH = DocumentPath.of("");
 
-    private final ExpressionErrors problems;
+    private final ExpressionErrors errors;
     private final ExpressionContext context;
     private final Tokens tokens;
     private int at;
@@ -44,22 +44,22 @@ final class ExpressionReader {
      * @throws ApiException (validation) if the expression is empty or too long
      */
     ExpressionReader(ExpressionKind kind, String expression, ExpressionContext context) {
-        this.problems = new ExpressionErrors(kind);
+        this.errors = new ExpressionErrors(kind);
         this.context = context;
         if (expression.isEmpty()) {
-            throw problems.refusal("The expression can not be empty;");
+            throw errors.refusal("The expression can not be empty;");
         }
         int bytes = Utf8.length(expression);
         if (bytes > MAX_EXPRESSION_BYTES) {
-            throw problems.refusal(
+            throw errors.refusal(
                     "Expression size has exceeded the maximum allowed size;"
                             + (context.reportsSizeOf(kind) ? " expression size: " + bytes : ""));
         }
         tokens = Tokens.of(expression);
     }
 
-    ExpressionErrors problems() {
-        return problems;
+    ExpressionErrors errors() {
+        return errors;
     }
 
     /** The kind of the token that comes next. */
@@ -97,7 +97,7 @@ final class ExpressionReader {
 
     /** Returns the syntax error for an unexpected next token. */
     ApiException syntaxError() {
-        return problems.refusal(
+        return errors.refusal(
                 "Syntax error; token: \""
                         + tokens.text(at)
                         + "\", near: \""
@@ -108,7 +108,7 @@ final class ExpressionReader {
     void open() {
         expect(TokenKind.LEFT_PARENTHESIS);
         if (++openParentheses > MAX_PARENTHESES) {
-            throw problems.redundantParentheses();
+            throw errors.redundantParentheses();
         }
     }
 
@@ -128,8 +128,8 @@ final class ExpressionReader {
         String function = take();
         expect(TokenKind.LEFT_PARENTHESIS);
         if (++openCalls > MAX_CALLS) {
-            problems.refuseUsage();
-            throw problems.refusal(
+            errors.refuseUsage();
+            throw errors.refusal(
                     "Incorrect operand type for operator or function; operator or function: "
                             + function
                             + ", operand type: N");
@@ -152,7 +152,7 @@ final class ExpressionReader {
         if (value != null) {
             return value;
         }
-        problems.addSemanticError(
+        errors.addSemanticError(
                 "An expression attribute value used in expression is not defined; attribute value: "
                         + placeholder);
         return AttributeValue.Null.INSTANCE;
@@ -179,12 +179,12 @@ final class ExpressionReader {
             String attribute, List<Element> elements, @Nullable String undefined) {
         int depth = 1 + elements.size();
         if (depth > MAX_PATH_DEPTH) {
-            problems.addSemanticError(
+            errors.addSemanticError(
                     "The document path has too many nesting levels; nesting levels: " + depth);
             return NO_PATH;
         }
         if (undefined != null) {
-            problems.addSemanticError(
+            errors.addSemanticError(
                     "An expression attribute name used in the document path is not defined;"
                             + " attribute name: "
                             + undefined);
@@ -203,7 +203,7 @@ final class ExpressionReader {
         expect(TokenKind.RIGHT_BRACKET);
         long index = digits.length() > 10 ? Long.MAX_VALUE : Long.parseLong(digits);
         if (index > Integer.MAX_VALUE) {
-            problems.addUsageError(
+            errors.addUsageError(
                     position,
                     "List index is not within the allowable range; index: [" + digits + ']');
             return new Element.Index(0);
@@ -219,7 +219,7 @@ final class ExpressionReader {
             return switch (peek()) {
                 case NAME -> {
                     if (tokens.isReservedWord(at)) {
-                        problems.addUsageError(
+                        errors.addUsageError(
                                 position(),
                                 "Attribute name is a reserved keyword; reserved keyword: "
                                         + tokens.text(at));

@@ -15,12 +15,12 @@ final class PathListParser {
         if (reader.peek() != TokenKind.END) {
             throw reader.syntaxError();
         }
-        reader.problems().refuseAny();
+        reader.errors().refuseAny();
         DisjointPaths disjoint = new DisjointPaths();
         for (DocumentPath path : paths.reversed()) {
             String problem = disjoint.add(path);
             if (problem != null) {
-                throw reader.problems().refusal(problem);
+                throw reader.errors().refusal(problem);
             }
         }
         return new Projection(paths);

@@ -17,8 +17,8 @@ import java.util.List;
 public final class UpdateBuilder {
     private static final int MAX_OPERATORS = 300;
 
-    private final ExpressionErrors problems = new ExpressionErrors(ExpressionKind.STATEMENT);
-    private final UpdateFunctions functions = new UpdateFunctions(problems);
+    private final ExpressionErrors errors = new ExpressionErrors(ExpressionKind.STATEMENT);
+    private final UpdateFunctions functions = new UpdateFunctions(errors);
     private final List<DocumentPath> targets = new ArrayList<>();
     private final List<SetAction> sets = new ArrayList<>();
     private final List<RemoveAction> removes = new ArrayList<>();
@@ -60,7 +60,7 @@ public final class UpdateBuilder {
 
     /** Records an error, since updates have no unary sign. {@link #build} throws it. */
     public UpdateOperand signed(String sign, UpdateOperand operand) {
-        problems.addSemanticError(OperandTypes.wrongNumber(sign, 1));
+        errors.addSemanticError(OperandTypes.wrongNumber(sign, 1));
         return operand;
     }
 
@@ -77,7 +77,7 @@ public final class UpdateBuilder {
     private void countOperator() {
         operators++;
         if (operators == MAX_OPERATORS + 1) {
-            problems.addSemanticError(
+            errors.addSemanticError(
                     "The expression contains too many operators; operator count: " + operators);
         }
     }
@@ -88,12 +88,12 @@ public final class UpdateBuilder {
      * @throws ApiException (validation) if an operand is invalid, or two paths collide
      */
     public UpdateExpression build() {
-        problems.refuseAny();
+        errors.refuseAny();
         DisjointPaths disjoint = new DisjointPaths();
         for (DocumentPath target : targets.reversed()) {
             String problem = disjoint.add(target);
             if (problem != null) {
-                throw problems.refusal(problem);
+                throw errors.refusal(problem);
             }
         }
         return new UpdateExpression(Origin.STATEMENT, sets, removes, adds, deletes);

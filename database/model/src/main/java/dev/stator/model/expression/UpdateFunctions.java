@@ -19,10 +19,10 @@ final class UpdateFunctions {
     private static final UpdateOperand NO_OPERAND =
             new UpdateOperand.Constant(AttributeValue.Null.INSTANCE);
 
-    private final ExpressionErrors problems;
+    private final ExpressionErrors errors;
 
-    UpdateFunctions(ExpressionErrors problems) {
-        this.problems = problems;
+    UpdateFunctions(ExpressionErrors errors) {
+        this.errors = errors;
     }
 
     static boolean isKnown(String function) {
@@ -33,7 +33,7 @@ final class UpdateFunctions {
         if (isKnown(function)) {
             return;
         }
-        problems.addUsageError(
+        errors.addUsageError(
                 position,
                 ConditionFunctions.isKnown(function)
                         ? "The function is not allowed in an update expression; function: "
@@ -44,13 +44,13 @@ final class UpdateFunctions {
     /** Appending is only allowed as the whole value of SET, not inside of something else. */
     void checkPlacement(UpdateOperand operand, int position) {
         if (operand instanceof UpdateOperand.ListAppend) {
-            problems.addUsageError(position, misplacedFunction(LIST_APPEND));
+            errors.addUsageError(position, misplacedFunction(LIST_APPEND));
         }
     }
 
     UpdateOperand call(String function, List<UpdateOperand> operands) {
         if (operands.size() != 2) {
-            problems.addSemanticError(wrongNumber(function, operands.size()));
+            errors.addSemanticError(wrongNumber(function, operands.size()));
             // A misplaced call is reported as such, whatever its operands are.
             return function.equals(LIST_APPEND)
                     ? new UpdateOperand.ListAppend(NO_OPERAND, NO_OPERAND)
@@ -68,11 +68,11 @@ final class UpdateFunctions {
 
     private UpdateOperand ifNotExists(String function, UpdateOperand first, UpdateOperand second) {
         if (!(first instanceof UpdateOperand.Path(DocumentPath path))) {
-            problems.addSemanticError(needsPath(function));
+            errors.addSemanticError(needsPath(function));
             return NO_OPERAND;
         }
         if (first.equals(second)) {
-            problems.addSemanticError(notDistinct(function, path));
+            errors.addSemanticError(notDistinct(function, path));
         }
         return new UpdateOperand.IfNotExists(path, second);
     }
@@ -80,7 +80,7 @@ final class UpdateFunctions {
     private void requireList(UpdateOperand operand) {
         if (operand instanceof UpdateOperand.Constant(AttributeValue value)
                 && !(value instanceof AttributeValue.L)) {
-            problems.addSemanticError(wrongType(LIST_APPEND, value.typeName()));
+            errors.addSemanticError(wrongType(LIST_APPEND, value.typeName()));
         }
     }
 
@@ -96,7 +96,7 @@ final class UpdateFunctions {
     private void requireNumber(String operator, UpdateOperand operand) {
         if (operand instanceof UpdateOperand.Constant(AttributeValue value)
                 && !(value instanceof AttributeValue.N)) {
-            problems.addSemanticError(wrongType(operator, value.typeName()));
+            errors.addSemanticError(wrongType(operator, value.typeName()));
         }
     }
 
@@ -106,7 +106,7 @@ final class UpdateFunctions {
                 OperandTypes.isSet(value)
                         || (section == TokenKind.ADD && value instanceof AttributeValue.N);
         if (!isAllowed) {
-            problems.addSemanticError(
+            errors.addSemanticError(
                     "Incorrect operand type for operator or function; operator: "
                             + section.name()
                             + ", operand type: "

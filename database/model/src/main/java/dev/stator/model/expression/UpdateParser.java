@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class UpdateParser {
     private final ExpressionReader reader;
-    private final ExpressionErrors problems;
+    private final ExpressionErrors errors;
     private final UpdateFunctions functions;
     private final List<Action> actions = new ArrayList<>();
     private final Set<TokenKind> sections = EnumSet.noneOf(TokenKind.class);
 
     private UpdateParser(ExpressionReader reader) {
         this.reader = reader;
-        this.problems = reader.problems();
-        this.functions = new UpdateFunctions(problems);
+        this.errors = reader.errors();
+        this.functions = new UpdateFunctions(errors);
     }
 
     /** An action and what is wrong with its path and value, if anything is. */
@@ -58,7 +58,7 @@ final class UpdateParser {
         do {
             parser.section();
         } while (reader.peek() != TokenKind.END);
-        parser.problems.refuseUsage();
+        parser.errors.refuseUsage();
         parser.refusePathProblems();
         parser.refuseValueProblems();
         return parser.update();
@@ -75,7 +75,7 @@ final class UpdateParser {
         } while (reader.skipIf(TokenKind.COMMA));
         // A duplicate section is reported at its end, so errors within it come first.
         if (!sections.add(section)) {
-            problems.addUsageError(
+            errors.addUsageError(
                     reader.position(),
                     "The \""
                             + section.name()
@@ -85,7 +85,7 @@ final class UpdateParser {
 
     private void action(TokenKind section) {
         DocumentPath path = reader.path();
-        String pathProblem = problems.takeSemanticError();
+        String pathProblem = errors.takeSemanticError();
         UpdateOperand value =
                 switch (section) {
                     case SET -> {
@@ -95,7 +95,7 @@ final class UpdateParser {
                     case REMOVE -> null;
                     default -> functions.constant(section, reader.value());
                 };
-        actions.add(new Action(section, path, pathProblem, value, problems.takeSemanticError()));
+        actions.add(new Action(section, path, pathProblem, value, errors.takeSemanticError()));
     }
 
     private Subexpression sum() {
@@ -122,7 +122,7 @@ final class UpdateParser {
 
     private Subexpression parenthesised(Subexpression content) {
         if (content.isParenthesised()) {
-            throw problems.redundantParentheses();
+            throw errors.redundantParentheses();
         }
         return new Subexpression(content.operand(), content.isSum(), true);
     }
@@ -169,7 +169,7 @@ final class UpdateParser {
             String problem =
                     action.pathProblem != null ? action.pathProblem : disjoint.add(action.path);
             if (problem != null) {
-                throw problems.refusal(problem);
+                throw errors.refusal(problem);
             }
         }
     }
@@ -177,7 +177,7 @@ final class UpdateParser {
     private void refuseValueProblems() {
         for (Action action : actions.reversed()) {
             if (action.valueProblem != null) {
-                throw problems.refusal(action.valueProblem);
+                throw errors.refusal(action.valueProblem);
             }
         }
     }

@@ -263,7 +263,7 @@ public record GlobalTable(
     }
 
     /** Returns whether a remote replica still lacks a change of the shared settings. */
-    public boolean isChangeUnderWay() {
+    public boolean isChangeInProgress() {
         return replicas.stream().anyMatch(it -> it.lacks(generation));
     }
 
@@ -276,7 +276,7 @@ public record GlobalTable(
     }
 
     /** Returns whether this replica is leaving, and all its writes have reached the others. */
-    public boolean hasHandedOver() {
+    public boolean hasDeliveredWrites() {
         return intent != null && intent.digest().equals(Intent.LEAVING);
     }
 

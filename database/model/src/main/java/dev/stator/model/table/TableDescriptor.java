@@ -96,7 +96,7 @@ public record TableDescriptor(
         if (global.own().fault() == GlobalTable.Fault.REFUSED) {
             return TableStatus.REPLICATION_NOT_AUTHORIZED;
         }
-        return global.isChangeUnderWay() ? TableStatus.UPDATING : effective;
+        return global.isChangeInProgress() ? TableStatus.UPDATING : effective;
     }
 
     /** Returns whether clients may read and write items. */

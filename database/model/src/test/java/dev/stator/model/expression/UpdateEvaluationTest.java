@@ -266,7 +266,7 @@ class UpdateEvaluationTest {
     }
 
     @Test
-    void takingAwayFromAnItemThatDoesNotExistCreatesNone() {
+    void removingFromAnItemThatDoesNotExistCreatesNone() {
         for (String update : new String[] {"REMOVE a", "REMOVE a.b, c[0]"}) {
             assertThat(parse(update, attributes()).apply(null, KEY)).isNull();
         }

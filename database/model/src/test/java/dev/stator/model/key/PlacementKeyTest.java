@@ -74,7 +74,7 @@ class PlacementKeyTest {
     }
 
     @Test
-    void typesAreToldApart() {
+    void typesAreDistinguished() {
         AttributeValue text = new AttributeValue.S("a");
         AttributeValue bytes = new AttributeValue.B(Bytes.wrap(new byte[] {'a'}));
         assertThat(PlacementKey.of(text)).isNotEqualTo(PlacementKey.of(bytes));

@@ -212,7 +212,7 @@ class ReadPlanTest {
     }
 
     @Test
-    void aValueThatNoKeyCanHaveIsToldTheTypesOfKeys() {
+    void aValueThatNoKeyCanHaveIsRefusedWithTheKeyTypes() {
         String types = "Key value must be of type S, N, or B. Key name: ";
         assertRefused("WHERE pk = true", types + "pk, Key type: BOOL");
         assertRefused("WHERE pk = 'a' AND sk = {'a': 1}", types + "sk, Key type: M");
@@ -267,7 +267,7 @@ class ReadPlanTest {
     }
 
     @Test
-    void aKeyAloneIsTold() {
+    void aKeyAloneIsRecognized() {
         assertThat(plan("WHERE pk = 'a' AND sk = '1'").onlyKey()).isPresent();
         assertThat(plan("WHERE (sk = '1') AND pk = 'a' AND pk = 'a'").onlyKey()).isPresent();
         assertThat(plan("WHERE pk IN ['a'] AND sk IN ['1']").onlyKey()).isPresent();
@@ -318,7 +318,7 @@ class ReadPlanTest {
     }
 
     @Test
-    void filtersOfBranchesAreTold() {
+    void filtersOfBranchesAreReported() {
         assertThat(missing("pk = 'y' AND NOT (nonproj = '1' OR proj = 'x')"))
                 .containsExactly("nonproj");
         assertThat(missing("pk = 'y' AND (proj = '1' OR proj = '2')")).isEmpty();

@@ -153,7 +153,7 @@ public final class ClientCalls {
      */
     private record QueuedCall(long number, Arrival arrival) {}
 
-    private record CallName(Address caller, long callId) {}
+    private record CallKey(Address caller, long callId) {}
 
     private record StartedCall(
             Account account,
@@ -175,7 +175,7 @@ public final class ClientCalls {
     private final Contention contention = new Contention();
 
     /** The calls in the windows of all accounts; the oldest come first. */
-    private final SequencedMap<CallName, StartedCall> started = new LinkedHashMap<>();
+    private final SequencedMap<CallKey, StartedCall> started = new LinkedHashMap<>();
 
     private @Nullable Account lastCharged;
     private long arrivals;
@@ -266,7 +266,7 @@ public final class ClientCalls {
 
     private void charge(Account account, CallQueue callQueue, Arrival arrival, long nowNanos) {
         long costNanos = CallCost.of(arrival.call().request(), arrival.wireBytes());
-        CallName name = new CallName(arrival.envelope().from(), arrival.call().callId());
+        CallKey name = new CallKey(arrival.envelope().from(), arrival.call().callId());
         // A read that waits for a record does no work meanwhile.
         boolean waits =
                 arrival.call().request() instanceof PartitionRequest.ReadChanges read
@@ -304,7 +304,7 @@ public final class ClientCalls {
         if (started.isEmpty() || !(envelope.message() instanceof PartitionAnswer answer)) {
             return;
         }
-        StartedCall call = started.remove(new CallName(envelope.to(), answer.callId()));
+        StartedCall call = started.remove(new CallKey(envelope.to(), answer.callId()));
         if (call != null) {
             long costNanos = CallCost.of(answer.response());
             call.account().share.charge(Math.max(0, costNanos - call.costNanos()));

@@ -171,12 +171,12 @@ public final class LocalBucket {
     }
 
     /** Counts a request as demand, and claims tokens if they run low. */
-    public void offer(double leastUnits, long nowNanos) {
+    public void offer(double minimumUnits, long nowNanos) {
         if (isIdle(nowNanos)) {
             demand.estimate(nowNanos); // Else the request would be spread over the idle time.
         }
         usedAtNanos = nowNanos;
-        demand.add(leastUnits);
+        demand.add(minimumUnits);
         if (balanceUnits > 0 && nowNanos - expiresAtNanos >= 0) {
             balanceUnits = 0;
         }
@@ -201,9 +201,9 @@ public final class LocalBucket {
     }
 
     /** Runs the task when the claim has ended. The request is then to be examined again. */
-    public void await(double leastUnits, Runnable then) {
+    public void await(double minimumUnits, Runnable then) {
         waiting.add(then);
-        waitingUnits += leastUnits;
+        waitingUnits += minimumUnits;
     }
 
     /** Takes the least cost of a request that is admitted. */
@@ -232,8 +232,8 @@ public final class LocalBucket {
     }
 
     /** Counts a throttled request as what it would probably have cost. */
-    public void throttled(double leastUnits) {
-        demand.add(Math.max(0, requestUnits - leastUnits));
+    public void throttled(double minimumUnits) {
+        demand.add(Math.max(0, requestUnits - minimumUnits));
     }
 
     /** Reports to GAC that the storage nodes are overloaded, so that it withholds the burst. */

@@ -59,7 +59,7 @@ public final class LocalBuckets {
             NodeId node, List<LocalBucket> localBuckets, List<TokenClaim> claims) {}
 
     private final Address self;
-    private final TaskQueue tasks;
+    private final TaskQueue taskQueue;
     private final Consumer<Envelope> send;
     private final ObjDoubleConsumer<Spec> onBalance;
     private final Consumer<LocalBucket> lookUp;
@@ -84,7 +84,7 @@ public final class LocalBuckets {
      */
     public LocalBuckets(
             Address self,
-            TaskQueue tasks,
+            TaskQueue taskQueue,
             Consumer<Envelope> send,
             ObjDoubleConsumer<Spec> onBalance,
             Consumer<LocalBucket> lookUp,
@@ -92,7 +92,7 @@ public final class LocalBuckets {
         this.lookUp = lookUp;
         this.self = self;
         this.onBalance = onBalance;
-        this.tasks = tasks;
+        this.taskQueue = taskQueue;
         this.send = send;
         this.lastCallId = seed >>> UNUSED_SEED_BITS;
     }
@@ -107,26 +107,26 @@ public final class LocalBuckets {
      *
      * @param ageMillis the table's age
      */
-    public LocalBucket of(Spec subject, long ageMillis) {
-        LocalBucket localBucket = localBuckets.get(subject.bucket());
+    public LocalBucket of(Spec spec, long ageMillis) {
+        LocalBucket localBucket = localBuckets.get(spec.bucket());
         if (localBucket != null) {
-            localBucket.update(subject, tasks.nowNanos());
+            localBucket.update(spec, taskQueue.nowNanos());
             return localBucket;
         }
-        localBucket = new LocalBucket(subject, ageMillis, tasks.nowNanos(), this::claimSoon);
-        localBuckets.put(subject.bucket(), localBucket);
+        localBucket = new LocalBucket(spec, ageMillis, taskQueue.nowNanos(), this::claimSoon);
+        localBuckets.put(spec.bucket(), localBucket);
         if (localBuckets.size() > BUCKETS_MAX) {
             localBuckets.pollFirstEntry();
         }
         if (!isRefreshing) {
             isRefreshing = true;
-            tasks.after(REFRESH_NANOS, this::refresh);
+            taskQueue.after(REFRESH_NANOS, this::refresh);
         }
         return localBucket;
     }
 
     private void refresh() {
-        long now = tasks.nowNanos();
+        long now = taskQueue.nowNanos();
         localBuckets.values().removeIf(localBucket -> localBucket.isEvictable(now));
         localBuckets.values().forEach(localBucket -> localBucket.refresh(now));
         localBuckets.sequencedValues().reversed().stream()
@@ -135,13 +135,13 @@ public final class LocalBuckets {
                 .forEach(lookUp);
         isRefreshing = !localBuckets.isEmpty();
         if (isRefreshing) {
-            tasks.after(REFRESH_NANOS, this::refresh);
+            taskQueue.after(REFRESH_NANOS, this::refresh);
         }
     }
 
     private void claimSoon(LocalBucket localBucket) {
         if (due.isEmpty()) {
-            tasks.next(this::sendClaims);
+            taskQueue.next(this::sendClaims);
         }
         due.add(localBucket);
     }
@@ -153,7 +153,8 @@ public final class LocalBuckets {
         for (LocalBucket localBucket : claiming) {
             List<NodeId> nodes = ring.nodesFor(localBucket.spec().bucket().owner());
             if (nodes.isEmpty()) {
-                localBucket.unanswered(localBucket.newClaim(tasks.nowNanos()), tasks.nowNanos());
+                localBucket.unanswered(
+                        localBucket.newClaim(taskQueue.nowNanos()), taskQueue.nowNanos());
             } else {
                 byNode.computeIfAbsent(choose(nodes), _ -> new ArrayList<>()).add(localBucket);
             }
@@ -181,10 +182,10 @@ public final class LocalBuckets {
     private void ask(NodeId node, List<LocalBucket> claiming) {
         long callId = ++lastCallId;
         List<TokenClaim> claims = new ArrayList<>();
-        claiming.forEach(localBucket -> claims.add(localBucket.newClaim(tasks.nowNanos())));
+        claiming.forEach(localBucket -> claims.add(localBucket.newClaim(taskQueue.nowNanos())));
         pending.put(callId, new PendingCall(node, claiming, claims));
         send.accept(new Envelope(self, Address.memDs(node), new AskTokens(callId, claims)));
-        tasks.after(ANSWER_NANOS + roundTripNanos, () -> lost(callId));
+        taskQueue.after(ANSWER_NANOS + roundTripNanos, () -> lost(callId));
     }
 
     /** Extends the timeout by the round trip to GAC nodes in other zones. */
@@ -208,7 +209,8 @@ public final class LocalBuckets {
         for (int i = 0; i < call.claims().size(); i++) {
             LocalBucket localBucket = call.localBuckets().get(i);
             Grant grant = answer.grants().get(i);
-            localBucket.granted(from, call.claims().get(i), grant, tasks.nowNanos(), pauseNanos);
+            localBucket.granted(
+                    from, call.claims().get(i), grant, taskQueue.nowNanos(), pauseNanos);
             onBalance.accept(localBucket.spec(), grant.balanceUnits());
         }
     }
@@ -223,7 +225,7 @@ public final class LocalBuckets {
             suspects.add(call.node());
         }
         for (int i = 0; i < call.claims().size(); i++) {
-            call.localBuckets().get(i).unanswered(call.claims().get(i), tasks.nowNanos());
+            call.localBuckets().get(i).unanswered(call.claims().get(i), taskQueue.nowNanos());
         }
     }
 

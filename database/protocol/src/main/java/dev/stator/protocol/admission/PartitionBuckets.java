@@ -39,22 +39,22 @@ public final class PartitionBuckets {
     /**
      * Examines a client's call, and debits its least cost if it is admitted.
      *
-     * @param least the minimum cost, which must not be zero
+     * @param minimum the minimum cost, which must not be zero
      */
     public Verdict admit(
             Throttling throttling,
             PartitionRequest<?> request,
-            ConsumedUnits least,
+            ConsumedUnits minimum,
             long nowNanos) {
-        TokenBucket bucket = bucket(least.access());
-        double cap = (double) throttling.setting().partitionCaps().units(least.access());
+        TokenBucket bucket = bucket(minimum.access());
+        double cap = (double) throttling.setting().partitionCaps().units(minimum.access());
         if (bucket.unitsPerSecond() != cap) {
             bucket.resize(cap, cap, nowNanos);
         }
         boolean isEnforced = throttling.mode() == ThrottlingMode.PROVISIONED;
         if (bucket.admits(nowNanos)
                 || (isEnforced && (isOfTransaction(request) || continuesSearch(request)))) {
-            bucket.debit(least.units(), nowNanos);
+            bucket.debit(minimum.units(), nowNanos);
             return Verdict.ADMIT;
         }
         return isEnforced ? Verdict.THROTTLE : Verdict.REPORT;
@@ -75,12 +75,12 @@ public final class PartitionBuckets {
     }
 
     /** Corrects what an admitted call has taken to what it has cost. */
-    public void settle(ConsumedUnits least, ConsumedUnits cost, long nowNanos) {
-        double moreUnits = cost.units() - least.units();
+    public void settle(ConsumedUnits minimum, ConsumedUnits cost, long nowNanos) {
+        double moreUnits = cost.units() - minimum.units();
         if (moreUnits > 0) {
-            bucket(least.access()).debit(moreUnits, nowNanos);
+            bucket(minimum.access()).debit(moreUnits, nowNanos);
         } else {
-            bucket(least.access()).credit(-moreUnits, nowNanos);
+            bucket(minimum.access()).credit(-moreUnits, nowNanos);
         }
     }
 

@@ -169,7 +169,7 @@ public final class AlarmRegistry {
                         .map(Condition::subject)
                         .toList(),
                 nowMillis);
-        if (restarts.isAnyUnderWay(nowMillis)) {
+        if (restarts.isAnyInProgress(nowMillis)) {
             entries.forEach((key, entry) -> {
                 if (key.kind() != AlarmKind.NODE_UNREACHABLE
                         || restarts.begins(key.subject(), nowMillis)) {

@@ -45,7 +45,7 @@ final class NodeRestarts {
         }
     }
 
-    boolean isAnyUnderWay(long nowMillis) {
+    boolean isAnyInProgress(long nowMillis) {
         return downtimes.values().stream()
                 .anyMatch(
                         each -> each.isFirst && nowMillis - each.sinceMillis < RESTART_MILLIS_MAX);

@@ -14,14 +14,14 @@ import java.util.List;
  *     behind an earlier one indicates a restored directory
  * @param servedRequest the last {@link ArchiveOrders#uploadRequest} whose watermarks and entries
  *     are uploaded, or zero
- * @param fullCopiesUnderWay the groups whose requested full copy is not completely uploaded yet
+ * @param fullCopiesInProgress the groups whose requested full copy is not completely uploaded yet
  * @param heldGroups the groups whose entries the node holds back; beyond {@link #HELD_MAX} they
  *     take turns
  */
 public record ArchiveReport(
         List<Uploaded> uploads,
         long servedRequest,
-        List<GroupId> fullCopiesUnderWay,
+        List<GroupId> fullCopiesInProgress,
         Spool spool,
         ScrubRequests scrubRequests,
         @Tail(since = FeatureLevel.HELD_COPIES) List<GroupId> heldGroups) {
@@ -35,22 +35,22 @@ public record ArchiveReport(
 
     public ArchiveReport {
         uploads = List.copyOf(uploads);
-        fullCopiesUnderWay = List.copyOf(fullCopiesUnderWay);
+        fullCopiesInProgress = List.copyOf(fullCopiesInProgress);
         heldGroups = List.copyOf(heldGroups);
     }
 
     public ArchiveReport(
             List<Uploaded> uploads,
             long servedRequest,
-            List<GroupId> fullCopiesUnderWay,
+            List<GroupId> fullCopiesInProgress,
             Spool spool,
             ScrubRequests scrubRequests) {
-        this(uploads, servedRequest, fullCopiesUnderWay, spool, scrubRequests, List.of());
+        this(uploads, servedRequest, fullCopiesInProgress, spool, scrubRequests, List.of());
     }
 
     public ArchiveReport with(ScrubRequests others) {
         return new ArchiveReport(
-                uploads, servedRequest, fullCopiesUnderWay, spool, others, heldGroups);
+                uploads, servedRequest, fullCopiesInProgress, spool, others, heldGroups);
     }
 
     /**

@@ -76,7 +76,7 @@ public record ConsumedUnits(Access access, double units, List<IndexUnits> indexe
     }
 
     /** Returns the minimum cost of a served request, judged from the request alone. */
-    public static ConsumedUnits least(PartitionRequest<?> request) {
+    public static ConsumedUnits minimum(PartitionRequest<?> request) {
         return switch (request) {
             case PartitionRequest.Get get -> ofRead(0, ReadKind.of(get.consistent()));
             case PartitionRequest.Range range -> ofRead(0, ReadKind.of(range.consistent()));
@@ -85,7 +85,7 @@ public record ConsumedUnits(Access access, double units, List<IndexUnits> indexe
                     isFree(write.change())
                             ? FREE
                             : ofTable(0, sizeOf(write.change()), WriteKind.STANDARD);
-            case PartitionRequest.Prepare prepare -> leastOfPrepare(prepare.change());
+            case PartitionRequest.Prepare prepare -> minimumOfPrepare(prepare.change());
             // Each write of a batch is charged by itself.
             case PartitionRequest.WriteBatch _ -> FREE;
             case PartitionRequest.Finish _,
@@ -98,7 +98,7 @@ public record ConsumedUnits(Access access, double units, List<IndexUnits> indexe
     }
 
     /** Returns the least that one action of a write transaction costs. */
-    public static ConsumedUnits leastOfPrepare(Optional<Change> change) {
+    public static ConsumedUnits minimumOfPrepare(Optional<Change> change) {
         return ofTable(0, change.map(ConsumedUnits::sizeOf).orElse(0), WriteKind.TRANSACTIONAL);
     }
 

@@ -214,7 +214,7 @@ public final class FeatureLevel {
      * A mapping's item holds its retries and when it last discarded records, and routers hand
      * functions to each other.
      */
-    public static final int TRIGGER_HANDOVERS = 11;
+    public static final int TRIGGER_LEASE_TRANSFERS = 11;
 
     /** The checkpoint of a replica in the WAL says how far its change log reaches. */
     public static final int CHANGE_LOG_ENDS = 11;

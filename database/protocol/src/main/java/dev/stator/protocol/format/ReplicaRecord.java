@@ -21,11 +21,11 @@ public sealed interface ReplicaRecord {
     /**
      * The complete state of a replica, which supersedes its earlier records.
      *
-     * @param keptLsn the node's change log must reach this LSN, and the replica's log begins above
-     *     it. A change log that ends earlier has lost entries. Zero if it has none of the group,
-     *     and below feature level 11
+     * @param changeLogLsn the node's change log must reach this LSN, and the replica's log begins
+     *     above it. A change log that ends earlier has lost entries. Zero if it has none of the
+     *     group, and below feature level 11
      */
-    record Hosted(ReplicaDescriptor descriptor, GroupRecord.Checkpoint state, long keptLsn)
+    record Hosted(ReplicaDescriptor descriptor, GroupRecord.Checkpoint state, long changeLogLsn)
             implements ReplicaRecord {
         public Hosted(ReplicaDescriptor descriptor, GroupRecord.Checkpoint state) {
             this(descriptor, state, 0);

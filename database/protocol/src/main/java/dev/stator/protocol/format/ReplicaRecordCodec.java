@@ -71,20 +71,20 @@ public final class ReplicaRecordCodec {
             case ReplicaRecord.Hosted(
                             ReplicaDescriptor descriptor,
                             GroupRecord.Checkpoint state,
-                            long keptLsn) -> {
-                out.writeByte(keptLsn == 0 ? HOSTED : HOSTED_WITH_CHANGES);
+                            long changeLogLsn) -> {
+                out.writeByte(changeLogLsn == 0 ? HOSTED : HOSTED_WITH_CHANGES);
                 writeDescriptor(out, descriptor);
                 writeCheckpoint(out, state);
-                if (keptLsn != 0) {
-                    out.writeVarint(keptLsn);
+                if (changeLogLsn != 0) {
+                    out.writeVarint(changeLogLsn);
                 }
             }
             case ReplicaRecord.Dropped(
                             ReplicaDescriptor descriptor,
-                            Optional<ReplicaRecord.Removal> left) -> {
-                out.writeByte(left.isPresent() ? LEFT : DROPPED);
+                            Optional<ReplicaRecord.Removal> removal) -> {
+                out.writeByte(removal.isPresent() ? LEFT : DROPPED);
                 writeDescriptor(out, descriptor);
-                left.ifPresent(known -> {
+                removal.ifPresent(known -> {
                     writeBallot(out, known.promised());
                     out.writeVarint(known.lsn());
                 });

@@ -41,8 +41,8 @@ class ClientCallsTest {
                     envelope -> answers.add(((PartitionAnswer) envelope.message()).response()));
     private long callIds;
 
-    private void add(Tenant waiter, PartitionRequest<?> request, int wireBytes, long atMillis) {
-        PartitionCall call = new PartitionCall(++callIds, new GroupId(7), request, waiter);
+    private void add(Tenant tenant, PartitionRequest<?> request, int wireBytes, long atMillis) {
+        PartitionCall call = new PartitionCall(++callIds, new GroupId(7), request, tenant);
         calls.add(
                 new ClientCalls.Arrival(
                         new Envelope(NODE, NODE, call),
@@ -221,7 +221,7 @@ class ClientCallsTest {
     }
 
     @Test
-    void anAccountThatFillsTheQueueLeavesRoomForAnother() {
+    void anAccountThatFillsTheQueueLeavesSpaceForAnother() {
         for (int i = 0; i < 200; i++) {
             add(new Tenant(1, 5_000), GET, 744, 0);
         }

@@ -90,13 +90,13 @@ class GlobalAdmissionTest {
                 world -> {
                     assertThat(world.offer(1_000, 5)).isBetween(3_000.0, 3_060.0);
                     world.offer(0, 30);
-                    assertThat(world.toldUnits).isBetween(270.0, 310.0);
+                    assertThat(world.reportedUnits).isBetween(270.0, 310.0);
                     assertThat(world.offer(1_000, 2)).isBetween(290.0, 330.0);
                 });
     }
 
     @Test
-    void theBurstIsWithheldWhileTheNodesHaveNoRoom() {
+    void theBurstIsWithheldWhileTheNodesHaveNoFreeCapacity() {
         forAll(
                 provision(100),
                 world -> {
@@ -193,7 +193,7 @@ class GlobalAdmissionTest {
     }
 
     @Test
-    void peaksAboveHalfOfAnOnDemandCapacityAreToldAsTheSumOfAllRouters() {
+    void peaksAboveHalfOfAnOnDemandCapacityAreReportedAsTheSumOfAllRouters() {
         forAll(
                 new RateLimit(RATE, 0, Limit.KEY_RANGE),
                 world -> {

@@ -21,7 +21,7 @@ class PartitionBucketsTest {
             new PartitionRequest.Get(PlacementKey.FIRST, true, Optional.empty());
     private static final PartitionRequest.ReadVersion OF_TRANSACTION =
             new PartitionRequest.ReadVersion(PlacementKey.FIRST, Optional.empty());
-    private static final ConsumedUnits ONE = ConsumedUnits.least(GET);
+    private static final ConsumedUnits ONE = ConsumedUnits.minimum(GET);
 
     private static Throttling caps(ThrottlingMode mode, long units) {
         return Throttling.of(
@@ -52,7 +52,7 @@ class PartitionBucketsTest {
     }
 
     @Test
-    void aTransactionOverdrawsAndTheDebtIsTold() {
+    void aTransactionOverdrawsAndTheDebtIsReported() {
         Throttling throttling = caps(ThrottlingMode.PROVISIONED, 2);
         PartitionBuckets buckets = new PartitionBuckets(throttling.setting().partitionCaps(), 0);
         for (int i = 0; i < 5; i++) {

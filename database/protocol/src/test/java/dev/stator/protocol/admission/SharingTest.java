@@ -64,7 +64,7 @@ class SharingTest {
     }
 
     @Test
-    void aSecondFloodLeavesRoomForASmallAccount() {
+    void aSecondFloodLeavesCapacityForASmallAccount() {
         FairShares shares = new FairShares(800);
         long first = 0;
         while (shares.allow(first + 1, first + 1, 1)) {
@@ -102,16 +102,16 @@ class SharingTest {
 
     /** Returns the part of a minute that steps of 10 ms get. */
     private static double partAt(double load) {
-        Pacer pace = new Pacer(20);
+        Pacer pacer = new Pacer(20);
         long stepNanos = MILLISECONDS.toNanos(10);
         long nowNanos = 0;
         long workedNanos = 0;
         while (nowNanos < SECONDS.toNanos(60)) {
-            long pauseNanos = pace.pauseNanos(load, nowNanos);
+            long pauseNanos = pacer.pauseNanos(load, nowNanos);
             nowNanos += pauseNanos > 0 ? pauseNanos : stepNanos;
             if (pauseNanos == 0) {
                 workedNanos += stepNanos;
-                pace.spent(stepNanos, nowNanos);
+                pacer.spent(stepNanos, nowNanos);
             }
         }
         return (double) workedNanos / nowNanos;
@@ -126,10 +126,10 @@ class SharingTest {
 
     @Test
     void aPauseIsBoundedAndEndsWithTheLoad() {
-        Pacer pace = new Pacer(20);
-        pace.spent(SECONDS.toNanos(100), 0);
+        Pacer pacer = new Pacer(20);
+        pacer.spent(SECONDS.toNanos(100), 0);
 
-        assertThat(pace.pauseNanos(1, 0)).isCloseTo(Pacer.PAUSE_NANOS_MAX, within(1L));
-        assertThat(pace.pauseNanos(0, 1)).isZero();
+        assertThat(pacer.pauseNanos(1, 0)).isCloseTo(Pacer.PAUSE_NANOS_MAX, within(1L));
+        assertThat(pacer.pauseNanos(0, 1)).isZero();
     }
 }

@@ -51,9 +51,9 @@ final class TokenWorld {
     int throttled;
     long longestWaitMillis;
     int asks;
-    double toldUnits;
+    double reportedUnits;
 
-    private final TaskQueue agenda = new TaskQueue();
+    private final TaskQueue taskQueue = new TaskQueue();
     private final LocalBuckets[] routers;
     private final Map<NodeId, Gac> gacs = new TreeMap<>();
 
@@ -61,7 +61,7 @@ final class TokenWorld {
         this.random = new SplittableRandom(seed);
         this.limit = limit;
         // Clocks may begin anywhere.
-        agenda.begin(random.nextLong() / MILLI / 2 * MILLI);
+        taskQueue.begin(random.nextLong() / MILLI / 2 * MILLI);
         routers = new LocalBuckets[routerCount];
         weights = new double[routerCount];
         Arrays.fill(weights, 1);
@@ -77,13 +77,13 @@ final class TokenWorld {
         run[0] =
                 new LocalBuckets(
                         self,
-                        agenda,
+                        taskQueue,
                         envelope -> {
                             if (routers[router] == run[0]) {
                                 send(envelope);
                             }
                         },
-                        (_, units) -> toldUnits = units,
+                        (_, units) -> reportedUnits = units,
                         _ -> {},
                         random.nextLong());
         routers[router] = run[0];
@@ -114,12 +114,13 @@ final class TokenWorld {
             case AskTokens ask -> {
                 asks++;
                 if (!loses.test(from.instance(), to.node())) {
-                    agenda.after(delay, () -> gac(to.node()).receive(from, ask, now()));
+                    taskQueue.after(delay, () -> gac(to.node()).receive(from, ask, now()));
                 }
             }
             case GrantTokens grant -> {
                 if (!loses.test(to.instance(), from.node())) {
-                    agenda.after(delay, () -> routers[to.instance()].receive(from.node(), grant));
+                    taskQueue.after(
+                            delay, () -> routers[to.instance()].receive(from.node(), grant));
                 }
             }
             case PeaksSeen seen -> peaks.addAll(seen.peaks());
@@ -132,7 +133,7 @@ final class TokenWorld {
     }
 
     private long now() {
-        return agenda.nowNanos();
+        return taskQueue.nowNanos();
     }
 
     /** Sends requests at random moments. Returns the units that were served meanwhile. */
@@ -141,7 +142,7 @@ final class TokenWorld {
         double all = Arrays.stream(weights).sum();
         double dueMillis = random.nextExponential() * 1_000 / requestsPerSecond;
         for (int millis = 0; millis < seconds * 1_000; millis++) {
-            agenda.begin(now() + MILLI);
+            taskQueue.begin(now() + MILLI);
             for (;
                     dueMillis < millis + 1;
                     dueMillis += random.nextExponential() * 1_000 / requestsPerSecond) {
@@ -152,7 +153,7 @@ final class TokenWorld {
                 }
                 request(router);
             }
-            agenda.finish();
+            taskQueue.finish();
             if (now() % (1_000 * MILLI) == 0) {
                 gacs.values().forEach(gac -> gac.tick(now()));
             }
@@ -161,29 +162,30 @@ final class TokenWorld {
     }
 
     private void request(int router) {
-        LocalBucket allowance = routers[router].of(new Spec(TABLE, BUCKET, limit), ageMillis);
-        allowance.offer(1, now());
+        LocalBucket localBucket = routers[router].of(new Spec(TABLE, BUCKET, limit), ageMillis);
+        localBucket.offer(1, now());
         if (isCrowded) {
-            allowance.onOverload(now());
+            localBucket.onOverload(now());
         }
-        examine(allowance, now());
+        examine(localBucket, now());
     }
 
-    private void examine(LocalBucket allowance, long sinceNanos) {
+    private void examine(LocalBucket localBucket, long sinceNanos) {
         longestWaitMillis = Math.max(longestWaitMillis, (now() - sinceNanos) / MILLI);
-        switch (allowance.examine(now())) {
+        switch (localBucket.examine(now())) {
             case ADMIT -> {
                 double units = cost.getAsDouble();
                 servedUnits += units;
-                allowance.take(1, now());
-                agenda.after(5 * MILLI, () -> allowance.settle(1, units, now()));
+                localBucket.take(1, now());
+                taskQueue.after(5 * MILLI, () -> localBucket.settle(1, units, now()));
             }
             case THROTTLE -> {
                 throttled++;
-                allowance.throttled(1);
+                localBucket.throttled(1);
             }
             case WAIT ->
-                    allowance.await(1, () -> agenda.next(() -> examine(allowance, sinceNanos)));
+                    localBucket.await(
+                            1, () -> taskQueue.next(() -> examine(localBucket, sinceNanos)));
         }
     }
 }

@@ -47,7 +47,7 @@ class AlarmRegistryTest {
         return first.entrySet().stream().map(it -> it.getValue() + " " + it.getKey()).toList();
     }
 
-    private static Condition unheard(String node) {
+    private static Condition unreachable(String node) {
         return new Condition(AlarmKind.NODE_UNREACHABLE, node, "");
     }
 
@@ -141,14 +141,16 @@ class AlarmRegistryTest {
         assertThat(
                         fired(second ->
                                 second >= 20 && second % 10 < 7
-                                        ? List.of(unheard("b"))
+                                        ? List.of(unreachable("b"))
                                         : List.of()))
                 .containsExactly("50 NodeUnheard");
     }
 
     @Test
-    void aNodeThatIsOftenUnheardHidesNoOtherCause() {
-        assertThat(fired(second -> second % 40 < 5 ? List.of(unheard("b")) : List.of(NO_LEADER)))
+    void aNodeThatIsOftenUnreachableHidesNoOtherCause() {
+        assertThat(
+                        fired(second ->
+                                second % 40 < 5 ? List.of(unreachable("b")) : List.of(NO_LEADER)))
                 .containsExactly("105 NoLeader");
     }
 
@@ -158,7 +160,7 @@ class AlarmRegistryTest {
         assertThat(
                         fired(second ->
                                 second < 3 || (second >= stop && second < stop + 29)
-                                        ? List.of(unheard("b"))
+                                        ? List.of(unreachable("b"))
                                         : List.of()))
                 .isEmpty();
     }
@@ -171,11 +173,12 @@ class AlarmRegistryTest {
 
     @Test
     void aJumpOfTheWallClockNeitherDelaysNorHastensAnAlarm() {
-        List<Condition> unheard = List.of(new Condition(AlarmKind.NODE_UNREACHABLE, "x", "bad"));
+        List<Condition> unreachable =
+                List.of(new Condition(AlarmKind.NODE_UNREACHABLE, "x", "bad"));
 
-        assertThat(book.update(unheard, 5_000_000, 1_000)).isEmpty();
-        assertThat(book.update(unheard, 9_000_000, 2_000)).isEmpty();
-        assertThat(book.update(unheard, 31_000, 31_000)).hasSize(1);
+        assertThat(book.update(unreachable, 5_000_000, 1_000)).isEmpty();
+        assertThat(book.update(unreachable, 9_000_000, 2_000)).isEmpty();
+        assertThat(book.update(unreachable, 31_000, 31_000)).hasSize(1);
     }
 
     @Test

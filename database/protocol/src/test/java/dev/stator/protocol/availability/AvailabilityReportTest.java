@@ -20,13 +20,13 @@ class AvailabilityReportTest {
 
     private final AvailabilityReport report = new AvailabilityReport(QUERY, 800_000);
 
-    private static NodeHistory node(String name, Outage... silences) {
+    private static NodeHistory node(String name, Outage... outages) {
         NodeHistory history = new NodeHistory(QUERY, name);
-        List.of(silences).forEach(history::add);
+        List.of(outages).forEach(history::add);
         return history;
     }
 
-    private static Outage silence(long fromSecond, long toSecond, Outage.Cause cause) {
+    private static Outage outage(long fromSecond, long toSecond, Outage.Cause cause) {
         return new Outage(fromSecond * 1_000, toSecond * 1_000, cause);
     }
 
@@ -60,12 +60,11 @@ class AvailabilityReportTest {
     }
 
     @Test
-    void theServiceIsSilentOnlyWhileEveryRouterIs() {
-        report.add(
-                true, node("alpha", silence(100, 200, DIED), silence(300, 310, FROZEN)).encode());
-        report.add(true, node("beta", silence(150, 250, DIED)).encode());
-        report.add(true, node("added", silence(0, 500, ABSENT)).encode());
-        report.add(false, node("storage", silence(600, 700, DIED)).encode());
+    void theServiceHasAnOutageOnlyWhileEveryRouterHasOne() {
+        report.add(true, node("alpha", outage(100, 200, DIED), outage(300, 310, FROZEN)).encode());
+        report.add(true, node("beta", outage(150, 250, DIED)).encode());
+        report.add(true, node("added", outage(0, 500, ABSENT)).encode());
+        report.add(false, node("storage", outage(600, 700, DIED)).encode());
 
         assertThat(report.totalOutages().ranges()).containsExactly(seconds(150, 200));
         assertThat(report.partialOutages().ranges())
@@ -74,25 +73,24 @@ class AvailabilityReportTest {
     }
 
     @Test
-    void aNodeThatDoesNotAnswerIsSilentSinceItWasHeardAndHidesNoCommonOutage() {
-        NodeHistory alpha = node("alpha", silence(0, 50, ABSENT), silence(100, 200, DIED));
+    void anUnresponsiveNodeIsDownSinceItsLastContactAndHidesNoCommonOutage() {
+        NodeHistory alpha = node("alpha", outage(0, 50, ABSENT), outage(100, 200, DIED));
         alpha.addUnreachable("gamma", 400_000);
-        NodeHistory beta = node("beta", silence(0, 60, ABSENT), silence(120, 500, DIED));
+        NodeHistory beta = node("beta", outage(0, 60, ABSENT), outage(120, 500, DIED));
         beta.addUnreachable("gamma", 500_000);
         report.add(true, alpha.encode());
         report.add(true, beta.encode());
         report.addMissing("gamma", true, QueryOutcome.NO_ANSWER);
 
-        assertThat(report.nodes().getLast().outages()).containsExactly(silence(400, 800, UNHEARD));
+        assertThat(report.nodes().getLast().outages()).containsExactly(outage(400, 800, UNHEARD));
         assertThat(report.totalOutages().ranges()).containsExactly(seconds(120, 200));
         assertThat(report.measuredMillis()).isEqualTo(750_000);
     }
 
     @Test
     void anOlderVersionMayHaveAnswered() {
-        report.add(true, node("alpha", silence(100, 200, DIED)).encode());
-        report.add(
-                true, node("beta", silence(0, 150, UNMEASURED), silence(150, 170, DIED)).encode());
+        report.add(true, node("alpha", outage(100, 200, DIED)).encode());
+        report.add(true, node("beta", outage(0, 150, UNMEASURED), outage(150, 170, DIED)).encode());
         assertThat(report.totalOutages().ranges()).containsExactly(seconds(150, 170));
 
         report.addMissing("gamma", true, QueryOutcome.OLDER);
@@ -126,7 +124,7 @@ class AvailabilityReportTest {
     /** Files hold the counts in this form, and nodes of two versions exchange the whole. */
     @Test
     void anAnswerIsEncodedAsItEverWas() {
-        NodeHistory history = node("a", silence(1, 2, FROZEN));
+        NodeHistory history = node("a", outage(1, 2, FROZEN));
         write(history, 310, "t", 300, 2);
         history.addUnreachable("b", 5);
         assertThat(HexFormat.of().formatHex(history.encode().unsafeArray()))
@@ -135,8 +133,8 @@ class AvailabilityReportTest {
                                 + "18ac0200020001e807d00f0201016205");
     }
 
-    private void store(String zone, Outage... silences) {
-        report.add(true, node(zone + report.nodes().size(), silences).encode());
+    private void store(String zone, Outage... outages) {
+        report.add(true, node(zone + report.nodes().size(), outages).encode());
         report.storesIn(zone);
     }
 
@@ -147,9 +145,9 @@ class AvailabilityReportTest {
 
     @Test
     void aLostQuorumCountsInFullAndLostLeadersByTheirShare() {
-        store("a", leaderless(100, 110, 30), silence(200, 250, Outage.Cause.NOT_READY));
-        store("b", leaderless(100, 120, 40), silence(200, 250, DIED));
-        store("c", silence(100, 300, DIED), leaderless(300, 400, 90));
+        store("a", leaderless(100, 110, 30), outage(200, 250, Outage.Cause.NOT_READY));
+        store("b", leaderless(100, 120, 40), outage(200, 250, DIED));
+        store("c", outage(100, 300, DIED), leaderless(300, 400, 90));
 
         assertThat(report.totalOutages().ranges()).containsExactly(seconds(200, 250));
         assertThat(report.outage().millisWithin(0, Long.MAX_VALUE)).isEqualTo(53_000);
@@ -159,7 +157,7 @@ class AvailabilityReportTest {
 
     @Test
     void nodesThatShareNoPartitionWithTheDeadOnesHideNoOutage() {
-        store("a", silence(100, 200, DIED));
+        store("a", outage(100, 200, DIED));
         store("a");
         store("b");
         store("c", leaderless(100, 200, 50));
@@ -172,7 +170,7 @@ class AvailabilityReportTest {
 
     @Test
     void theCausesOfLevel10AreEncodedAsTheyEverWere() {
-        NodeHistory history = node("a", silence(1, 2, Outage.Cause.NOT_READY), leaderless(1, 2, 1));
+        NodeHistory history = node("a", outage(1, 2, Outage.Cause.NOT_READY), leaderless(1, 2, 1));
         assertThat(HexFormat.of().formatHex(history.encode().unsafeArray()))
                 .isEqualTo("01610000000002e807d00f06e807d00f07904e00");
     }

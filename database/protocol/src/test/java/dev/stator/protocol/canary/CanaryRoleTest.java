@@ -30,7 +30,7 @@ class CanaryRoleTest {
 
     private final CanaryRole[] roles = new CanaryRole[NODES.size()];
     private final TreeMap<Long, List<Envelope>> inFlight = new TreeMap<>();
-    private final Set<Integer> silent = new HashSet<>();
+    private final Set<Integer> unresponsive = new HashSet<>();
 
     /** Whether the canary of the first node fails through the second. */
     private BiPredicate<Integer, Integer> fails = (_, _) -> false;
@@ -61,12 +61,14 @@ class CanaryRoleTest {
         Set<Integer> ever = new HashSet<>();
         for (int i = 0; i < seconds; i++) {
             now += SECOND;
-            IntStream.range(0, roles.length).filter(n -> !silent.contains(n)).forEach(this::step);
+            IntStream.range(0, roles.length)
+                    .filter(n -> !unresponsive.contains(n))
+                    .forEach(this::step);
             while (!inFlight.isEmpty() && inFlight.firstKey() <= now) {
                 Map.Entry<Long, List<Envelope>> due = inFlight.pollFirstEntry();
                 for (Envelope envelope : due.getValue()) {
                     int to = (int) envelope.to().node().low();
-                    if (!silent.contains(to)) {
+                    if (!unresponsive.contains(to)) {
                         roles[to].receive(
                                 envelope.from().node(), (CanaryMessage) envelope.message(), now);
                     }
@@ -82,7 +84,7 @@ class CanaryRoleTest {
         if (now % (5 * SECOND) == 0) {
             for (CanaryRole.ProbeTarget target : roles[node].targets(now)) {
                 int to = (int) target.node().node().low();
-                boolean failed = silent.contains(to) || fails.test(node, to);
+                boolean failed = unresponsive.contains(to) || fails.test(node, to);
                 roles[node].onProbe(
                         target.node().node(), new CanaryProbe(now, now, failed ? "no" : ""));
             }
@@ -98,20 +100,20 @@ class CanaryRoleTest {
 
     private List<Integer> canaries() {
         return IntStream.range(0, roles.length)
-                .filter(node -> !silent.contains(node) && !roles[node].targets(now).isEmpty())
+                .filter(node -> !unresponsive.contains(node) && !roles[node].targets(now).isEmpty())
                 .boxed()
                 .toList();
     }
 
     @Test
-    void eachZoneHasOneCanaryAlsoWhileItsFirstNodeIsSilent() {
+    void eachZoneHasOneCanaryAlsoWhileItsFirstNodeIsUnresponsive() {
         run(20);
         assertThat(canaries()).containsExactly(0, 1, 2);
         assertThat(roles[1].targets(now)).hasSize(6);
-        silent.add(1);
+        unresponsive.add(1);
         run(10);
         assertThat(canaries()).containsExactly(0, 2, 4);
-        silent.clear();
+        unresponsive.clear();
         run(3);
         assertThat(canaries()).containsExactly(0, 1, 2);
     }
@@ -140,14 +142,14 @@ class CanaryRoleTest {
     }
 
     @Test
-    void noNodeWithdrawsWhileAnotherZoneFailsOrIsSilent() {
+    void noNodeWithdrawsWhileAnotherZoneFailsOrIsUnresponsive() {
         run(20);
         fails = (_, to) -> to == 4 || to == 5;
         assertThat(run(60)).isEmpty();
         fails = (_, to) -> to == 4;
-        silent.add(5);
+        unresponsive.add(5);
         assertThat(run(60)).isEmpty();
-        silent.clear();
+        unresponsive.clear();
         assertThat(run(30)).containsExactly(4);
     }
 
@@ -158,11 +160,11 @@ class CanaryRoleTest {
     }
 
     @Test
-    void aNodeDoesNotWithdrawForTheTimeThatItWasAway() {
+    void aNodeDoesNotWithdrawForTheTimeThatItWasDown() {
         run(20);
-        silent.add(4);
+        unresponsive.add(4);
         run(60);
-        silent.clear();
+        unresponsive.clear();
         assertThat(run(30)).isEmpty();
         fails = (_, to) -> to == 4;
         run(20);
@@ -175,7 +177,7 @@ class CanaryRoleTest {
     void aNodeThatStopsInGoodOrderIsNotProbed() {
         run(20);
         roles[4].close(now);
-        silent.add(4);
+        unresponsive.add(4);
         run(1);
         assertThat(roles[0].targets(now)).hasSize(5);
     }

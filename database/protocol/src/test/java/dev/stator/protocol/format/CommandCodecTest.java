@@ -116,13 +116,13 @@ class CommandCodecTest {
     }
 
     @Test
-    void timesAtWhichItemsExpireWaitForRoomOnTheDisk() {
+    void timesAtWhichItemsExpireWaitForSpaceOnTheDisk() {
         Command.Expiry expiry = new Command.Expiry(7, KEY);
         Command search = new Command.ExpiriesChanged(List.of(expiry), List.of(), Optional.empty());
         assertThat(CommandCodec.needsFreeSpace(CommandCodec.encode(search))).isTrue();
         assertThat(CommandCodec.needsFreeSpace(CommandCodec.encode(command()))).isTrue();
-        Command trim = new Command.RecordsTruncated(1, 1);
-        assertThat(CommandCodec.needsFreeSpace(CommandCodec.encode(trim))).isFalse();
+        Command truncation = new Command.RecordsTruncated(1, 1);
+        assertThat(CommandCodec.needsFreeSpace(CommandCodec.encode(truncation))).isFalse();
     }
 
     @Test

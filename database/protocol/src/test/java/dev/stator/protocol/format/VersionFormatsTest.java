@@ -70,15 +70,16 @@ class VersionFormatsTest {
                         Command.ExpiryMove.NONE,
                         Optional.of(new Command.VersionStamp(DELETE, 3, true)));
         var schema = TableSchema.of(KeySchema.of(new KeyAttribute("pk", ScalarType.S)));
-        var catalog =
+        var metadata =
                 new TableMetadata(
                         4, TableDefinition.of(schema), new LinkedHashMap<>(), Optional.empty());
-        String ofCatalog = hex(CommandCodec.encode(new Command.TableDefined(catalog))).substring(4);
+        String ofMetadata =
+                hex(CommandCodec.encode(new Command.TableDefined(metadata))).substring(4);
 
         assertBytes(stamped, "0111" + "03010100" + "000000" + "000000000000010202657501" + "0301");
         assertBytes(
                 new Command.TombstonePurged(KEY, 9),
                 "0112" + "080000000000000007" + "0000000000000009");
-        assertBytes(new Command.TableDefined(catalog, true), "0113" + "00" + ofCatalog);
+        assertBytes(new Command.TableDefined(metadata, true), "0113" + "00" + ofMetadata);
     }
 }

@@ -157,7 +157,7 @@ public final class Described {
         return switch (value) {
             case null -> "null";
             case byte[] bytes -> "x" + HexFormat.of().formatHex(bytes);
-            case StoreValue stretch -> text(stretch.toArray());
+            case StoreValue stored -> text(stored.toArray());
             case String text -> quoted(text);
             case Optional<?> optional ->
                     optional.map(inner -> "[" + text(inner) + "]").orElse("[]");

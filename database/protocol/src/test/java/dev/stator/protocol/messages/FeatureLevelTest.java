@@ -161,10 +161,10 @@ class FeatureLevelTest {
 
     @Test
     void otherMessagesAreHeldBackOnlyFromOlderReceivers() {
-        Message unfilled =
+        Message storeEmpty =
                 new Message.Replication(GroupId.SYSTEM, new GroupMessage.StoreEmpty(Ballot.NONE));
 
-        assertThat(Compatibility.isHeldBack(unfilled, 9, 1)).isTrue();
-        assertThat(Compatibility.isHeldBack(unfilled, 1, 9)).isFalse();
+        assertThat(Compatibility.isHeldBack(storeEmpty, 9, 1)).isTrue();
+        assertThat(Compatibility.isHeldBack(storeEmpty, 1, 9)).isFalse();
     }
 }

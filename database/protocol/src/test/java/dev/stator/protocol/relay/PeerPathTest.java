@@ -59,7 +59,7 @@ class PeerPathTest {
     }
 
     @Test
-    void afterALongSilenceOnlyAProbeOfThisRunEndsTheRelaying() {
+    void afterALongOutageOnlyAProbeOfThisIncarnationEndsTheRelaying() {
         tick = SLOW_TICKS;
         path.answered(RELAY, tick);
         path.choose(tick);

@@ -57,7 +57,7 @@ class RelayTest {
 
     private final Map<NodeId, Relay> relays = new TreeMap<>();
     private final Set<List<NodeId>> cut = new HashSet<>();
-    private final Deque<Envelope> underWay = new ArrayDeque<>();
+    private final Deque<Envelope> inFlight = new ArrayDeque<>();
     private final List<Envelope> delivered = new ArrayList<>();
     private final List<NodeId> lost = new ArrayList<>();
     private final List<Long> lostAgesMillis = new ArrayList<>();
@@ -68,7 +68,7 @@ class RelayTest {
 
     RelayTest() {
         for (ClusterNode node : NODES) {
-            Relay relay = new Relay(node.node(), underWay::add, callersAt(node.node()));
+            Relay relay = new Relay(node.node(), inFlight::add, callersAt(node.node()));
             relay.setNodes(NODES);
             relays.put(node.node(), relay);
         }
@@ -106,7 +106,7 @@ class RelayTest {
     private void answerHeartbeatsOf(NodeId node) {
         for (NodeId other : relays.keySet()) {
             if (shardsRun && !other.equals(node) && !cut.contains(List.of(node, other))) {
-                underWay.add(
+                inFlight.add(
                         new Envelope(
                                 Address.storage(other), Address.storage(node), HEARTBEAT_ANSWER));
             }
@@ -114,7 +114,7 @@ class RelayTest {
     }
 
     private void carry() {
-        for (Envelope next = underWay.poll(); next != null; next = underWay.poll()) {
+        for (Envelope next = inFlight.poll(); next != null; next = inFlight.poll()) {
             probes += next.message() instanceof RelayMessage.Probe ? 1 : 0;
             if (!cut.contains(List.of(next.from().node(), next.to().node()))) {
                 Envelope forRole =
@@ -131,7 +131,7 @@ class RelayTest {
         run(ticks);
     }
 
-    private void heal() {
+    private void reconnectAll() {
         cut.clear();
         run(2);
     }
@@ -152,11 +152,11 @@ class RelayTest {
         assertThat(paths().relays()).isEqualTo(Map.of(C, B));
         assertThat(at(C).paths().relays()).isEqualTo(Map.of(A, B));
         assertThat(Paths.original(paths().route(CALL))).isEqualTo(CALL);
-        underWay.add(paths().route(CALL));
+        inFlight.add(paths().route(CALL));
         carry();
         assertThat(delivered).containsExactly(CALL);
 
-        heal();
+        reconnectAll();
         assertThat(paths().hasRelays()).isFalse();
     }
 
@@ -180,7 +180,7 @@ class RelayTest {
                 new Envelope(
                         new Address(C, Address.Role.ROUTER, 0), Address.memDs(A), CALL.message());
 
-        underWay.add(Paths.through(B, call));
+        inFlight.add(Paths.through(B, call));
         carry();
 
         assertThat(delivered).containsExactly(call);
@@ -192,12 +192,12 @@ class RelayTest {
     @Test
     void aSenderWhoseLinkWorksIsNotTakenFromARelay() {
         cutFor(20, A, C);
-        heal();
+        reconnectAll();
         run(PeerPath.STEADY_TICKS + 2);
         Envelope probe = Paths.between(A, C, new RelayMessage.Probe(0));
 
         assertThat(at(C).receive(relayedFrom(A, probe))).isNull();
-        assertThat(underWay).as("answers to the probe").isEmpty();
+        assertThat(inFlight).as("answers to the probe").isEmpty();
         assertThat(at(C).receive(relayedFrom(A, CALL)))
                 .as("sent after the last answer")
                 .isEqualTo(CALL);
@@ -238,7 +238,7 @@ class RelayTest {
         cutFor(PeerPath.FAILED_TICKS, A, C);
         assertThat(at(B).receive(paths().route(CALL))).isNull();
 
-        underWay.add(Objects.requireNonNull(Paths.returned(underWay.remove())));
+        inFlight.add(Objects.requireNonNull(Paths.returned(inFlight.remove())));
         carry();
 
         assertThat(undelivered).containsExactly(CALL);
@@ -248,18 +248,18 @@ class RelayTest {
     @Test
     void aCallForANodeThatTheRelayDoesNotKnowReturnsUnlessItsLinkWorks() {
         at(B).setNodes(NODES.subList(0, 3));
-        underWay.add(Paths.through(B, CALL));
+        inFlight.add(Paths.through(B, CALL));
         carry();
         assertThat(undelivered).containsExactly(CALL);
 
         run(PeerPath.STEADY_TICKS + PeerPath.LOST_TICKS);
-        underWay.add(Paths.through(B, CALL));
+        inFlight.add(Paths.through(B, CALL));
         carry();
         assertThat(undelivered).hasSize(1);
     }
 
     @Test
-    void callsToADeafNodeAreRefusedAndThenGivenUp() {
+    void callsToANodeThatReceivesNothingAreRefusedAndThenGivenUp() {
         List.of(A, BESIDE_A, B).forEach(node -> cut.add(List.of(node, C)));
         run(PeerPath.FAILED_TICKS - 1);
         assertThat(paths().refuses(CALL)).isFalse();
@@ -272,14 +272,14 @@ class RelayTest {
         run(50);
         assertThat(lost).containsExactly(C);
 
-        heal();
+        reconnectAll();
         assertThat(paths().refuses(CALL)).isFalse();
     }
 
     @Test
     void aNodeThatStartsBesideABrokenLinkSendsNoCallOverIt() {
         cut.add(List.of(C, A));
-        relays.put(A, new Relay(A, underWay::add, callersAt(A)));
+        relays.put(A, new Relay(A, inFlight::add, callersAt(A)));
         at(A).setNodes(NODES);
         at(A).tick(level);
         assertThat(paths().refuses(CALL)).isTrue();
@@ -291,11 +291,11 @@ class RelayTest {
     }
 
     @Test
-    void aLinkThatFlickersIsAvoidedUntilItIsSteady() {
+    void aLinkThatFlapsIsAvoidedUntilItIsSteady() {
         cutFor(PeerPath.FAILED_TICKS, A, C);
-        heal();
+        reconnectAll();
         cutFor(PeerPath.FAILED_TICKS, A, C);
-        heal();
+        reconnectAll();
         run(PeerPath.STEADY_TICKS - 2);
         assertThat(paths().isRelayed(C)).isTrue();
 
@@ -352,25 +352,25 @@ class RelayTest {
     @Test
     void aRelayPassesOnNothingThatItsReceiverWouldRefuse() {
         assertThat(at(B).receive(relayTo(A, CALL))).isNull();
-        assertThat(underWay).containsExactly(relayedFrom(A, CALL));
+        assertThat(inFlight).containsExactly(relayedFrom(A, CALL));
 
         for (Envelope bad : List.of(relayTo(A, VOTE), relayTo(BESIDE_A, CALL))) {
             assertThatThrownBy(() -> at(B).receive(bad))
                     .isInstanceOf(MalformedEncodingException.class);
         }
-        assertThat(underWay).hasSize(1);
+        assertThat(inFlight).hasSize(1);
     }
 
     @Test
     void nothingRelayedIsTakenOrPassedOnBelowTheLevel() {
         for (NodeId node : List.of(B, C)) {
-            Relay relay = new Relay(node, underWay::add, callersAt(node));
+            Relay relay = new Relay(node, inFlight::add, callersAt(node));
             relay.setNodes(NODES);
             relay.tick(FeatureLevel.RELAYS - 1);
             assertThat(relay.receive(node.equals(B) ? relayTo(A, CALL) : relayedFrom(A, CALL)))
                     .isNull();
         }
-        assertThat(underWay).isEmpty();
+        assertThat(inFlight).isEmpty();
     }
 
     private static Envelope relayTo(NodeId sender, Envelope envelope) {

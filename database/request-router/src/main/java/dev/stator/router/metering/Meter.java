@@ -177,7 +177,7 @@ public final class Meter {
      * Counts a call that a limit of the owner has refused. A write that an index holds back counts
      * for no key, as in DynamoDB.
      *
-     * @param minimum see {@link ConsumedUnits#least}
+     * @param minimum see {@link ConsumedUnits#minimum}
      */
     public void throttled(
             TableDescriptor table,

@@ -137,12 +137,12 @@ final class RequestCapacity {
         boolean isLimited() {
             return !isExempt
                     && core.throttling().modeOf(table) != ThrottlingMode.OFF
-                    && !(request.isOfReplication() && ConsumedUnits.least(request).isFree());
+                    && !(request.isOfReplication() && ConsumedUnits.minimum(request).isFree());
         }
 
         /** Runs one of the callbacks, unless the call fails while it waits for tokens. */
         void admit(Runnable admitted, Consumer<ApiError> refused) {
-            ConsumedUnits minimum = ConsumedUnits.least(request);
+            ConsumedUnits minimum = ConsumedUnits.minimum(request);
             CapacityReservation tokens = newReservation();
             reservation = tokens;
             tokens.add(table, owner, minimum, request instanceof PartitionRequest.Write);
@@ -190,7 +190,8 @@ final class RequestCapacity {
          */
         @Nullable ApiError served(PartitionResponse response) {
             if (response instanceof PartitionResponse.Refused refused && refused.isThrottled()) {
-                return throttled(table, owner, key, ConsumedUnits.least(request), Limit.KEY_RANGE);
+                return throttled(
+                        table, owner, key, ConsumedUnits.minimum(request), Limit.KEY_RANGE);
             }
             ConsumedUnits consumedUnits =
                     before != null && response instanceof PartitionResponse.Page page
@@ -224,7 +225,7 @@ final class RequestCapacity {
         /** Counts the call as one that the partition would have throttled. */
         void overCap() {
             core.meter()
-                    .throttled(table, owner, key, ConsumedUnits.least(request), Limit.KEY_RANGE);
+                    .throttled(table, owner, key, ConsumedUnits.minimum(request), Limit.KEY_RANGE);
         }
 
         void failed(ApiError error, boolean nothingDone) {

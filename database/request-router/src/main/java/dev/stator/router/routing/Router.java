@@ -109,7 +109,7 @@ public final class Router {
 
     private long arrivals;
     private TriggerRules triggerRules = TriggerRules.NO_FUNCTIONS;
-    private RemoteRegions remotes = RemoteRegions.NONE;
+    private RemoteRegions remoteRegions = RemoteRegions.NONE;
 
     /**
      * @param seed seeds the back-off jitter and the call ids; it must differ between incarnations
@@ -125,7 +125,7 @@ public final class Router {
 
         this.sender = sender;
         this.core = new RouterCore(environment, limits, seed);
-        this.policies = new PolicyCache(core, authorizer, () -> remotes);
+        this.policies = new PolicyCache(core, authorizer, () -> remoteRegions);
         this.transactionCalls = new RoutedTransactions(core, limits.deadlineMillis());
         this.transactions = new Transactions(transactionCalls, seed);
     }
@@ -150,8 +150,8 @@ public final class Router {
         triggerRules = rules;
     }
 
-    public void use(RemoteRegions link) {
-        remotes = link;
+    public void use(RemoteRegions regions) {
+        remoteRegions = regions;
     }
 
     /** Starts a request that arrived at the given time. */
@@ -359,7 +359,7 @@ public final class Router {
     }
 
     RemoteRegions remoteRegions() {
-        return remotes;
+        return remoteRegions;
     }
 
     TriggerRules triggerRules() {

@@ -48,11 +48,11 @@ final class TransactionCall {
             run.notePossibleWrite();
             TransactionCapacity transactionCapacity =
                     TransactionCapacity.of(core, capacity, transaction);
-            TransactionCaller client = new RequestClient(transactionCapacity);
+            TransactionCaller caller = new RequestCaller(transactionCapacity);
             Consumer<WriteOutcome> done =
                     outcome -> wait.accept(transactionCapacity.ended(outcome));
             transactionCapacity.admit(
-                    () -> transactions.write(transaction, client, done),
+                    () -> transactions.write(transaction, caller, done),
                     errors -> wait.accept(TransactionCapacity.canceled(errors)));
         }
     }
@@ -63,19 +63,19 @@ final class TransactionCall {
         if (answer.register(wait)) {
             TransactionCapacity transactionCapacity =
                     TransactionCapacity.of(core, capacity, transaction);
-            TransactionCaller client = new RequestClient(transactionCapacity);
+            TransactionCaller caller = new RequestCaller(transactionCapacity);
             Consumer<ReadOutcome> done = outcome -> wait.accept(transactionCapacity.ended(outcome));
             transactionCapacity.admit(
-                    () -> transactions.read(transaction, client, done),
+                    () -> transactions.read(transaction, caller, done),
                     errors -> wait.accept(new ReadOutcome.Throttled(errors)));
         }
     }
 
     /** This request as the client of a transaction. */
-    private final class RequestClient implements TransactionCaller {
+    private final class RequestCaller implements TransactionCaller {
         private final TransactionCapacity transactionCapacity;
 
-        RequestClient(TransactionCapacity transactionCapacity) {
+        RequestCaller(TransactionCapacity transactionCapacity) {
             this.transactionCapacity = transactionCapacity;
         }
 

@@ -74,7 +74,7 @@ final class TransactionCapacity {
             RouterCore core, RequestCapacity capacity, WriteTransaction transaction) {
         TransactionCapacity created = new TransactionCapacity(core, capacity);
         for (WriteTransaction.Write write : transaction.writes()) {
-            ConsumedUnits minimum = ConsumedUnits.leastOfPrepare(write.change());
+            ConsumedUnits minimum = ConsumedUnits.minimumOfPrepare(write.change());
             created.add(new MeteredAction(write.table(), write.key(), minimum, write.change()));
         }
         return created;
@@ -194,8 +194,8 @@ final class TransactionCapacity {
                 action.consumedUnits = ConsumedUnits.ofRetry(of.beforeBytes(), of.afterBytes());
             }
         }
-        if (outcome instanceof WriteOutcome.Canceled(var answers)) {
-            countReasons(answers);
+        if (outcome instanceof WriteOutcome.Canceled(var votes)) {
+            countReasons(votes);
         }
         settle();
         return outcome;
@@ -213,13 +213,13 @@ final class TransactionCapacity {
         return outcome;
     }
 
-    private void countReasons(List<Vote> answers) {
-        Iterator<Vote> next = answers.iterator();
+    private void countReasons(List<Vote> votes) {
+        Iterator<Vote> next = votes.iterator();
         for (MeteredAction action : actions.values()) {
-            Vote answer = next.next();
-            if (answer instanceof Vote.ConditionFailed) {
+            Vote vote = next.next();
+            if (vote instanceof Vote.ConditionFailed) {
                 core.meter().failedCondition(action.table);
-            } else if (answer instanceof Vote.Conflict) {
+            } else if (vote instanceof Vote.Conflict) {
                 core.meter().conflict(action.table);
             }
         }

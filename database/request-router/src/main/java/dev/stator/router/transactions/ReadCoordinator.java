@@ -32,7 +32,7 @@ final class ReadCoordinator {
     private final TransactionPort port;
     private final TransactionRecovery recovery;
     private final ReadTransaction transaction;
-    private final TransactionCaller client;
+    private final TransactionCaller caller;
     private final Consumer<ReadOutcome> then;
     private List<GotVersion> before = List.of();
     private List<@Nullable Reply> replies = new ArrayList<>();
@@ -43,12 +43,12 @@ final class ReadCoordinator {
             TransactionPort port,
             TransactionRecovery recovery,
             ReadTransaction transaction,
-            TransactionCaller client,
+            TransactionCaller caller,
             Consumer<ReadOutcome> then) {
         this.port = port;
         this.recovery = recovery;
         this.transaction = transaction;
-        this.client = client;
+        this.caller = caller;
         this.then = then;
     }
 
@@ -62,7 +62,7 @@ final class ReadCoordinator {
         for (int i = 0; i < transaction.reads().size(); i++) {
             Read read = transaction.reads().get(i);
             int item = i;
-            client.call(
+            caller.call(
                     read.table().id(),
                     read.key(),
                     new PartitionRequest.ReadVersion(read.key(), read.projection()),

@@ -43,7 +43,7 @@ public final class TransactionLedger {
     public static final String TABLE = "transactions";
 
     /** The number of retries after which the ledger counts as unreachable. */
-    private static final int TRIES_MAX = 50;
+    private static final int RETRIES_MAX = 50;
 
     private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -208,10 +208,10 @@ public final class TransactionLedger {
                                         : null));
     }
 
-    private void call(RetryState tries, PartitionRequest<?> request, Consumer<Reply> then) {
+    private void call(RetryState retryState, PartitionRequest<?> request, Consumer<Reply> then) {
         TableId known = table;
         if (known == null) {
-            createTable(tries, request, then);
+            createTable(retryState, request, then);
             return;
         }
         PartitionRequest.OnItem<?> write =
@@ -224,10 +224,11 @@ public final class TransactionLedger {
                 reply -> {
                     switch (reply) {
                         case Reply.Served _ -> then.accept(reply);
-                        case Reply.Failed _ -> retryOrFail(reply, tries, request, then);
+                        case Reply.Failed _ -> retryOrFail(reply, retryState, request, then);
                         case Reply.Gone() -> {
                             table = null;
-                            retryOrFail(new Reply.Failed(UNREACHABLE, true), tries, request, then);
+                            retryOrFail(
+                                    new Reply.Failed(UNREACHABLE, true), retryState, request, then);
                         }
                     }
                 });
@@ -238,30 +239,35 @@ public final class TransactionLedger {
                     "The ledger of transactions cannot be reached. Nothing was done; try again.");
 
     private void retryOrFail(
-            Reply failure, RetryState tries, PartitionRequest<?> request, Consumer<Reply> then) {
-        if (tries.failures() >= TRIES_MAX || !tries.isWanted().getAsBoolean()) {
+            Reply failure,
+            RetryState retryState,
+            PartitionRequest<?> request,
+            Consumer<Reply> then) {
+        if (retryState.failures() >= RETRIES_MAX || !retryState.isWanted().getAsBoolean()) {
             then.accept(failure);
         } else {
             port.after(
                     WAIT_NANOS,
                     () ->
                             call(
-                                    new RetryState(tries.failures() + 1, tries.isWanted()),
+                                    new RetryState(
+                                            retryState.failures() + 1, retryState.isWanted()),
                                     request,
                                     then));
         }
     }
 
-    private void createTable(RetryState tries, PartitionRequest<?> request, Consumer<Reply> then) {
+    private void createTable(
+            RetryState retryState, PartitionRequest<?> request, Consumer<Reply> then) {
         find(found -> {
             if (found.isPresent()) {
-                call(tries, request, then);
+                call(retryState, request, then);
                 return;
             }
             port.callAdmin(
                     new AdminRequest.CreateTable(wanted()),
                     (AdminResponse _) -> // The table may exist already, so the answer is ignored.
-                    retryOrFail(new Reply.Failed(UNREACHABLE, true), tries, request, then));
+                    retryOrFail(new Reply.Failed(UNREACHABLE, true), retryState, request, then));
         });
     }
 

@@ -69,7 +69,7 @@ public final class Transactions {
 
     /** Writes several items, all of them or none. */
     public void write(
-            WriteTransaction transaction, TransactionCaller client, Consumer<WriteOutcome> then) {
+            WriteTransaction transaction, TransactionCaller caller, Consumer<WriteOutcome> then) {
         if (open >= OPEN_MAX) {
             then.accept(new WriteOutcome.Failed(TOO_MANY, true));
             return;
@@ -78,7 +78,7 @@ public final class Transactions {
         new WriteCoordinator(
                         this,
                         transaction,
-                        client,
+                        caller,
                         outcome -> {
                             open--;
                             then.accept(outcome);
@@ -88,8 +88,8 @@ public final class Transactions {
 
     /** Reads several items as they are at one point in time. */
     public void read(
-            ReadTransaction transaction, TransactionCaller client, Consumer<ReadOutcome> then) {
-        new ReadCoordinator(port, recovery, transaction, client, then).start();
+            ReadTransaction transaction, TransactionCaller caller, Consumer<ReadOutcome> then) {
+        new ReadCoordinator(port, recovery, transaction, caller, then).start();
     }
 
     /**

@@ -59,7 +59,7 @@ final class WriteCoordinator {
     private final Transactions transactions;
     private final TransactionPort port;
     private final WriteTransaction transaction;
-    private final TransactionCaller client;
+    private final TransactionCaller caller;
     private final Consumer<WriteOutcome> then;
     private final Bytes fingerprint;
     private final List<Participant> items = new ArrayList<>();
@@ -77,12 +77,12 @@ final class WriteCoordinator {
     WriteCoordinator(
             Transactions transactions,
             WriteTransaction transaction,
-            TransactionCaller client,
+            TransactionCaller caller,
             Consumer<WriteOutcome> then) {
         this.transactions = transactions;
         this.port = transactions.port();
         this.transaction = transaction;
-        this.client = client;
+        this.caller = caller;
         this.then = then;
         this.fingerprint = Fingerprint.of(transaction);
         for (Write write : transaction.writes()) {
@@ -102,7 +102,7 @@ final class WriteCoordinator {
         LedgerRecord fresh = newRecord();
         transactions
                 .ledger()
-                .begin(fresh, transactions.clock().tokenCutoffMillis(), client::waits, this::begun);
+                .begin(fresh, transactions.clock().tokenCutoffMillis(), caller::waits, this::begun);
     }
 
     private LedgerRecord newRecord() {
@@ -210,7 +210,7 @@ final class WriteCoordinator {
         for (int i = 0; i < items.size(); i++) {
             Write write = transaction.writes().get(i);
             int item = i;
-            client.call(
+            caller.call(
                     write.table().id(),
                     write.key(),
                     new PartitionRequest.Prepare(
@@ -237,7 +237,7 @@ final class WriteCoordinator {
                 replies.stream()
                         .allMatch(
                                 each -> each instanceof Reply.Served(PartitionResponse.Written _));
-        if (all && client.waits()) {
+        if (all && caller.waits()) {
             commit();
         } else if (all) {
             cancel(new WriteOutcome.Failed(GIVEN_UP, true));
@@ -413,7 +413,7 @@ final class WriteCoordinator {
                                     "Table '" + table + "': " + error.message()),
                             true);
                 }
-                case Reply.Served(var response) -> answers.add(answer(response));
+                case Reply.Served(var response) -> answers.add(voteOf(response));
                 case null -> throw new IllegalStateException("a prepare without an answer");
             }
         }
@@ -422,7 +422,7 @@ final class WriteCoordinator {
                 : new WriteOutcome.Canceled(answers);
     }
 
-    private static Vote answer(PartitionResponse.Served response) {
+    private static Vote voteOf(PartitionResponse.Served response) {
         return switch (response) {
             case PartitionResponse.Written _ -> new Vote.Accepted();
             case PartitionResponse.ConditionFailed(var item, var _) ->

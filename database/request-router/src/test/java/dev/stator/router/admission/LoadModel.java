@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  */
 final class LoadModel {
     private static final double DEADLINE = 5;
-    private static final double PATIENT = 60;
+    private static final double LONG_TIMEOUT = 60;
     private static final int STEPS = 3;
 
     /** The processor takes so many times the estimated cost. */
@@ -71,7 +71,7 @@ final class LoadModel {
         private RequestKind kind = RequestKind.of(Operation.BATCH_WRITE_ITEM, 1_000, () -> 0);
         private long account;
         private double nature = 0.005;
-        private double timeout = PATIENT;
+        private double timeout = LONG_TIMEOUT;
 
         private Clients(double work) {
             this.work = work;
@@ -153,7 +153,7 @@ final class LoadModel {
         private final Clients clients;
         private final Runnable then;
         private final double sent = now;
-        private boolean isTold;
+        private boolean isAnswered;
 
         Request(Clients clients, Runnable then) {
             this.clients = clients;
@@ -165,48 +165,48 @@ final class LoadModel {
         }
 
         void send(int client) {
-            var turn =
+            var permit =
                     routers.get(client % routers.size())
                             .arrive(this, clients.account, clients.kind, nanos());
-            turn.await();
-            if (clients.timeout < PATIENT) {
+            permit.await();
+            if (clients.timeout < LONG_TIMEOUT) {
                 at(
                         now + clients.timeout,
                         () -> {
                             tell(End.GIVEN_UP);
-                            turn.giveUp(nanos());
+                            permit.giveUp(nanos());
                         });
             }
         }
 
-        void begin(WaitingRequests<Request>.Permit turn) {
-            Invariants.check(!isTold, "a request is begun that was refused or given up");
-            turn.chargeStartTime(1_000);
-            turn.charge((long) (clients.work * 1e9 / SLOWDOWN));
+        void begin(WaitingRequests<Request>.Permit permit) {
+            Invariants.check(!isAnswered, "a request is begun that was refused or given up");
+            permit.chargeStartTime(1_000);
+            permit.charge((long) (clients.work * 1e9 / SLOWDOWN));
             at(
                     now + DEADLINE,
                     () -> {
-                        turn.end(RequestOutcome.FAILED, nanos());
+                        permit.end(RequestOutcome.FAILED, nanos());
                         tell(End.UNKNOWN);
                     });
-            step(turn, STEPS);
+            step(permit, STEPS);
         }
 
-        private void step(WaitingRequests<Request>.Permit turn, int left) {
+        private void step(WaitingRequests<Request>.Permit permit, int left) {
             if (left == 0) {
-                turn.end(RequestOutcome.SUCCESS, nanos());
+                permit.end(RequestOutcome.SUCCESS, nanos());
                 tell(End.SERVED);
             } else {
                 freeAt = Math.max(freeAt, now) + clients.work / STEPS * random.nextDouble(0.5, 1.5);
                 at(
                         freeAt + clients.nature / STEPS * random.nextDouble(0.7, 1.3),
-                        () -> step(turn, left - 1));
+                        () -> step(permit, left - 1));
             }
         }
 
         void tell(End end) {
-            if (!isTold) {
-                isTold = true;
+            if (!isAnswered) {
+                isAnswered = true;
                 clients.results.add(new Result(end, sent, now));
                 at(now, then);
             }
@@ -249,8 +249,10 @@ final class LoadModel {
             now = event.at;
             event.task.run();
             for (var router : routers) {
-                for (var turn = router.next(nanos()); turn != null; turn = router.next(nanos())) {
-                    turn.request().begin(turn);
+                for (var permit = router.next(nanos());
+                        permit != null;
+                        permit = router.next(nanos())) {
+                    permit.request().begin(permit);
                 }
             }
         }

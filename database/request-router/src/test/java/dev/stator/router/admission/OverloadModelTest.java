@@ -121,13 +121,13 @@ class OverloadModelTest {
     }
 
     @Test
-    void aStormOfImpatientClientsIsServedInTimeAndLetsPatientOnesPass() {
+    void aStormOfClientsWithShortTimeoutsIsServedInTimeAndLetsOthersPass() {
         Clients storm = model.clients(WORK).givingUpAfter(1).looping(1_000, 0, 30);
-        Clients patient = model.clients(WORK).atRate(10, 0, 30);
+        Clients longTimeout = model.clients(WORK).atRate(10, 0, 30);
         model.run();
 
         assertThat(storm.count(End.SERVED, 5, 30)).isGreaterThan(25 * 200 / 3);
-        assertThat(patient.ends()).containsOnly(End.SERVED);
+        assertThat(longTimeout.ends()).containsOnly(End.SERVED);
     }
 
     @Test
@@ -140,11 +140,11 @@ class OverloadModelTest {
 
     @Test
     void requestsThatAreStuckAtOnePartitionHoldUpNoOthers() {
-        Clients sound = model.clients(0.0002).atRate(200, 0, 30);
+        Clients healthy = model.clients(0.0002).atRate(200, 0, 30);
         model.clients(0).slowBy(100).atRate(400, 5, 25);
         model.run();
-        assertThat(sound.ends()).containsOnly(End.SERVED);
-        assertThat(sound.medianSeconds()).isLessThan(0.05);
+        assertThat(healthy.ends()).containsOnly(End.SERVED);
+        assertThat(healthy.medianSeconds()).isLessThan(0.05);
     }
 
     @ParameterizedTest

@@ -66,7 +66,7 @@ class EncryptionTest {
         return table.sseDescription();
     }
 
-    private static Optional<SseDescription> told(Status status, String keyArn) {
+    private static Optional<SseDescription> description(Status status, String keyArn) {
         return Optional.of(
                 new SseDescription(status, Optional.of(SseType.KMS), Optional.of(keyArn)));
     }
@@ -78,12 +78,12 @@ class EncryptionTest {
                 .contains(new SseDescription(Status.UPDATING, Optional.empty(), Optional.empty()));
         String managed = described().orElseThrow().kmsMasterKeyArn().orElseThrow();
         assertThat(managed).startsWith(KEYS);
-        assertThat(described()).isEqualTo(told(Status.ENABLED, managed));
+        assertThat(described()).isEqualTo(description(Status.ENABLED, managed));
 
-        assertThat(update(with(KEY))).isEqualTo(told(Status.UPDATING, managed));
-        assertThat(described()).isEqualTo(told(Status.ENABLED, KEY));
+        assertThat(update(with(KEY))).isEqualTo(description(Status.UPDATING, managed));
+        assertThat(described()).isEqualTo(description(Status.ENABLED, KEY));
 
-        assertThat(update(OFF)).isEqualTo(told(Status.UPDATING, KEY));
+        assertThat(update(OFF)).isEqualTo(description(Status.UPDATING, KEY));
         assertThat(described()).isEmpty();
     }
 
@@ -96,7 +96,7 @@ class EncryptionTest {
         update(with("alias/other"));
         assertThat(described()).isNotEqualTo(mine);
         update(with(KEY.substring(KEYS.length())));
-        assertThat(described()).isEqualTo(told(Status.ENABLED, KEY));
+        assertThat(described()).isEqualTo(description(Status.ENABLED, KEY));
     }
 
     @Test

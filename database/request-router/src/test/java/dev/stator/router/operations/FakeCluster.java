@@ -108,8 +108,8 @@ public final class FakeCluster {
     public String caller = ACCOUNT;
 
     public int partitionsPerTable = 4;
-    int callsUnderWay;
-    int mostCallsUnderWay;
+    int callsInFlight;
+    int mostCallsInFlight;
     int calls;
 
     private long nextTableId = 1;
@@ -385,7 +385,7 @@ public final class FakeCluster {
             bound.checkItemCall(table);
             begin();
             questions.add(() -> {
-                callsUnderWay--;
+                callsInFlight--;
                 then.accept(served(table(table.name()), key, request));
             });
         }
@@ -419,7 +419,7 @@ public final class FakeCluster {
             }
             begin();
             questions.add(() -> {
-                callsUnderWay--;
+                callsInFlight--;
                 then.accept(FakeCluster.this.range(readOf(table(table.name()), read), request));
             });
         }
@@ -439,8 +439,8 @@ public final class FakeCluster {
 
         private void begin() {
             calls++;
-            callsUnderWay++;
-            mostCallsUnderWay = Math.max(mostCallsUnderWay, callsUnderWay);
+            callsInFlight++;
+            mostCallsInFlight = Math.max(mostCallsInFlight, callsInFlight);
         }
 
         @Override

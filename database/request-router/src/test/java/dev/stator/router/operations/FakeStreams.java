@@ -41,7 +41,7 @@ public final class FakeStreams {
     public OptionalLong namedSinceMillis = OptionalLong.of(1);
 
     /** Of the last read of a shard. */
-    public boolean waitsForSilentNodes;
+    public boolean waitsForUnresponsiveNodes;
 
     /** Whether nodes say that nothing is missing, as they may below feature level 11. */
     public boolean hidesLosses;
@@ -53,21 +53,21 @@ public final class FakeStreams {
             return;
         }
         version++;
-        List<StreamBounds> told = new ArrayList<>();
+        List<StreamBounds> reported = new ArrayList<>();
         for (int i = 0; i < its.size(); i++) {
             partitions.put(table.partitions().get(i).groupId(), its.get(i));
-            its.get(i).define(version, definition).ifPresent(told::add);
+            its.get(i).define(version, definition).ifPresent(reported::add);
         }
         TableSettings.Stream stream = table.settings().stream();
         if (stream != null) {
             StreamName name = new StreamName(table.name(), stream.label());
             StreamDescriptor before = streams.get(name);
             List<StreamShardSequence> bounds = new ArrayList<>();
-            for (int i = 0; i < told.size(); i++) {
+            for (int i = 0; i < reported.size(); i++) {
                 bounds.add(
                         before == null
-                                ? StreamShardSequence.first(told.get(i), FakeCluster.NOW_MILLIS)
-                                : before.bounds().get(i).with(told.get(i), nowMillis));
+                                ? StreamShardSequence.first(reported.get(i), FakeCluster.NOW_MILLIS)
+                                : before.bounds().get(i).with(reported.get(i), nowMillis));
             }
             streams.put(name, new StreamDescriptor(table, stream, FakeCluster.NOW_MILLIS, bounds));
         }
@@ -107,8 +107,8 @@ public final class FakeStreams {
         StreamDescriptor stream = lastOf(tableName);
         List<StreamShardSequence> bounds = new ArrayList<>();
         for (int i = 0; i < stream.bounds().size(); i++) {
-            StreamBounds told = partition(stream, i).lastShard().orElseThrow();
-            bounds.add(stream.bounds().get(i).with(told, nowMillis));
+            StreamBounds reported = partition(stream, i).lastShard().orElseThrow();
+            bounds.add(stream.bounds().get(i).with(reported, nowMillis));
         }
         streams.put(
                 new StreamName(tableName, stream.stream().label()),
@@ -188,7 +188,7 @@ public final class FakeStreams {
     }
 
     ToReadChanges read(PartitionDescriptor of, ReadChanges request, boolean exact) {
-        waitsForSilentNodes = exact;
+        waitsForUnresponsiveNodes = exact;
         LonePartition partition = partitions.get(of.groupId());
         if (partition == null) {
             throw new AssertionError("no partition " + of);

@@ -25,7 +25,7 @@ final class FakeTransactions {
     final Set<PlacementKey> held = new HashSet<>();
 
     /** Tokens of transactions that are under way. */
-    final Set<WriteTransaction.Token> underWay = new HashSet<>();
+    final Set<WriteTransaction.Token> inFlight = new HashSet<>();
 
     private final Map<WriteTransaction.Token, Done> done = new HashMap<>();
 
@@ -44,14 +44,14 @@ final class FakeTransactions {
                     ? new WriteOutcome.AlreadyCommitted(before.sizes())
                     : new WriteOutcome.TokenMismatch();
         }
-        if (token.isPresent() && underWay.contains(token.get())) {
+        if (token.isPresent() && inFlight.contains(token.get())) {
             return new WriteOutcome.InProgress();
         }
         List<Vote> answers = new ArrayList<>();
         for (WriteTransaction.Write write : transaction.writes()) {
-            answers.add(answer(write, partitions));
+            answers.add(vote(write, partitions));
         }
-        if (!answers.stream().allMatch(answer -> answer instanceof Vote.Accepted)) {
+        if (!answers.stream().allMatch(vote -> vote instanceof Vote.Accepted)) {
             return new WriteOutcome.Canceled(answers);
         }
         List<PartitionResponse.Written> written = new ArrayList<>();
@@ -72,7 +72,7 @@ final class FakeTransactions {
         return new WriteOutcome.Committed(written);
     }
 
-    private Vote answer(WriteTransaction.Write write, Partitions partitions) {
+    private Vote vote(WriteTransaction.Write write, Partitions partitions) {
         if (held.contains(write.key())) {
             return new Vote.Conflict();
         }

@@ -384,16 +384,17 @@ class ItemRefusalsTest {
     @Test
     void anUpdateGivesNoMoreThanAnItemMayHold() {
         cluster.put(HASH, item("a", "k", "x", "text"));
-        int room = 400 * 1_024 - 1;
+        int availableBytes = 400 * 1_024 - 1;
         String expression = "SET x = if_not_exists(x, :v)";
-        cluster.end(update(HASH, KEY, expression, attributeValues(":v", "y".repeat(room))));
+        cluster.end(
+                update(HASH, KEY, expression, attributeValues(":v", "y".repeat(availableBytes))));
         assertThat(
                         cluster.refuse(
                                 update(
                                         HASH,
                                         KEY,
                                         expression,
-                                        attributeValues(":v", "y".repeat(room + 1)))))
+                                        attributeValues(":v", "y".repeat(availableBytes + 1)))))
                 .isEqualTo(
                         new ApiError.Validation(
                                 "Item size to update has exceeded the maximum allowed size"));

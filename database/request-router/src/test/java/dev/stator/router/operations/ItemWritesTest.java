@@ -158,7 +158,7 @@ class ItemWritesTest {
     }
 
     @Test
-    void anUpdateCreatesTheItemUnlessItOnlyTakesAway() {
+    void anUpdateCreatesTheItemUnlessItOnlyRemoves() {
         update("SET x = :v", attributeValues(":v", 1));
         assertThat(read(KEY)).contains(item("a", "k", "x", 1));
         delete();
@@ -341,7 +341,7 @@ class ItemWritesTest {
     }
 
     @Test
-    void anItemSharesItsRoomWithItsEntriesInLocalIndexes() {
+    void anItemSharesItsSizeLimitWithItsEntriesInLocalIndexes() {
         ApiError tooLarge =
                 new ApiError.Validation("Item size has exceeded the maximum allowed size");
         ApiError updateTooLarge =

@@ -44,7 +44,7 @@ final class LonePartition implements PlainPartitionHost {
     final KeyRange range;
     private final Partition partition;
     private final NavigableMap<byte[], byte[]> store = new TreeMap<>(Arrays::compareUnsigned);
-    private final Deque<Runnable> agenda = new ArrayDeque<>();
+    private final Deque<Runnable> taskQueue = new ArrayDeque<>();
     private final List<LogEntry> log = new ArrayList<>();
     long nowMillis = FakeCluster.NOW_MILLIS;
     private long lastLsn;
@@ -103,8 +103,8 @@ final class LonePartition implements PlainPartitionHost {
     }
 
     private void runAll() {
-        while (!agenda.isEmpty()) {
-            agenda.removeFirst().run();
+        while (!taskQueue.isEmpty()) {
+            taskQueue.removeFirst().run();
         }
     }
 
@@ -139,7 +139,7 @@ final class LonePartition implements PlainPartitionHost {
     @Override
     public OptionalLong propose(byte[] command) {
         LogEntry entry = new LogEntry(++lastLsn, BALLOT, LogEntry.Kind.COMMAND, command);
-        agenda.add(() -> apply(entry));
+        taskQueue.add(() -> apply(entry));
         return OptionalLong.of(entry.lsn());
     }
 
@@ -180,7 +180,7 @@ final class LonePartition implements PlainPartitionHost {
 
     @Override
     public void read(byte[] key, Consumer<byte @Nullable []> then, Runnable damaged) {
-        agenda.add(() -> then.accept(store.get(key)));
+        taskQueue.add(() -> then.accept(store.get(key)));
     }
 
     @Override
@@ -188,7 +188,7 @@ final class LonePartition implements PlainPartitionHost {
             byte[] from, byte @Nullable [] to, boolean forward, Collector collector, ScanEnd end) {
         NavigableMap<byte[], byte[]> part =
                 to == null ? store.tailMap(from, true) : store.subMap(from, true, to, false);
-        agenda.add(() -> {
+        taskQueue.add(() -> {
             for (Map.Entry<byte[], byte[]> entry :
                     (forward ? part : part.descendingMap()).entrySet()) {
                 if (!collector.collect(entry.getKey(), entry.getValue())) {

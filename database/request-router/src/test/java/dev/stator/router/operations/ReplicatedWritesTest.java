@@ -263,15 +263,15 @@ class ReplicatedWritesTest {
 
     @Test
     void aWriteToAPreparedItemIsRetriedUntilTheTransactionEnds() {
-        var mark =
+        var intent =
                 new TransactionIntent(
                         new TransactionId(1, 1), "id", FakeCluster.NOW_MILLIS * 1_000);
         cluster.call(
                 TABLE,
                 key("a"),
-                new Prepare(key("a"), mark, Optional.empty(), Optional.empty(), false, false));
+                new Prepare(key("a"), intent, Optional.empty(), Optional.empty(), false, false));
         cluster.whilePaused =
-                () -> cluster.call(TABLE, key("a"), new Finish(key("a"), mark.id(), true));
+                () -> cluster.call(TABLE, key("a"), new Finish(key("a"), intent.id(), true));
 
         assertThat(apply(List.of(put("a"), put("b")))).isEqualTo(2);
     }

@@ -218,7 +218,7 @@ class StreamShardLineageTest {
     }
 
     @Test
-    void onlyWhoBeginsWithTheOldestRecordsOfAStreamDoesWithoutSilentNodes() {
+    void onlyAReaderThatBeginsWithTheOldestRecordsOfAStreamDoesWithoutUnresponsiveNodes() {
         String arn = create(1);
         put();
         cluster.streams.trim();
@@ -229,11 +229,13 @@ class StreamShardLineageTest {
         List<Shard> shards = shards(arn);
 
         GetRecordsResponse first = page(beginningOf(arn, shards.getFirst()));
-        assertThat(cluster.streams.waitsForSilentNodes).as("where the first are gone").isFalse();
+        assertThat(cluster.streams.waitsForUnresponsiveNodes)
+                .as("where the first are gone")
+                .isFalse();
         page(first.nextShardIterator().orElseThrow());
-        assertThat(cluster.streams.waitsForSilentNodes).as("after a record").isTrue();
+        assertThat(cluster.streams.waitsForUnresponsiveNodes).as("after a record").isTrue();
         page(beginningOf(arn, shards.getLast()));
-        assertThat(cluster.streams.waitsForSilentNodes).as("after a shard").isTrue();
+        assertThat(cluster.streams.waitsForUnresponsiveNodes).as("after a shard").isTrue();
     }
 
     @Test

@@ -375,7 +375,7 @@ class StreamsTest {
     }
 
     @Test
-    void whoHasAPlaceIsToldOfRecordsThatWereLostBehindItAndOfNoOthers() {
+    void aReaderWithAPositionIsNotifiedOfRecordsThatWereLostBehindItAndOfNoOthers() {
         String arn = create(StreamViewType.KEYS_ONLY);
         put("a", "1");
         GetRecordsResponse first = read(iterator(arn, ShardIteratorType.TRIM_HORIZON), 1);
@@ -398,7 +398,7 @@ class StreamsTest {
     }
 
     @Test
-    void whoHasCaughtUpWithoutARecordIsToldOfRecordsThatWereLostSince() {
+    void aReaderThatHasCaughtUpWithoutARecordIsNotifiedOfRecordsThatWereLostSince() {
         String arn = create(StreamViewType.KEYS_ONLY);
         put("a", "0");
         cluster.streams.trim();

@@ -476,7 +476,7 @@ class TableOperationsTest {
     }
 
     @Test
-    void theUsualClassIsToldWhereItWasChosen() {
+    void theUsualClassIsReportedWhereItWasChosen() {
         TableOptions chosen =
                 new TableOptions(
                         Optional.empty(),

@@ -341,7 +341,7 @@ class TableUpdatesTest {
     }
 
     @Test
-    void throughputWaitsForWhatIsUnderWay() {
+    void throughputWaitsForWhatIsInFlight() {
         TableDescriptor idle = cluster.descriptor("abc");
         String iops = "Table IOPS are currently being updated. Table: abc";
         checkWaits(idle.withStatus(TableStatus.UPDATING), capacity(true), iops);

@@ -128,7 +128,7 @@ class TransactedStatementsTest {
     }
 
     @Test
-    void whatIsWrongIsToldWithItsNumber() {
+    void anInvalidStatementIsReportedWithItsNumber() {
         String read = "SELECT * FROM " + HASH + " WHERE a = 'k'";
         assertRefused(
                 1,

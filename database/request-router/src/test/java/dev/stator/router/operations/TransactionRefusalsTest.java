@@ -204,7 +204,7 @@ class TransactionRefusalsTest {
     }
 
     @Test
-    void ofActionsThatAreNotValidOnlyTheFirstIsTold() {
+    void ofActionsThatAreNotValidOnlyTheFirstIsReported() {
         canceled(
                 cluster.refuse(write(delete(HASH, item("a", 5)), delete(HASH, item("b", "k")))),
                 Messages.KEY_SCHEMA_MISMATCH,

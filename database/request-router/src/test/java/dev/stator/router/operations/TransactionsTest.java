@@ -86,7 +86,7 @@ class TransactionsTest {
     }
 
     @Test
-    void everyFailedConditionIsToldInItsPlaceAndNothingIsDone() {
+    void everyFailedConditionIsReportedInItsPlaceAndNothingIsDone() {
         cluster.put(HASH, item("a", "k", "n", 1));
         cluster.put(HASH, item("a", "l", "n", 2));
         assertThat(
@@ -106,7 +106,7 @@ class TransactionsTest {
     }
 
     @Test
-    void aChangeThatCannotBeMadeIsToldAlone() {
+    void aChangeThatCannotBeMadeIsReportedAlone() {
         cluster.put(HASH, item("a", "k", "n", "text"));
         List<CancellationReason> reasons =
                 reasons(
@@ -149,7 +149,7 @@ class TransactionsTest {
         done(write("token", put(HASH, item("a", "k"))));
         assertThat(cluster.refuse(write("token", put(HASH, item("a", "l")))))
                 .isInstanceOf(ApiError.IdempotentParameterMismatch.class);
-        cluster.transactions.underWay.add(new WriteTransaction.Token(FakeCluster.ACCOUNT, "other"));
+        cluster.transactions.inFlight.add(new WriteTransaction.Token(FakeCluster.ACCOUNT, "other"));
         assertThat(cluster.refuse(write("other", put(HASH, item("a", "l")))))
                 .isInstanceOf(ApiError.TransactionInProgress.class);
     }

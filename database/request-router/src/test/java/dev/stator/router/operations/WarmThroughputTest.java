@@ -127,7 +127,7 @@ class WarmThroughputTest {
     }
 
     @Test
-    void itIsToldOfWhenWhatItIsOfIsThere() {
+    void itIsDescribedOnceItsTableOrIndexExists() {
         TableDescriptor active = cluster.descriptor("abc");
 
         TableDescription updating = describe(active.withStatus(TableStatus.UPDATING));
@@ -145,7 +145,7 @@ class WarmThroughputTest {
     }
 
     @Test
-    void whatWasAskedForIsToldOfBefore() {
+    void aRequestedValueIsDescribedDuringCreation() {
         cluster.run(
                 update(warm(OptionalLong.of(20_000), OptionalLong.empty()), Optional.empty()),
                 UpdateTableResponse.class);

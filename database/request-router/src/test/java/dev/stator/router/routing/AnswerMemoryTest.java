@@ -41,8 +41,8 @@ class AnswerMemoryTest {
         cluster.routes(route(700, NODE_B, 5));
         cluster.replica = (_, _) -> LARGE;
 
-        for (long roomBytes : List.of(400_000L, 399_999L)) {
-            cluster.startOnly(this::get).roomBytes = roomBytes;
+        for (long availableBytes : List.of(400_000L, 399_999L)) {
+            cluster.startOnly(this::get).availableBytes = availableBytes;
             cluster.settle();
         }
 
@@ -59,7 +59,7 @@ class AnswerMemoryTest {
         cluster.replica = (_, _) -> new GotVersion(Optional.of(Item.EMPTY), true, 400_000, 1);
         List<ReadOutcome> read = new ArrayList<>();
 
-        for (long roomBytes : List.of(400_000L, 399_999L)) {
+        for (long availableBytes : List.of(400_000L, 399_999L)) {
             cluster.startOnly(context ->
                             context.findTable(
                                     "orders",
@@ -69,8 +69,8 @@ class AnswerMemoryTest {
                                                         table.orElseThrow(), KEY, Optional.empty());
                                         context.read(new ReadTransaction(List.of(one)), read::add);
                                     }))
-                            .roomBytes =
-                    roomBytes;
+                            .availableBytes =
+                    availableBytes;
             cluster.settle();
         }
 

@@ -82,7 +82,7 @@ class ControlPlaneCallTest {
     @Test
     void aChangeOfUnknownOutcomeIsNotAskedAgain() {
         leader(NODE_C);
-        cluster.silent.add(NODE_C);
+        cluster.unresponsive.add(NODE_C);
         ask(DELETE);
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis() + 10);
         assertThat(responses)
@@ -95,7 +95,7 @@ class ControlPlaneCallTest {
     void aQuestionThatIsNotAnsweredIsAskedElsewhere() {
         leader(NODE_C);
         ask(LIST);
-        cluster.silent.add(NODE_C);
+        cluster.unresponsive.add(NODE_C);
         leader(NODE_B);
         ask(LIST);
         cluster.advance(RouterLimits.DEFAULT.readMillis() + 10);
@@ -106,7 +106,7 @@ class ControlPlaneCallTest {
     @Test
     void aQuestionThatMayWaitForTheArchiveIsAskedElsewhereWhenItsNodeDies() {
         leader(NODE_C);
-        cluster.silent.add(NODE_C);
+        cluster.unresponsive.add(NODE_C);
         ask(new AdminRequest.DescribeRecovery(ACCOUNT, "orders"));
         cluster.advance(3_000);
         assertThat(asked()).containsExactly(NODE_A, NODE_C);

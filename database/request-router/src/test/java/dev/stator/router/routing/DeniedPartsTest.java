@@ -67,7 +67,7 @@ class DeniedPartsTest {
     }
 
     @Test
-    void theDenialsOfATablesPolicyAreReportedAndHandedOver() {
+    void theDenialsOfATablesPolicyAreReportedAndPassedToTheOperation() {
         cluster.ask(GatedWorld.change("Deny Closed"));
 
         Client client = run(GatedWorld.ALICE, this::takeAndAnswer);
@@ -88,7 +88,7 @@ class DeniedPartsTest {
     }
 
     @Test
-    void aDenialThatIsOnlyLoggedIsNotHandedOver() {
+    void aDenialThatIsOnlyLoggedIsNotPassedToTheOperation() {
         cluster.onlyLogs = true;
 
         Client client = run(NOBODY, this::takeAndAnswer);

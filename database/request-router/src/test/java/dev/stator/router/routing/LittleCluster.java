@@ -80,14 +80,14 @@ final class LittleCluster {
         private @Nullable End end;
 
         /** For what is read for its answer. */
-        long roomBytes = Long.MAX_VALUE;
+        long availableBytes = Long.MAX_VALUE;
 
         boolean hasLeft;
         boolean awaitsLeader;
 
         @Override
         public boolean reserve(long bytes) {
-            return bytes <= roomBytes;
+            return bytes <= availableBytes;
         }
 
         @Override
@@ -136,13 +136,13 @@ final class LittleCluster {
     final List<Envelope> sent = new ArrayList<>();
 
     /** Messages to these are lost, and nobody says so. */
-    final TreeSet<NodeId> silent = new TreeSet<>();
+    final TreeSet<NodeId> unresponsive = new TreeSet<>();
 
     /** Messages to these come back as undelivered. */
     final TreeSet<NodeId> refusing = new TreeSet<>();
 
     /** MemDS nodes that do not answer, on nodes that do. */
-    final TreeSet<NodeId> silentMemDs = new TreeSet<>();
+    final TreeSet<NodeId> unresponsiveMemDs = new TreeSet<>();
 
     Replica replica = (node, call) -> new PartitionResponse.NotHere();
     Admin admin = (node, request) -> new AdminResponse.NotLeader(Optional.empty());
@@ -156,7 +156,7 @@ final class LittleCluster {
     private long tableChanges;
 
     /** Whether the router sees what MemDS nodes learn, as in the embedded cluster. */
-    boolean sharesNews;
+    boolean sharesUpdates;
 
     LittleCluster() {
         this(RouterLimits.DEFAULT);
@@ -205,7 +205,7 @@ final class LittleCluster {
                                 network.add(() -> routerReceives(answer));
                             }
                         },
-                        () -> tableChanges += sharesNews ? 1 : 0));
+                        () -> tableChanges += sharesUpdates ? 1 : 0));
     }
 
     private void routerReceives(Envelope answer) {
@@ -221,7 +221,7 @@ final class LittleCluster {
         NodeId node = envelope.to().node();
         if (refusing.contains(node)) {
             router.undelivered(envelope, nowNanos());
-        } else if (!silent.contains(node)) {
+        } else if (!unresponsive.contains(node)) {
             arrive(node, envelope);
         }
     }
@@ -229,7 +229,7 @@ final class LittleCluster {
     private void arrive(NodeId node, Envelope envelope) {
         switch (envelope.message()) {
             case MetadataMessage _, TokenMessage _ -> {
-                if (!silentMemDs.contains(node)) {
+                if (!unresponsiveMemDs.contains(node)) {
                     memDsOf(node).receive(envelope, nowNanos());
                 }
             }
@@ -319,24 +319,24 @@ final class LittleCluster {
     }
 
     /** Tells all MemDS nodes of their only table as from feature level 6 on. */
-    void inPieces(TableDescriptor table) {
-        TableEntry outline = new TableEntry(table.header(), 1, List.of());
-        TablePage all = new TablePage(TablePage.START, TablePage.END, List.of(outline));
+    void inChunks(TableDescriptor table) {
+        TableEntry headerOnly = new TableEntry(table.header(), 1, List.of());
+        TablePage all = new TablePage(TablePage.START, TablePage.END, List.of(headerOnly));
         List<OwnedPartition> owned =
                 table.partitions().stream()
                         .map(each -> new OwnedPartition(table.id(), each))
                         .toList();
-        List<TableChunk> piece =
+        List<TableChunk> chunk =
                 List.of(new TableChunk(table.id(), owned.size(), owned, List.of()));
         for (NodeId node : memDs.keySet()) {
             long first = ++pushes;
             tell(
                     node,
-                    new PushChunks(new PushTables(first, 1, 0, List.of(), List.of(), all), piece));
+                    new PushChunks(new PushTables(first, 1, 0, List.of(), List.of(), all), chunk));
             tell(
                     node,
                     new PushChunks(
-                            new PushTables(++pushes, 1, first, List.of(), List.of(), all), piece));
+                            new PushTables(++pushes, 1, first, List.of(), List.of(), all), chunk));
         }
     }
 

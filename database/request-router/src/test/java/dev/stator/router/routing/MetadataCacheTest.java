@@ -70,28 +70,28 @@ class MetadataCacheTest {
             nodes.add(new ClusterNode(new NodeId(0xD, nodes.size()), "d"));
         }
         cluster = LittleCluster.of(nodes);
-        cluster.inPieces(TABLE);
+        cluster.inChunks(TABLE);
         cluster.replica = (_, _) -> new PartitionResponse.Got(Optional.empty(), 0);
-        nodes.forEach(node -> cluster.silentMemDs.add(node.node()));
-        cluster.silentMemDs.remove(nodes.get(survivor).node());
+        nodes.forEach(node -> cluster.unresponsiveMemDs.add(node.node()));
+        cluster.unresponsiveMemDs.remove(nodes.get(survivor).node());
         int askMillis = RouterLimits.DEFAULT.memDsMillis();
 
         get(0);
         for (int i = 0; i < nodes.size(); i++) { // The first question finds the one that is left.
             cluster.advance(askMillis);
-            cluster.inPieces(TABLE);
+            cluster.inChunks(TABLE);
         }
         for (int key = 1; key < 50; key++) {
             Client client = get(key);
             cluster.advance(2 * askMillis);
-            cluster.inPieces(TABLE);
+            cluster.inChunks(TABLE);
             assertThat(client.end()).as("request %d", key).isEqualTo(DONE);
         }
     }
 
     @Test
     void aRouterThatKeepsNothingWaitsForMemDsAndAsksNoMoreOfIt() {
-        cluster.inPieces(TABLE);
+        cluster.inChunks(TABLE);
         cluster.replica = (_, _) -> new PartitionResponse.Got(Optional.empty(), 0);
         MemDs own = Objects.requireNonNull(cluster.memDs.get(SampleTables.NODE_A));
         get(1);
@@ -101,7 +101,7 @@ class MetadataCacheTest {
         cluster.flushCachesEvery(0);
         assertThat(get(1).end()).isEqualTo(DONE);
         assertThat(own.lookups()).isEqualTo(6);
-        cluster.silentMemDs.addAll(cluster.memDs.keySet());
+        cluster.unresponsiveMemDs.addAll(cluster.memDs.keySet());
         assertThat(get(1).end()).isNull();
     }
 
@@ -123,13 +123,13 @@ class MetadataCacheTest {
     @ParameterizedTest
     @ValueSource(strings = {"deleted here", "denied", "replaced", "unused"})
     void routesGoWithTheirTable(String how) {
-        cluster.inPieces(TABLE);
+        cluster.inChunks(TABLE);
         cluster.replica = (_, _) -> new PartitionResponse.Got(Optional.empty(), 0);
         cluster.admin = (_, _) -> new AdminResponse.Table(TABLE, TableContents.NONE);
         get(1);
         cluster.advance(200);
         TableDescriptor other = active(how.equals("replaced") ? "orders" : "other", 8, 50);
-        cluster.inPieces(other);
+        cluster.inChunks(other);
         assertThat(knowsRoute()).isTrue();
 
         switch (how) {
@@ -138,7 +138,7 @@ class MetadataCacheTest {
                 find("other");
                 assertThat(knowsRoute()).isTrue();
                 cluster.advance((int) (RouterLimits.MAX_UNUSED_NANOS / 1_000_000));
-                cluster.inPieces(other);
+                cluster.inChunks(other);
                 find("other");
             }
             default -> find("orders");
@@ -165,7 +165,7 @@ class MetadataCacheTest {
 
     @Test
     void thePartitionOfAGroupIsFoundWithoutTheOthers() {
-        cluster.inPieces(TABLE);
+        cluster.inChunks(TABLE);
 
         assertThat(partitionOf(705)).containsExactly(Optional.of(TABLE.partitions().get(5)));
         assertThat(partitionOf(5)).containsExactly(Optional.empty());
@@ -185,7 +185,7 @@ class MetadataCacheTest {
 
     /** Returns a list that gets the table when the router has it. MemDS does not answer. */
     private List<TableDescriptor> lookUp() {
-        cluster.silentMemDs.addAll(cluster.memDs.keySet());
+        cluster.unresponsiveMemDs.addAll(cluster.memDs.keySet());
         List<TableDescriptor> found = new ArrayList<>();
         cluster.start(context -> context.findTable("orders", table -> table.ifPresent(found::add)));
         return found;

@@ -124,7 +124,7 @@ class OperatorListingsTest {
     }
 
     @BeforeEach
-    void allAreSound() {
+    void allAreHealthy() {
         says("a", leads(40, 0));
         says("b", follows(Content.INTACT, BALLOT));
         says("c", follows(Content.INTACT, BALLOT));
@@ -282,13 +282,13 @@ class OperatorListingsTest {
     }
 
     @Test
-    void aSoundGroupIsListedWithoutAPause() {
+    void aHealthyGroupIsListedWithoutAPause() {
         assertThat(group()).isEqualTo("a: OK 0, OK 0, OK 0");
         assertThat(nowNanos).isLessThan(10 * TICK_NANOS);
     }
 
     @Test
-    void aMemberThatDoesNotAnswerIsAwayAndNotWithoutLag() {
+    void aMemberThatDoesNotAnswerIsDownAndNotWithoutLag() {
         says("c");
         assertThat(group()).isEqualTo("a: OK 0, OK 0, AWAY 1");
     }
@@ -318,7 +318,7 @@ class OperatorListingsTest {
     }
 
     @Test
-    void aRememberedLeaderThatHasNoLeaseOrIsAwayLeadsNothing() {
+    void aRememberedLeaderThatHasNoLeaseOrIsDownLeadsNothing() {
         says("a", follows(Content.INTACT, BALLOT));
         assertThat(group()).isEqualTo(": OK 0, OK 0, OK 0");
         says("a");
@@ -350,7 +350,7 @@ class OperatorListingsTest {
         AdminResponse ofOlder = Compatibility.answerOfOlder(new AdminRequest.CountReplicas());
         says("c", ofOlder);
         assertThat(group()).isEqualTo("a: OK 0, OK 0, UNKNOWN 0");
-        allAreSound();
+        allAreHealthy();
         says("a", ofOlder);
         assertThat(group()).isEqualTo("a: UNKNOWN 0, UNKNOWN 0, UNKNOWN 0");
         says("c", follows(Content.INTACT, Ballot.NONE));

@@ -167,7 +167,7 @@ class PolicyGateTest {
                 context -> context.fail(RouterErrors.NO_SUCH_TABLE));
     }
 
-    private static ApiRequest bindingBoth(Consumer<OperationContext> call) {
+    private static ApiRequest authorizingBoth(Consumer<OperationContext> call) {
         return new Script(
                 Operation.DESCRIBE_TABLE,
                 context -> {
@@ -186,7 +186,7 @@ class PolicyGateTest {
     @Test
     void oneDenialStopsEveryCallAndTheAnswer() {
         for (Consumer<OperationContext> call : everyCall()) {
-            assertThat(cluster.end(OF_ORDERS, bindingBoth(call)))
+            assertThat(cluster.end(OF_ORDERS, authorizingBoth(call)))
                     .contains("table/secret " + NO_ALLOW);
         }
         assertNothingWasCalled();
@@ -198,14 +198,15 @@ class PolicyGateTest {
 
         for (Consumer<OperationContext> call : everyCall().subList(1, 12)) {
             ApiRequest request =
-                    bindingBoth(context -> context.findTable(ORDERS, _ -> call.accept(context)));
+                    authorizingBoth(
+                            context -> context.findTable(ORDERS, _ -> call.accept(context)));
             assertThat(cluster.end(ALICE, request)).endsWith("table/secret " + BY_RESOURCE);
         }
         assertNothingWasCalled();
     }
 
     @Test
-    void aLaterBindingIsDecidedBeforeTheNextCall() {
+    void aLaterAccessCheckIsDecidedBeforeTheNextCall() {
         cluster.ask(new AdminRequest.CreateTable(wanted("secret"), Optional.of("Deny one")));
         ApiRequest late =
                 new Script(
@@ -419,12 +420,12 @@ class PolicyGateTest {
         assertThat(cluster.world.levelInForce).isEqualTo(FeatureLevel.POLICIES);
         assertThat(cluster.end(NOBODY, getting(ORDERS))).contains(NO_ALLOW);
 
-        AdminRequest remarks = new AdminRequest.ForwardedRead(new ControlCall.ListRemarks());
-        assertThat(cluster.ask(remarks).toString())
+        AdminRequest listRemarks = new AdminRequest.ForwardedRead(new ControlCall.ListRemarks());
+        assertThat(cluster.ask(listRemarks).toString())
                 .contains("until they are put again: 000000000000/orders");
 
         assertThat(cluster.ask(GatedWorld.change("Allow one"))).isNotEqualTo(old);
-        assertThat(cluster.ask(remarks).toString()).doesNotContain("orders");
+        assertThat(cluster.ask(listRemarks).toString()).doesNotContain("orders");
         assertThat(cluster.end(NOBODY, getting(ORDERS))).isEqualTo(ANSWERED);
     }
 
@@ -608,17 +609,17 @@ class PolicyGateTest {
     }
 
     @Test
-    void aDryRunDecidesEveryBindingAndCallsNothing() {
+    void aDryRunDecidesEveryAccessCheckAndCallsNothing() {
         for (Consumer<OperationContext> call : everyCall().subList(1, 12)) {
             Client allowed = new Client();
             allowed.isDryRun = true;
-            assertThat(cluster.run(allowed, ALICE, bindingBoth(call)).error)
+            assertThat(cluster.run(allowed, ALICE, authorizingBoth(call)).error)
                     .isEqualTo(Router.DRY_RUN_ENDED);
             assertThat(allowed.decisions).hasSize(3);
 
             Client denied = new Client();
             denied.isDryRun = true;
-            assertThat(cluster.run(denied, NOBODY, bindingBoth(call)).end())
+            assertThat(cluster.run(denied, NOBODY, authorizingBoth(call)).end())
                     .contains("table/orders " + NO_ALLOW);
             assertThat(denied.decisions).hasSize(3);
         }

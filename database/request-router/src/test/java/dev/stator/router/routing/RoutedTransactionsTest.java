@@ -104,12 +104,12 @@ class RoutedTransactionsTest {
 
     @Test
     void aSingleWriteThatMeetsAStalledTransactionHasItEnded() {
-        var mark = new TransactionIntent(new TransactionId(1, 2), "id/none", 3);
+        var intent = new TransactionIntent(new TransactionId(1, 2), "id/none", 3);
         cluster.replica =
                 (node, call) -> {
                     arrived.add(call.request());
                     return call.request() instanceof PartitionRequest.Write
-                            ? new Conflict(mark, true)
+                            ? new Conflict(intent, true)
                             : answerTo(call.request());
                 };
         PartitionRequest<?> write =
@@ -123,7 +123,7 @@ class RoutedTransactionsTest {
         cluster.start(context ->
                 context.call(ORDERS, KEY, write, _ -> context.answer(LittleCluster.DONE)));
         cluster.advance(1_000);
-        assertThat(arrived(Finish.class)).containsExactly(new Finish(KEY, mark.id(), false));
+        assertThat(arrived(Finish.class)).containsExactly(new Finish(KEY, intent.id(), false));
     }
 
     @Test

@@ -110,15 +110,15 @@ class RouterHistoryTest {
     }
 
     private static boolean isKnownDone(Fate fate) {
-        return fate.told instanceof Written || fate.told instanceof OverCap;
+        return fate.response instanceof Written || fate.response instanceof OverCap;
     }
 
     private static boolean isOpen(Fate fate) {
-        return fate.isUnanswered || fate.told instanceof Indeterminate;
+        return fate.isUnanswered || fate.response instanceof Indeterminate;
     }
 
     private static boolean isInvalid(Fate fate) {
-        return fate.told instanceof Refused(ApiError error, int _)
+        return fate.response instanceof Refused(ApiError error, int _)
                 && (error instanceof ApiError.Validation
                         || error instanceof ApiError.ItemCollectionSizeLimitExceeded);
     }
@@ -161,7 +161,7 @@ class RouterHistoryTest {
             assertThat(open).as("requests without an answer after their deadline").isEmpty();
             for (Fate fate : partitions.fates.values()) {
                 if (fate.wasInBatch) {
-                    count(fate.isUnanswered ? "none" : nameOf(fate.told));
+                    count(fate.isUnanswered ? "none" : nameOf(fate.response));
                 }
                 if (fate.mayBeBlind && fate.isDone) {
                     count("blind");
@@ -169,8 +169,8 @@ class RouterHistoryTest {
             }
         }
 
-        private static String nameOf(@Nullable PartitionResponse told) {
-            Object kind = told instanceof Refused refused ? refused.error() : told;
+        private static String nameOf(@Nullable PartitionResponse response) {
+            Object kind = response instanceof Refused refused ? refused.error() : response;
             return Objects.requireNonNull(kind).getClass().getSimpleName();
         }
 
@@ -296,8 +296,9 @@ class RouterHistoryTest {
                                     .allMatch(fate ->
                                             isOpen(fate)
                                                     || isKnownDone(fate)
-                                                    || fate.told instanceof PartitionResponse.Served
-                                                    || fate.told instanceof Overloaded);
+                                                    || fate.response
+                                                            instanceof PartitionResponse.Served
+                                                    || fate.response instanceof Overloaded);
                         }
                     });
         }
@@ -333,11 +334,11 @@ class RouterHistoryTest {
             assertThat(all).as("a batch that is answered").anyMatch(asked -> asked.fate().isDone);
             assertThat(response.unprocessedItems()).isEqualTo(unprocessed);
             if (hasUnits) {
-                Map<String, Double> told = new TreeMap<>();
+                Map<String, Double> received = new TreeMap<>();
                 for (ConsumedCapacity consumed : response.consumedCapacity()) {
-                    told.put(consumed.tableName(), consumed.total().capacityUnits());
+                    received.put(consumed.tableName(), consumed.total().capacityUnits());
                 }
-                assertThat(told).isEqualTo(units);
+                assertThat(received).isEqualTo(units);
                 count("capacity");
             }
         }

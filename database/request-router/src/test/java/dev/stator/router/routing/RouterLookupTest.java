@@ -42,7 +42,7 @@ class RouterLookupTest extends RouterFixture {
         tableLedBy(NODE_B);
         cluster.replica = leaderAt(NODE_B, WRITTEN);
         assertDone(cluster.start(calling(WRITE)));
-        cluster.silentMemDs.addAll(List.of(NODE_A, NODE_B, NODE_C));
+        cluster.unresponsiveMemDs.addAll(List.of(NODE_A, NODE_B, NODE_C));
         assertDone(cluster.start(calling(WRITE)));
     }
 
@@ -50,7 +50,7 @@ class RouterLookupTest extends RouterFixture {
     void anOldTableIsAskedForAsAMissingOneIsWhereMemDsNodesAreDown() {
         tableLedBy(NODE_B);
         cluster.replica = leaderAt(NODE_B, WRITTEN);
-        cluster.silentMemDs.addAll(List.of(NODE_A, NODE_B));
+        cluster.unresponsiveMemDs.addAll(List.of(NODE_A, NODE_B));
         Client miss = cluster.start(calling(WRITE));
         cluster.advance(RouterLimits.DEFAULT.suspicionMillis() + 2_000);
         assertDone(miss);
@@ -84,7 +84,7 @@ class RouterLookupTest extends RouterFixture {
 
     @Test
     void aChangeThatMemDsLearnsInTheSameProcessIsKnownAtOnce() {
-        cluster.sharesNews = true;
+        cluster.sharesUpdates = true;
         cluster.tables(entry("orders", 7, 1));
         assertThat(found()).containsExactly(active("orders", 7, 1));
         cluster.tables(entry("orders", 7, 2));
@@ -138,7 +138,7 @@ class RouterLookupTest extends RouterFixture {
     void withoutMemDsAnOldTableIsBetterThanNone() {
         cluster.tables(entry("orders", 7, 1));
         found();
-        cluster.silentMemDs.addAll(List.of(NODE_A, NODE_B, NODE_C));
+        cluster.unresponsiveMemDs.addAll(List.of(NODE_A, NODE_B, NODE_C));
         cluster.advance(1_000);
         List<TableDescriptor> found = found();
         assertThat(found).isEmpty();
@@ -147,7 +147,7 @@ class RouterLookupTest extends RouterFixture {
     }
 
     @Test
-    void manyUsesAtOneMomentAreManyAsks() {
+    void manySimultaneousUsesAreManyQueries() {
         tableLedBy(NODE_B);
         cluster.replica = leaderAt(NODE_B, WRITTEN);
         cluster.start(calling(WRITE));
@@ -189,7 +189,7 @@ class RouterLookupTest extends RouterFixture {
     void aMemDsNodeThatDoesNotAnswerIsFollowedByAnother() {
         tableLedBy(NODE_B);
         cluster.replica = leaderAt(NODE_B, WRITTEN);
-        cluster.silentMemDs.add(NODE_A);
+        cluster.unresponsiveMemDs.add(NODE_A);
         Client client = cluster.start(calling(WRITE));
         assertThat(client.end()).isNull();
         cluster.advance(RouterLimits.DEFAULT.memDsMillis());
@@ -260,9 +260,9 @@ class RouterLookupTest extends RouterFixture {
     }
 
     @Test
-    void whatAsksTogetherForATableThatIsNotKnownIsToldTogether() {
+    void concurrentLookupsOfAnUnknownTableAreAnsweredTogether() {
         tableLedBy(NODE_B);
-        cluster.silent.addAll(List.of(NODE_A, NODE_B, NODE_C));
+        cluster.unresponsive.addAll(List.of(NODE_A, NODE_B, NODE_C));
         Client first = cluster.startOnly(calling(WRITE));
         Client second = cluster.startOnly(calling(WRITE));
         cluster.settle();

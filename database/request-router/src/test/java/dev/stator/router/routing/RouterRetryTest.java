@@ -65,9 +65,9 @@ class RouterRetryTest extends RouterFixture {
     }
 
     @Test
-    void aStrongReadRidesOutAFailoverWithASilentLeader() {
+    void aStrongReadRidesOutAFailoverWithAnUnresponsiveLeader() {
         tableLedBy(NODE_B);
-        cluster.silent.add(NODE_B);
+        cluster.unresponsive.add(NODE_B);
         cluster.replica = (node, call) -> new NotLeader(Optional.empty());
         Client client = cluster.start(calling(STRONG_GET));
         cluster.advance(FAILOVER_MILLIS);
@@ -81,10 +81,10 @@ class RouterRetryTest extends RouterFixture {
     void anEventualReadAsksASuspectOnlyIfTheOthersAreBehind(boolean areBehind) {
         Unavailable refusal = areBehind ? Unavailable.TOO_FAR_BEHIND : new Unavailable("too busy");
         tableLedBy(NODE_B);
-        cluster.silent.add(NODE_B);
+        cluster.unresponsive.add(NODE_B);
         cluster.replica = (node, call) -> node.equals(NODE_B) ? NOTHING_THERE : refusal;
         var _ = cluster.start(calling(EVENTUAL_GET));
-        cluster.silent.clear();
+        cluster.unresponsive.clear();
         cluster.advance(RouterLimits.DEFAULT.readMillis() + 300);
         assertThat(outcomes)
                 .isEqualTo(areBehind ? List.of(new Outcome.Served<>(NOTHING_THERE)) : List.of());
@@ -93,7 +93,7 @@ class RouterRetryTest extends RouterFixture {
     @Test
     void aLaterRefusalDoesNotHideThatAReplicaIsBehind() {
         tableLedBy(NODE_B);
-        cluster.silent.add(NODE_B);
+        cluster.unresponsive.add(NODE_B);
         var answers =
                 Map.of(
                         NODE_A,
@@ -104,7 +104,7 @@ class RouterRetryTest extends RouterFixture {
                         new Unavailable("too busy"));
         cluster.replica = (node, call) -> answers.get(node);
         Client client = cluster.start(calling(EVENTUAL_GET));
-        cluster.silent.clear();
+        cluster.unresponsive.clear();
         cluster.advance(RouterLimits.DEFAULT.readMillis() + 300);
         assertDone(client);
     }
@@ -135,7 +135,7 @@ class RouterRetryTest extends RouterFixture {
     @Test
     void aWriteThatIsNotAnsweredIsNotSentAgain() {
         tableLedBy(NODE_B);
-        cluster.silent.add(NODE_B);
+        cluster.unresponsive.add(NODE_B);
         Client client = cluster.start(calling(WRITE));
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis() + 10);
         assertThat(client.error()).isEqualTo(RouterErrors.OUTCOME_UNKNOWN);
@@ -144,12 +144,12 @@ class RouterRetryTest extends RouterFixture {
 
     /** The replicas that were asked earlier did nothing, but the last one may still write. */
     @Test
-    void aWriteThatIsUnderWayAtTheDeadlineIsOfUnknownOutcome() {
+    void aWriteThatIsInFlightAtTheDeadlineIsOfUnknownOutcome() {
         tableLedBy(NODE_B);
         cluster.replica = (node, call) -> new Unavailable("no lease");
         Client client = cluster.start(calling(WRITE));
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis() - 2_000);
-        cluster.silent.addAll(List.of(NODE_A, NODE_B, NODE_C));
+        cluster.unresponsive.addAll(List.of(NODE_A, NODE_B, NODE_C));
         cluster.advance(2_010);
         assertThat(client.error()).isEqualTo(RouterErrors.OUTCOME_UNKNOWN);
         assertThat(outcomes)
@@ -159,7 +159,7 @@ class RouterRetryTest extends RouterFixture {
     @Test
     void aBrokenConnectionEndsWritesAtOnceAndMovesReadsOn() {
         tableLedBy(NODE_B);
-        cluster.silent.add(NODE_B);
+        cluster.unresponsive.add(NODE_B);
         cluster.replica = leaderAt(NODE_C, NOTHING_THERE);
         Client write = cluster.start(calling(WRITE));
         Client read = cluster.start(calling(STRONG_GET));
@@ -171,7 +171,7 @@ class RouterRetryTest extends RouterFixture {
     @Test
     void aFailedPathEndsOnlyTheWritesThatTookIt() {
         tableLedBy(NODE_B);
-        cluster.silent.add(NODE_B);
+        cluster.unresponsive.add(NODE_B);
         Client early = cluster.start(calling(WRITE));
         cluster.advance(100);
         cluster.start(calling(WRITE));
@@ -184,11 +184,11 @@ class RouterRetryTest extends RouterFixture {
     }
 
     @Test
-    void aSilentReplicaIsAskedByOneRequestInAWhile() {
+    void anUnresponsiveReplicaIsAskedByOneRequestInAWhile() {
         tableLedBy(NODE_B);
-        cluster.silent.add(NODE_A);
+        cluster.unresponsive.add(NODE_A);
         cluster.replica = (node, call) -> NOTHING_THERE;
-        cluster.silentMemDs.clear();
+        cluster.unresponsiveMemDs.clear();
         Client first = cluster.start(calling(EVENTUAL_GET));
         cluster.advance(RouterLimits.DEFAULT.readMillis() + 1_000);
         assertDone(first);
@@ -225,7 +225,7 @@ class RouterRetryTest extends RouterFixture {
     }
 
     @Test
-    void aTableThatWasMadeAnewUnderItsNameIsFoundByTheFirstRequest() {
+    void aTableThatWasRecreatedUnderItsNameIsFoundByTheFirstRequest() {
         tableLedBy(NODE_B);
         cluster.replica = leaderAt(NODE_B, WRITTEN);
         cluster.start(calling(WRITE));
@@ -271,7 +271,7 @@ class RouterRetryTest extends RouterFixture {
     void aRequestIsStartedAgainOnceAndAfterAllItsCallsAreAnswered() {
         cluster.tables(entry("stable", 9, 1));
         cluster.routes(route(900, NODE_B, 1));
-        cluster.silent.add(NODE_B);
+        cluster.unresponsive.add(NODE_B);
         List<String> events = new ArrayList<>();
         Client client =
                 cluster.start(context -> {

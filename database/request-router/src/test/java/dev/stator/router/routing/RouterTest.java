@@ -167,7 +167,7 @@ class RouterTest extends RouterFixture {
 
     @Test
     void aMistakeInAnOperationFailsItsRequestAndNoOther() {
-        cluster.silent.addAll(List.of(NODE_A, NODE_B, NODE_C));
+        cluster.unresponsive.addAll(List.of(NODE_A, NODE_B, NODE_C));
         Client other = cluster.start(context -> context.findTable("orders", _ -> {}));
         RuntimeException mistake = new IllegalStateException("a mistake");
         assertThatThrownBy(() ->
@@ -204,7 +204,7 @@ class RouterTest extends RouterFixture {
     @Test
     void anAnswerAfterTheEndIsNotDelivered() {
         tableLedBy(NODE_B);
-        cluster.silent.add(NODE_B);
+        cluster.unresponsive.add(NODE_B);
         Client client =
                 cluster.start(context -> {
                     context.call(

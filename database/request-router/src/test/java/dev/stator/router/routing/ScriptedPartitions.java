@@ -65,7 +65,7 @@ final class ScriptedPartitions implements LittleCluster.Replica {
         int indexUnits;
 
         /** The last answer of a replica; null before the first. */
-        @Nullable PartitionResponse told;
+        @Nullable PartitionResponse response;
 
         /** Whether a call with this write has got no answer, or not in time. */
         boolean isUnanswered;
@@ -78,7 +78,7 @@ final class ScriptedPartitions implements LittleCluster.Replica {
 
         @Override
         public String toString() {
-            return asked.change() + (isDone ? " is done" : " is not done") + ", told " + told;
+            return asked.change() + (isDone ? " is done" : " is not done") + ", told " + response;
         }
     }
 
@@ -108,13 +108,13 @@ final class ScriptedPartitions implements LittleCluster.Replica {
     private final Random random;
     private final Map<Long, Part> parts = new TreeMap<>();
     private final List<Delayed> delayed = new ArrayList<>();
-    private final int troubleEvery;
+    private final int faultEvery;
     private long version;
 
     ScriptedPartitions(LittleCluster cluster, Random random) {
         this.cluster = cluster;
         this.random = random;
-        this.troubleEvery = 2 << random.nextInt(5);
+        this.faultEvery = 2 << random.nextInt(5);
         for (TableDescriptor table : tables) {
             table.partitions()
                     .forEach(it -> parts.put(it.groupId(), new Part(table.id(), it.range())));
@@ -182,19 +182,19 @@ final class ScriptedPartitions implements LittleCluster.Replica {
         List<Fate> called = writes.stream().map(write -> arrived(write, part, isBatch)).toList();
         PartitionResponse ofAll =
                 node.equals(part.leader) ? null : new NotLeader(Optional.of(part.leader));
-        if (ofAll == null && random.nextInt(4 * troubleEvery) == 0) {
+        if (ofAll == null && random.nextInt(4 * faultEvery) == 0) {
             ofAll = random.nextBoolean() ? new Overloaded() : new Indeterminate();
         }
         List<PartitionResponse> answers = new ArrayList<>();
         for (Fate fate : called) {
-            PartitionResponse told = ofAll == null ? evaluate(fate, part) : ofAll;
-            fate.isDone |= told instanceof Indeterminate && random.nextBoolean();
-            fate.told = told;
-            answers.add(told);
+            PartitionResponse response = ofAll == null ? evaluate(fate, part) : ofAll;
+            fate.isDone |= response instanceof Indeterminate && random.nextBoolean();
+            fate.response = response;
+            answers.add(response);
         }
         PartitionResponse answer =
                 isBatch && ofAll == null ? new BatchAnswered(answers) : answers.getFirst();
-        if (random.nextInt(troubleEvery) != 0) {
+        if (random.nextInt(faultEvery) != 0) {
             return answer;
         }
         called.forEach(fate -> fate.isUnanswered = true);
@@ -212,7 +212,7 @@ final class ScriptedPartitions implements LittleCluster.Replica {
         assertThat(part.table).as("the table of %s", fate).isEqualTo(fate.table);
         assertThat(write.notBlind()).isEqualTo(fate.asked);
         assertThat(write.blind()).as("whether %s is blind", fate).isEqualTo(fate.mayBeBlind);
-        assertThat(fate.isDone || fate.isUnanswered || fate.told instanceof Indeterminate)
+        assertThat(fate.isDone || fate.isUnanswered || fate.response instanceof Indeterminate)
                 .as("a write that may be done is never sent again, but %s", fate)
                 .isFalse();
         fate.wasInBatch |= isBatch;
@@ -223,8 +223,8 @@ final class ScriptedPartitions implements LittleCluster.Replica {
         PlacementKey key = fate.asked.key();
         if (!part.range.contains(key)) {
             return key.compareTo(part.range.from()) < 0 ? new NotHere() : part.elsewhere;
-        } else if (random.nextInt(troubleEvery) == 0) {
-            return trouble();
+        } else if (random.nextInt(faultEvery) == 0) {
+            return randomFault();
         }
         fate.isDone = true;
         fate.beforeBytes = fate.mayBeBlind ? 0 : random.nextInt(3_000);
@@ -242,7 +242,7 @@ final class ScriptedPartitions implements LittleCluster.Replica {
         return random.nextInt(10) == 0 ? new OverCap(written, 0) : written;
     }
 
-    private PartitionResponse trouble() {
+    private PartitionResponse randomFault() {
         return switch (random.nextInt(10)) {
             case 0 -> new Indeterminate();
             case 1 -> new Refused(new ApiError.Validation("invalid"), 0);

@@ -56,7 +56,7 @@ class StreamShardReadTest {
     private final List<ChangesRead> pages = new ArrayList<>();
     private boolean hasEnded;
     private int waitMillis;
-    private MissingTail unknownRest = MissingTail.PENDING;
+    private MissingTail missingTail = MissingTail.PENDING;
     private PartitionDescriptor partition = active("orders", 7, 1).partitions().getFirst();
 
     private static ChangesRead page(long missingToLsn, long... lsns) {
@@ -82,7 +82,7 @@ class StreamShardReadTest {
 
     /** The table is deleted: no node has a replica. */
     private void dropped() {
-        unknownRest = MissingTail.LOST;
+        missingTail = MissingTail.LOST;
         cluster.replica =
                 (node, call) ->
                         ((ReadChanges) call.request()).ofAnyNode() ? logs.get(node) : new NotHere();
@@ -110,7 +110,7 @@ class StreamShardReadTest {
                         context.readStreamShard(
                                 partition,
                                 request,
-                                new ShardReadRules(exact, unknownRest),
+                                new ShardReadRules(exact, missingTail),
                                 outcome -> {
                                     switch (outcome) {
                                         case Outcome.Served(ChangesRead page) -> {
@@ -290,24 +290,24 @@ class StreamShardReadTest {
     }
 
     @Test
-    void anExactReaderWaitsForASilentMemberThatMayHaveWhatTheOthersLack() {
+    void anExactReaderWaitsForAnUnresponsiveMemberThatMayHaveWhatTheOthersLack() {
         ledByB();
         logs.putAll(Map.of(NODE_A, LATE, NODE_B, LATE, NODE_C, WHOLE));
-        cluster.silent.add(NODE_C);
+        cluster.unresponsive.add(NODE_C);
         read(StreamBounds.OPEN, true);
         cluster.advance(2_000);
         assertThat(pages).isEmpty();
 
-        cluster.silent.clear();
+        cluster.unresponsive.clear();
         cluster.advance(2_500);
         assertThat(pages).containsExactly(WHOLE);
     }
 
     @Test
-    void anExactReaderIsToldToTryAgainWhileTheMemberIsSilent() {
+    void anExactReaderIsAskedToRetryWhileTheMemberIsUnresponsive() {
         ledByB();
         logs.putAll(Map.of(NODE_A, LATE, NODE_B, LATE, NODE_C, WHOLE));
-        cluster.silent.add(NODE_C);
+        cluster.unresponsive.add(NODE_C);
         Client client = read(StreamBounds.OPEN, true);
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis() + 100);
         assertThat(client.error()).isInstanceOf(ApiError.ServiceUnavailable.class);
@@ -318,7 +318,7 @@ class StreamShardReadTest {
     void aMemberThatIsGoneIsNotWaitedFor() {
         ledByB();
         logs.putAll(Map.of(NODE_A, LATE, NODE_B, LATE));
-        cluster.silent.add(NODE_C);
+        cluster.unresponsive.add(NODE_C);
         read(StreamBounds.OPEN, true);
         cluster.advance((int) TimeUnit.MINUTES.toMillis(15));
         read(StreamBounds.OPEN, true);
@@ -330,7 +330,7 @@ class StreamShardReadTest {
     void aReaderFromTheOldestRecordOnTakesWhatThereIs() {
         ledByB();
         logs.putAll(Map.of(NODE_A, LATE, NODE_B, LATE, NODE_C, WHOLE));
-        cluster.silent.add(NODE_C);
+        cluster.unresponsive.add(NODE_C);
         read(StreamBounds.OPEN, false);
         cluster.advance(2_000);
         assertThat(pages).containsExactly(LATE);
@@ -370,15 +370,15 @@ class StreamShardReadTest {
     }
 
     @Test
-    void anExactReaderWaitsForASilentFormerMember() {
+    void anExactReaderWaitsForAnUnresponsiveFormerMember() {
         ledByBWithoutC();
         logs.putAll(Map.of(NODE_A, LATE, NODE_B, LATE, NODE_C, WHOLE));
-        cluster.silent.add(NODE_C);
+        cluster.unresponsive.add(NODE_C);
         read(StreamBounds.OPEN, true);
         cluster.advance(2_000);
         assertThat(pages).isEmpty();
 
-        cluster.silent.clear();
+        cluster.unresponsive.clear();
         cluster.advance(2_500);
         assertThat(pages).containsExactly(WHOLE);
     }
@@ -450,10 +450,10 @@ class StreamShardReadTest {
     }
 
     @Test
-    void aNewReaderOfADeletedTableWaitsForASilentMember() {
+    void aNewReaderOfADeletedTableWaitsForAnUnresponsiveMember() {
         dropped();
         logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, WHOLE));
-        cluster.silent.add(NODE_C);
+        cluster.unresponsive.add(NODE_C);
         Client client = read(END, false);
         cluster.advance(RouterLimits.DEFAULT.deadlineMillis() + 100);
         assertThat(client.error()).isInstanceOf(ApiError.ServiceUnavailable.class);
@@ -464,7 +464,7 @@ class StreamShardReadTest {
         ledByBWithoutC();
         dropped();
         logs.put(NODE_C, WHOLE);
-        cluster.silent.addAll(List.of(NODE_A, NODE_B));
+        cluster.unresponsive.addAll(List.of(NODE_A, NODE_B));
         read(END, true);
         cluster.advance(16 * 60_000);
         assertThat(pages).isEmpty();
@@ -476,7 +476,7 @@ class StreamShardReadTest {
     @Test
     void aClosedShardOfATableThatExistsDoesNotEndBeforeAReplicaHasAppliedIt() {
         dropped();
-        unknownRest = MissingTail.PENDING;
+        missingTail = MissingTail.PENDING;
         logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, NOTHING));
         read(END, true);
         assertThat(pages).containsExactly(NOTHING);
@@ -485,18 +485,18 @@ class StreamShardReadTest {
     @Test
     void aShardOfATableDeletedBelowLevel11EndsWhereNobodyHasMore() {
         dropped();
-        unknownRest = MissingTail.EMPTY;
+        missingTail = MissingTail.EMPTY;
         logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, NOTHING));
         read(END, true);
         assertThat(pages).containsExactly(new ChangesRead(List.of(), END, 0));
     }
 
     @Test
-    void aClosedShardDoesNotEndWhileAMemberIsSilent() {
+    void aClosedShardDoesNotEndWhileAMemberIsUnresponsive() {
         dropped();
-        unknownRest = MissingTail.EMPTY;
+        missingTail = MissingTail.EMPTY;
         logs.putAll(Map.of(NODE_A, NOTHING, NODE_B, NOTHING, NODE_C, WHOLE));
-        cluster.silent.add(NODE_C);
+        cluster.unresponsive.add(NODE_C);
         read(END, true);
         cluster.advance(2_000);
         assertThat(pages).containsExactly(NOTHING);
@@ -568,7 +568,7 @@ class StreamShardReadTest {
         ledByB();
         ChangesRead fitting = page(SEEN, 11, 20);
         logs.putAll(Map.of(NODE_A, LATE, NODE_B, fitting));
-        cluster.silent.add(NODE_C);
+        cluster.unresponsive.add(NODE_C);
         read(StreamBounds.OPEN, true);
         assertThat(pages).containsExactly(fitting);
     }
@@ -583,7 +583,7 @@ class StreamShardReadTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aMemberThatWasSilentJustNowIsAskedWhereTheOthersHaveTooLittle(boolean haveSome) {
+    void aMemberThatWasUnresponsiveJustNowIsAskedWhereTheOthersHaveTooLittle(boolean haveSome) {
         ledByB();
         ChangesRead little = haveSome ? LATE : new ChangesRead(List.of(), 15, 0);
         logs.putAll(Map.of(NODE_A, little, NODE_B, LATE, NODE_C, WHOLE));
@@ -595,7 +595,7 @@ class StreamShardReadTest {
     }
 
     @Test
-    void silenceCountsFromTheLastAnswerOn() {
+    void unresponsivenessCountsFromTheLastAnswerOn() {
         ledByB();
         logs.putAll(Map.of(NODE_A, LATE, NODE_B, LATE, NODE_C, WHOLE));
         cluster.refusing.add(NODE_C);

@@ -73,9 +73,9 @@ class FingerprintTest {
 
     /** The service lets what is only asked about the answer differ. */
     @Test
-    void whatIsToBeToldOfItMayDiffer() {
-        Write told = new Write(TABLE, key("a"), PUT, Optional.of(EXISTS), true, false);
-        assertThat(of(told)).isEqualTo(of(WRITE));
+    void theRequestedReturnValuesMayDiffer() {
+        Write returningItem = new Write(TABLE, key("a"), PUT, Optional.of(EXISTS), true, false);
+        assertThat(of(returningItem)).isEqualTo(of(WRITE));
         assertThat(
                         Fingerprint.of(
                                 new WriteTransaction(

@@ -70,16 +70,16 @@ class InterruptedTransactionsTest {
     }
 
     private static List<WriteOutcome> ask(Coordinator coordinator, WriteTransaction transaction) {
-        List<WriteOutcome> told = new ArrayList<>();
-        coordinator.write(transaction, told::add);
-        return told;
+        List<WriteOutcome> outcomes = new ArrayList<>();
+        coordinator.write(transaction, outcomes::add);
+        return outcomes;
     }
 
     private static List<ReadOutcome> read(Coordinator coordinator, String... names) {
-        List<ReadOutcome> told = new ArrayList<>();
+        List<ReadOutcome> outcomes = new ArrayList<>();
         var reads = java.util.stream.Stream.of(names).map(TransactedItems::readOf).toList();
-        coordinator.read(new ReadTransaction(reads), told::add);
-        return told;
+        coordinator.read(new ReadTransaction(reads), outcomes::add);
+        return outcomes;
     }
 
     /** What everybody reads now, of both items. */
@@ -145,9 +145,9 @@ class InterruptedTransactionsTest {
         assertThat(again.getFirst()).isInstanceOf(WriteOutcome.AlreadyCommitted.class);
         assertThat(values()).containsExactly(1L, 1L);
         passSeconds(2 * 60);
-        var anew = ask(other, namedAddition);
+        var retried = ask(other, namedAddition);
         passSeconds(1);
-        assertThat(anew.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
+        assertThat(retried.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
         assertThat(values()).containsExactly(2L, 2L);
     }
 
@@ -237,7 +237,7 @@ class InterruptedTransactionsTest {
     }
 
     @Test
-    void whoAsksAgainIsToldOfTheSameItems() {
+    void aRetryReportsTheSameItems() {
         var transaction =
                 new WriteTransaction(
                         List.of(
@@ -287,9 +287,9 @@ class InterruptedTransactionsTest {
     void whatHasJustBegunIsNotTakenForAbandoned() {
         passSeconds(17);
         cluster.keepBack(request -> request instanceof PartitionRequest.Prepare);
-        List<List<WriteOutcome>> told = new ArrayList<>();
+        List<List<WriteOutcome>> outcomes = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            told.add(
+            outcomes.add(
                     ask(
                             one,
                             new WriteTransaction(
@@ -298,7 +298,8 @@ class InterruptedTransactionsTest {
         passSeconds(4);
         cluster.letArrive();
         passSeconds(1);
-        assertThat(told).allMatch(outcome -> outcome.getFirst() instanceof WriteOutcome.Committed);
+        assertThat(outcomes)
+                .allMatch(outcome -> outcome.getFirst() instanceof WriteOutcome.Committed);
     }
 
     /** As a late copy of a message may leave it behind. */
@@ -307,7 +308,7 @@ class InterruptedTransactionsTest {
     }
 
     private void prepareUnder(String ledgerKey, String name) {
-        var mark =
+        var intent =
                 new TransactionIntent(
                         new TransactionId(9, 9),
                         ledgerKey,
@@ -316,7 +317,7 @@ class InterruptedTransactionsTest {
                 TransactedCluster.TABLE.id(),
                 key(name),
                 new PartitionRequest.Prepare(
-                        key(name), mark, Optional.empty(), Optional.empty(), false, false),
+                        key(name), intent, Optional.empty(), Optional.empty(), false, false),
                 _ -> {});
         passSeconds(1);
         assertThat(cluster.preparedItems()).isOne();
@@ -423,9 +424,9 @@ class InterruptedTransactionsTest {
                         checkOf("b", MISSING),
                         checkOf("c", MISSING),
                         write("d", Optional.of(new Change.Put(item("d", 1))), MISSING));
-        var told = ask(one, new WriteTransaction(writes, Optional.empty()));
+        var outcomes = ask(one, new WriteTransaction(writes, Optional.empty()));
         passSeconds(1);
-        assertThat(kinds(told.getFirst()))
+        assertThat(kinds(outcomes.getFirst()))
                 .containsExactly(
                         Vote.Accepted.class,
                         Vote.ConditionFailed.class,
@@ -443,22 +444,22 @@ class InterruptedTransactionsTest {
             cluster.pass(100);
             writes.addFirst(checkOf("c" + i, EXISTS));
         }
-        var told =
+        var outcomes =
                 ask(cluster.newCoordinator(-3_000), new WriteTransaction(writes, Optional.empty()));
         passSeconds(1);
-        assertThat(told.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
+        assertThat(outcomes.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
     }
 
     @Test
     void aRouterWhoseClockIsBehindTellsReasonsAsOthersDo() {
-        var told =
+        var outcomes =
                 ask(
                         cluster.newCoordinator(-3_000),
                         new WriteTransaction(
                                 List.of(checkOf("a", EXISTS), checkOf("b", MISSING)),
                                 Optional.empty()));
         passSeconds(1);
-        assertThat(kinds(told.getFirst()))
+        assertThat(kinds(outcomes.getFirst()))
                 .containsExactly(Vote.Accepted.class, Vote.ConditionFailed.class);
     }
 
@@ -468,9 +469,9 @@ class InterruptedTransactionsTest {
     void whatIsPreparedTooLateIsGivenUpThoughNobodyMeetsIt(long seconds) {
         passSeconds(20 + seconds);
         cluster.keepBack(prepareOf("b"));
-        var told = ask(one, addition);
+        var outcomes = ask(one, addition);
         passSeconds(9);
-        assertThat(told).hasSize(1);
+        assertThat(outcomes).hasSize(1);
         cluster.letArrive();
         passSeconds(1);
         assertThat(cluster.preparedItems()).isOne();
@@ -495,24 +496,24 @@ class InterruptedTransactionsTest {
     }
 
     @Test
-    void anItemThatIsAwayForSecondsIsWaitedFor() {
+    void anItemThatIsUnavailableForSecondsIsWaitedFor() {
         cluster.keepBack(endOf("b"));
-        var told = ask(one, addition);
+        var outcomes = ask(one, addition);
         passSeconds(4);
         cluster.keepBackNothing();
         passSeconds(3);
-        assertThat(told.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
+        assertThat(outcomes.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
     }
 
     @Test
     void aTransactionEndsThoughItsTableIsDeleted() {
         cluster.keepBack(endOf("b"));
-        var told = ask(one, addition);
+        var outcomes = ask(one, addition);
         passSeconds(1);
         cluster.deleteTable();
         cluster.keepBackNothing();
         passSeconds(6);
-        assertThat(told.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
+        assertThat(outcomes.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
         assertThat(cluster.ledgerRecords()).isZero();
     }
 
@@ -530,13 +531,13 @@ class InterruptedTransactionsTest {
     }
 
     @Test
-    void aLedgerThatIsAwayForSecondsIsWaitedFor() {
+    void aLedgerThatIsUnavailableForSecondsIsWaitedFor() {
         cluster.keepBack(InterruptedTransactionsTest::isDecision);
-        var told = ask(one, addition);
+        var outcomes = ask(one, addition);
         passSeconds(4);
         cluster.keepBackNothing();
         passSeconds(8);
-        assertThat(told.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
+        assertThat(outcomes.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
     }
 
     /** It was noted, others have carried it through, and its coordinator hears of that only now. */
@@ -544,26 +545,26 @@ class InterruptedTransactionsTest {
     void whoFindsItsTransactionFinishedByOthersSaysSo() {
         cluster.keepBack(
                 request -> isDecision(request) && stateIn(request).equals(State.COMMITTED));
-        var told = ask(one, addition);
+        var outcomes = ask(one, addition);
         cluster.pass(5_050);
         cluster.keepBackNothing().getFirst().run();
         cluster.keepBack(
                 request -> isDecision(request) && stateIn(request).equals(State.COMMITTED));
         passSeconds(30);
         assertThat(values()).containsExactly(1L, 1L);
-        assertThat(told).isEmpty();
+        assertThat(outcomes).isEmpty();
         cluster.keepBackNothing();
         passSeconds(6);
-        assertThat(told.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
+        assertThat(outcomes.getFirst()).isInstanceOf(WriteOutcome.Committed.class);
     }
 
     /** Nobody says or does anything that a late decision would belie. */
     @Test
     void whatMayBeDecidedIsNotGivenUp() {
         cluster.keepBack(InterruptedTransactionsTest::isDecision);
-        var told = ask(one, addition);
+        var outcomes = ask(one, addition);
         passSeconds(10 * 60);
-        assertThat(told.getFirst())
+        assertThat(outcomes.getFirst())
                 .isInstanceOfSatisfying(
                         WriteOutcome.Failed.class,
                         failed -> assertThat(failed.nothingDone()).isFalse());

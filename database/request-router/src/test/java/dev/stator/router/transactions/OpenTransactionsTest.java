@@ -23,7 +23,7 @@ class OpenTransactionsTest {
 
     /** Do all that they are asked, at once, or never answer. */
     private static final class Partitions extends ScriptedPort {
-        private boolean silent;
+        private boolean unresponsive;
 
         @Override
         public void call(
@@ -31,7 +31,7 @@ class OpenTransactionsTest {
                 PlacementKey key,
                 PartitionRequest<?> request,
                 Consumer<Reply> then) {
-            if (!silent) {
+            if (!unresponsive) {
                 then.accept(
                         new Reply.Served(
                                 request instanceof PartitionRequest.Finish
@@ -75,7 +75,7 @@ class OpenTransactionsTest {
 
     @Test
     void beyondTheBoundNothingIsBegun() {
-        partitions.silent = true;
+        partitions.unresponsive = true;
         assertThat(ask(OPEN_MAX)).isEmpty();
         assertThat(ask(1).getFirst())
                 .isInstanceOfSatisfying(

@@ -70,7 +70,7 @@ final class TransactedCluster {
     private final int skewMillisMax;
     private final List<Replica> replicas = new ArrayList<>();
     private final List<Coordinator> coordinators = new ArrayList<>();
-    private final List<Runnable> underWay = new ArrayList<>();
+    private final List<Runnable> inFlight = new ArrayList<>();
 
     /** Second copies of messages, which may come when everything is over. */
     private final List<Runnable> late = new ArrayList<>();
@@ -84,7 +84,7 @@ final class TransactedCluster {
     private boolean tableDeleted;
     private long nowNanos;
     private long timerCount;
-    private boolean calm = true;
+    private boolean isFaultFree = true;
 
     private record Timer(long atNanos, long number, BooleanSupplier live, Runnable task)
             implements Comparable<Timer> {
@@ -145,7 +145,7 @@ final class TransactedCluster {
             append(LogEntry.Kind.BALLOT_START, new byte[0]);
             partition.startLeading(log.size());
             for (long i = committedLsn; i < log.size(); i++) {
-                underWay.add(this::commit);
+                inFlight.add(this::commit);
             }
         }
 
@@ -171,7 +171,7 @@ final class TransactedCluster {
         private void commit() {
             if (committedLsn < log.size()) {
                 batches.add(partition.apply(log.get((int) committedLsn++)));
-                underWay.add(this::applyNext);
+                inFlight.add(this::applyNext);
             }
         }
 
@@ -206,11 +206,11 @@ final class TransactedCluster {
 
         @Override
         public OptionalLong propose(byte[] command) {
-            if (!calm && random.nextInt(50) == 0) {
+            if (!isFaultFree && random.nextInt(50) == 0) {
                 return OptionalLong.empty();
             }
             append(LogEntry.Kind.COMMAND, command);
-            underWay.add(this::commit);
+            inFlight.add(this::commit);
             return OptionalLong.of(log.size());
         }
 
@@ -231,7 +231,7 @@ final class TransactedCluster {
 
         private void later(Runnable completion) {
             int ofRun = runs;
-            underWay.add(() -> {
+            inFlight.add(() -> {
                 if (ofRun == runs) {
                     completion.run();
                 }
@@ -278,7 +278,7 @@ final class TransactedCluster {
         public void answer(Caller caller, PartitionResponse response) {
             Asker asker = (Asker) caller;
             if (!lost()) {
-                underWay.add(() -> asker.call().answered(asker.attempt(), response));
+                inFlight.add(() -> asker.call().answered(asker.attempt(), response));
             }
         }
 
@@ -407,7 +407,7 @@ final class TransactedCluster {
 
         private void send() {
             if (tableDeleted && replica.descriptor.tableId() == TABLE.id().value()) {
-                underWay.add(() -> end(new TransactionPort.Reply.Gone()));
+                inFlight.add(() -> end(new TransactionPort.Reply.Gone()));
                 return;
             }
             asked = true;
@@ -418,7 +418,7 @@ final class TransactedCluster {
             } else if (!lost() && nowNanos >= replica.cutOffUntilNanos) {
                 deliver(arrival);
             }
-            if (!calm && random.nextInt(10) == 0) {
+            if (!isFaultFree && random.nextInt(10) == 0) {
                 late.add(() -> replica.partition.handle(new Asker(this, -1), request));
             }
         }
@@ -482,16 +482,16 @@ final class TransactedCluster {
     }
 
     private boolean lost() {
-        return !calm && random.nextInt(40) == 0;
+        return !isFaultFree && random.nextInt(40) == 0;
     }
 
     /** Some messages take long enough for whole transactions to pass by. */
     private void deliver(Runnable message) {
-        if (!calm && random.nextInt(10) == 0) {
+        if (!isFaultFree && random.nextInt(10) == 0) {
             long nanos = random.nextLong(SLOW_NANOS);
-            timer(nanos, () -> true, () -> underWay.add(message));
+            timer(nanos, () -> true, () -> inFlight.add(message));
         } else {
-            underWay.add(message);
+            inFlight.add(message);
         }
     }
 
@@ -535,14 +535,14 @@ final class TransactedCluster {
 
     /** From now on there is trouble. */
     void disturb() {
-        calm = false;
+        isFaultFree = false;
     }
 
     /** From now on there is none, and all that was late arrives. */
-    void calmDown() {
-        calm = true;
+    void stopFaults() {
+        isFaultFree = true;
         replicas.forEach(each -> each.cutOffUntilNanos = 0);
-        underWay.addAll(late);
+        inFlight.addAll(late);
         late.clear();
     }
 
@@ -553,15 +553,15 @@ final class TransactedCluster {
 
     private void stepUntil(long untilNanos) {
         nowNanos += random.nextInt(1_000_000);
-        if (!calm) {
-            trouble();
+        if (!isFaultFree) {
+            startFaults();
         }
         if (random.nextInt(20) == 0) {
             someCoordinator().transactions.tick();
         }
         runDue();
-        if (!underWay.isEmpty() && (calm || random.nextInt(100) != 0)) {
-            underWay.remove(random.nextInt(underWay.size())).run();
+        if (!inFlight.isEmpty() && (isFaultFree || random.nextInt(100) != 0)) {
+            inFlight.remove(random.nextInt(inFlight.size())).run();
         } else {
             idle(timers.isEmpty() ? nowNanos : untilNanos);
             runDue();
@@ -587,7 +587,7 @@ final class TransactedCluster {
         }
     }
 
-    private void trouble() {
+    private void startFaults() {
         if (random.nextInt(200) == 0) {
             replicas.get(random.nextInt(replicas.size())).elect();
         }
@@ -601,7 +601,7 @@ final class TransactedCluster {
                     nowNanos + random.nextLong(OUTAGE_NANOS);
         }
         if (!late.isEmpty() && random.nextInt(60) == 0) {
-            underWay.add(late.remove(random.nextInt(late.size())));
+            inFlight.add(late.remove(random.nextInt(late.size())));
         }
     }
 
@@ -610,7 +610,7 @@ final class TransactedCluster {
         long untilNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(millis);
         while (nowNanos < untilNanos) {
             stepUntil(untilNanos);
-            if (underWay.isEmpty()) {
+            if (inFlight.isEmpty()) {
                 idle(Math.min(untilNanos, nowNanos + TimeUnit.MILLISECONDS.toNanos(500)));
                 coordinators.forEach(each -> each.transactions.tick());
             }

@@ -107,21 +107,22 @@ class TransactionAnswersTest {
     }
 
     private List<ReadOutcome> read() {
-        List<ReadOutcome> told = new ArrayList<>();
-        transactions.read(new ReadTransaction(List.of(readOf("a"))), partitions::call, told::add);
-        return told;
+        List<ReadOutcome> outcomes = new ArrayList<>();
+        transactions.read(
+                new ReadTransaction(List.of(readOf("a"))), partitions::call, outcomes::add);
+        return outcomes;
     }
 
     private WriteOutcome write() {
-        List<WriteOutcome> told = new ArrayList<>();
+        List<WriteOutcome> outcomes = new ArrayList<>();
         var token = Optional.of(new Token("1", "token"));
         transactions.write(
                 new WriteTransaction(List.of(checkOf("a", MISSING)), token),
                 partitions::call,
-                told::add);
-        assertThat(told).hasSize(1);
+                outcomes::add);
+        assertThat(outcomes).hasSize(1);
         assertThat(transactions.activity().open()).isZero();
-        return told.getFirst();
+        return outcomes.getFirst();
     }
 
     // ---- Reads
@@ -184,13 +185,13 @@ class TransactionAnswersTest {
                         return !hasLeft;
                     }
                 };
-        List<WriteOutcome> told = new ArrayList<>();
+        List<WriteOutcome> outcomes = new ArrayList<>();
         transactions.write(
                 new WriteTransaction(List.of(checkOf("a", MISSING)), Optional.empty()),
                 leaving,
-                told::add);
+                outcomes::add);
         assertThat(states).containsExactly(LedgerRecord.State.BEGUN, LedgerRecord.State.CANCELED);
-        assertThat(told).singleElement().isInstanceOf(WriteOutcome.Failed.class);
+        assertThat(outcomes).singleElement().isInstanceOf(WriteOutcome.Failed.class);
     }
 
     /** Whose clock is far ahead would else keep it busy for ever. */
@@ -385,9 +386,9 @@ class TransactionAnswersTest {
                             ? served(new PartitionResponse.Got(Optional.of(record.toItem()), 0))
                             : inLedger.apply(request);
                 };
-        var mark = new TransactionIntent(attempt, "id/9", 1);
+        var intent = new TransactionIntent(attempt, "id/9", 1);
         transactions.onConflict(
-                item.table(), item.key(), new PartitionResponse.Conflict(mark, true));
+                item.table(), item.key(), new PartitionResponse.Conflict(intent, true));
         assertThat(ends).containsExactly(true);
         assertThat(transactions.activity().recovering()).isZero();
     }

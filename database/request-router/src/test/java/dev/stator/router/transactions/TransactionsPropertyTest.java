@@ -78,7 +78,7 @@ class TransactionsPropertyTest {
     private static final class Transfer {
         private final WriteTransaction transaction;
         private final List<String> accounts;
-        private final List<WriteOutcome> told = new ArrayList<>();
+        private final List<WriteOutcome> outcomes = new ArrayList<>();
         private int asked;
 
         Transfer(WriteTransaction transaction, List<String> accounts) {
@@ -87,15 +87,15 @@ class TransactionsPropertyTest {
         }
 
         boolean isDone() {
-            return told.stream()
+            return outcomes.stream()
                     .anyMatch(each ->
                             each instanceof WriteOutcome.Committed
                                     || each instanceof WriteOutcome.AlreadyCommitted);
         }
 
         boolean isGivenUp() {
-            return told.size() == asked
-                    && told.stream()
+            return outcomes.size() == asked
+                    && outcomes.stream()
                             .allMatch(each ->
                                     each instanceof WriteOutcome.Canceled
                                             || (each instanceof WriteOutcome.Failed failed
@@ -128,7 +128,7 @@ class TransactionsPropertyTest {
                     open = 0; // Clients of coordinators that died.
                 }
             }
-            cluster.calmDown();
+            cluster.stopFaults();
             cluster.pass(TimeUnit.MINUTES.toMillis(1));
             meetAll();
             assertThat(cluster.preparedItems()).as("items that stay prepared").isZero();
@@ -190,10 +190,10 @@ class TransactionsPropertyTest {
             List<String> accounts = new ArrayList<>(ACCOUNTS);
             Collections.shuffle(accounts, random);
             long amount = random.nextInt(30);
-            String mark = "t" + transfers.size();
+            String marker = "t" + transfers.size();
             List<Write> parts = new ArrayList<>();
-            parts.add(change(accounts.get(0), adds(Map.of("v", -amount, mark, 1L))));
-            parts.add(change(accounts.get(1), adds(Map.of("v", amount, mark, 1L))));
+            parts.add(change(accounts.get(0), adds(Map.of("v", -amount, marker, 1L))));
+            parts.add(change(accounts.get(1), adds(Map.of("v", amount, marker, 1L))));
             if (random.nextInt(3) == 0) {
                 parts.add(checkOf(accounts.get(2), random.nextInt(4) == 0 ? MISSING : EXISTS));
             }
@@ -201,7 +201,7 @@ class TransactionsPropertyTest {
                 parts.add(checkOf(NOTHING, MISSING));
             }
             Optional<Token> token =
-                    random.nextBoolean() ? Optional.of(new Token("1", mark)) : Optional.empty();
+                    random.nextBoolean() ? Optional.of(new Token("1", marker)) : Optional.empty();
             Transfer transfer =
                     new Transfer(new WriteTransaction(parts, token), accounts.subList(0, 2));
             transfers.add(transfer);
@@ -250,7 +250,7 @@ class TransactionsPropertyTest {
                 return;
             }
             Transfer transfer = done.getLast();
-            String mark = "t" + transfers.indexOf(transfer);
+            String marker = "t" + transfers.indexOf(transfer);
             PlacementKey account = key(transfer.accounts.get(random.nextInt(2)));
             cluster.someCoordinator()
                     .call(
@@ -260,8 +260,8 @@ class TransactionsPropertyTest {
                             reply -> {
                                 open--;
                                 if (reply instanceof Reply.Served(PartitionResponse.Got got)) {
-                                    assertThat(number(got.item().orElseThrow(), mark))
-                                            .as("transfer %s was done", mark)
+                                    assertThat(number(got.item().orElseThrow(), marker))
+                                            .as("transfer %s was done", marker)
                                             .isEqualTo(1);
                                 }
                             });
@@ -277,7 +277,7 @@ class TransactionsPropertyTest {
                                 assertThat(++answers[0]).as("answers to one request").isOne();
                                 open--;
                                 count(outcome);
-                                transfer.told.add(outcome);
+                                transfer.outcomes.add(outcome);
                             });
         }
 
@@ -329,11 +329,11 @@ class TransactionsPropertyTest {
                             .count();
             assertThat(coins).as("coins").isEqualTo(1);
             for (int i = 0; i < transfers.size(); i++) {
-                String mark = "t" + i;
+                String marker = "t" + i;
                 List<Long> times =
                         transfers.get(i).accounts.stream()
                                 .map(account ->
-                                        number(Objects.requireNonNull(byName.get(account)), mark))
+                                        number(Objects.requireNonNull(byName.get(account)), marker))
                                 .toList();
                 assertThat(times).as("transfer %s", i).isIn(List.of(0L, 0L), List.of(1L, 1L));
                 if (transfers.get(i).isGivenUp()) {

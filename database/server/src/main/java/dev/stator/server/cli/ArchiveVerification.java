@@ -47,19 +47,19 @@ final class ArchiveVerification {
         this.progress = new ProgressReporter(console::note);
     }
 
-    ExitCode run(ArchiveFlags flags, VerifyState.FileOptions choice) {
+    ExitCode run(ArchiveFlags flags, VerifyState.FileOptions fileOptions) {
         String wanted = flags.backup().orElse(null);
         try (OfflineArchive archive = flags.open(progress);
                 VerifyState state =
                         VerifyState.open(
-                                choice,
-                                archive.origin().subject() + " " + wanted,
+                                fileOptions,
+                                archive.source().subject() + " " + wanted,
                                 // Progress that was saved with one key file is not valid for
                                 // another.
-                                archive.origin().old().epoch()
+                                archive.source().old().epoch()
                                         + " "
-                                        + archive.origin().location().seal().fingerprint(),
-                                archive.origin().directories(),
+                                        + archive.source().location().seal().fingerprint(),
+                                archive.source().directories(),
                                 console::note)) {
             try {
                 boolean isIntact =

@@ -142,13 +142,13 @@ public enum JavaProperty {
     }
 
     private final String key;
-    private final ValuePattern form;
+    private final ValuePattern valuePattern;
     private final String defaultText;
     private final String help;
 
-    JavaProperty(String key, ValuePattern form, Object defaultValue, String help) {
+    JavaProperty(String key, ValuePattern valuePattern, Object defaultValue, String help) {
         this.key = key;
-        this.form = form;
+        this.valuePattern = valuePattern;
         this.defaultText = defaultValue.toString();
         this.help = help;
     }
@@ -190,10 +190,10 @@ public enum JavaProperty {
 
     Optional<String> problemOf(String text) {
         String expected =
-                form == ValuePattern.SHARDS
+                valuePattern == ValuePattern.SHARDS
                         ? "none of 1, 2, 4, 8 and 16"
                         : "not a whole number above 0";
-        return text.matches(form.pattern)
+        return text.matches(valuePattern.pattern)
                 ? Optional.empty()
                 : Optional.of("-D%s is %s: %s".formatted(key, expected, text));
     }

@@ -319,8 +319,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     /** Reports to the callback whether the call's router can reach a MemDS node. */
-    public void askMemDs(ApiCall call, Consumer<Boolean> then) {
-        router(call.eventLoopIndex(), call.eventLoop()).askMemDs(then);
+    public void probeMemDs(ApiCall call, Consumer<Boolean> then) {
+        router(call.eventLoopIndex(), call.eventLoop()).probeMemDs(then);
     }
 
     private RouterRunner router(int instance, EventLoop loop) {

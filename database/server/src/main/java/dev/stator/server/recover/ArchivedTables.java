@@ -66,7 +66,7 @@ final class ArchivedTables implements TableSource {
             add(
                     old.record(),
                     RestorePoint.of(
-                            archive.origin().old(),
+                            archive.source().old(),
                             old.record().id(),
                             TimeUnit.MILLISECONDS.toMicros(
                                             atMillis.orElse(old.entry().latestMillis()) + 1)

@@ -19,7 +19,7 @@ public final class OfflineArchive implements AutoCloseable {
     public static final long MEMORY_BYTES = 64 << 20;
 
     private final Location.Opener locations;
-    private final ArchiveSource origin;
+    private final ArchiveSource source;
     private final ProgressReporter progress;
     private final OldArchive archive;
 
@@ -44,15 +44,15 @@ public final class OfflineArchive implements AutoCloseable {
     }
 
     public OfflineArchive(
-            Location.Opener locations, ArchiveSource origin, ProgressReporter progress) {
+            Location.Opener locations, ArchiveSource source, ProgressReporter progress) {
         this.locations = locations;
-        this.origin = origin;
+        this.source = source;
         this.progress = progress;
-        this.archive = new OldArchive(origin.location(), origin.old(), MEMORY_BYTES);
+        this.archive = new OldArchive(source.location(), source.old(), MEMORY_BYTES);
     }
 
-    public ArchiveSource origin() {
-        return origin;
+    public ArchiveSource source() {
+        return source;
     }
 
     /** Makes later reads check every object that the state does not list as intact. */
@@ -68,7 +68,7 @@ public final class OfflineArchive implements AutoCloseable {
 
     /** Reads this epoch or another. */
     public <T> T read(OldEpoch where, ViewReader<T> read) throws IOException {
-        if (where.equals(origin.old())) {
+        if (where.equals(source.old())) {
             return read(read);
         }
         try (OldArchive other =

@@ -82,7 +82,7 @@ public final class Recovery {
         String fingerprint = found.fingerprint(choose(found.all()));
         return run(
                 found,
-                pathOf(fingerprint, archive.origin().directories()),
+                pathOf(fingerprint, archive.source().directories()),
                 fingerprint,
                 report::beginArchive);
     }

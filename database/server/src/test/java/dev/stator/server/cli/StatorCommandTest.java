@@ -279,7 +279,7 @@ class StatorCommandTest {
 
     /** Threads that were started by then would keep the process up if this did not return. */
     @Test
-    void anErrorWhileStartingIsToldWithItsCauseAndExitCode1() {
+    void anErrorWhileStartingIsReportedWithItsCauseAndExitCode1() {
         launcher.error = new NoClassDefFoundError("dev/stator/Absent");
         launcher.error.initCause(new ClassNotFoundException("dev.stator.Absent"));
 

@@ -182,7 +182,7 @@ class ConfigFileTest {
     }
 
     @Test
-    void metricsAreToldWhereTheFileOrTheFlagSays() {
+    void metricsAreServedWhereTheFileOrTheFlagSays() {
         Settings port = Settings.NONE.with(Setting.METRICS, "9464");
         ConfigFile file = ConfigFile.parse("metrics: 10.0.0.1:9000", FILE);
 
@@ -223,7 +223,7 @@ class ConfigFileTest {
     }
 
     @Test
-    void credentialsMayStandInAFileOfTheirOwn(@TempDir Path dir) throws Exception {
+    void credentialsMayBeInAFileOfTheirOwn(@TempDir Path dir) throws Exception {
         Path keys = dir.resolve("keys.yaml");
         Path file = dir.resolve("stator.yaml");
         Files.writeString(file, "{credentialsFile: keys.yaml, region: eu-west-1}");

@@ -14,13 +14,13 @@ class FileMonitorTest {
     void aFileThatIsStillBeingWrittenIsNotRead(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("keys.yaml"), "a key");
         AtomicInteger reads = new AtomicInteger();
-        FileMonitor watch = new FileMonitor(List.of(file), reads::incrementAndGet);
-        List<byte[]> half = watch.contents();
+        FileMonitor monitor = new FileMonitor(List.of(file), reads::incrementAndGet);
+        List<byte[]> half = monitor.contents();
         Files.writeString(file, "a key and its policies");
 
-        watch.loadIfStable(half);
+        monitor.loadIfStable(half);
         assertThat(reads).hasValue(0);
-        watch.loadIfStable(watch.contents());
+        monitor.loadIfStable(monitor.contents());
         assertThat(reads).hasValue(1);
     }
 }

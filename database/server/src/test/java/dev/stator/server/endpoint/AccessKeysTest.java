@@ -19,13 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 class AccessKeysTest {
     private final Path file;
     private final AccessKeys keys;
-    private final FileMonitor watch;
+    private final FileMonitor monitor;
 
     AccessKeysTest(@TempDir Path directory) throws Exception {
         file = directory.resolve("keys.yaml");
         write("credentials: [{accessKeyId: old, secretAccessKey: s, account: '000000000001'}]");
         keys = new AccessKeys(CredentialsFile.read(file));
-        watch = keys.newMonitor(CredentialsFile.at(file));
+        monitor = keys.newMonitor(CredentialsFile.at(file));
     }
 
     private void write(String text) throws Exception {
@@ -35,35 +35,35 @@ class AccessKeysTest {
     @Test
     void aNewFileReplacesAllKeys() throws Exception {
         write("credentials: [{accessKeyId: new, secretAccessKey: s, account: '000000000002'}]");
-        watch.check();
+        monitor.check();
         assertThat(keys.find("new").orElseThrow().accountId()).isEqualTo("000000000002");
         assertThat(keys.find("old")).isEmpty();
     }
 
     @Test
-    void theAuditLogIsToldOnlyRightsThatComeIntoForce() throws Exception {
-        List<String> told = new ArrayList<>();
-        keys.reportRightsTo(rights -> told.add(rights.entries().firstKey().name()));
+    void theAuditLogGetsOnlyRightsThatComeIntoForce() throws Exception {
+        List<String> logged = new ArrayList<>();
+        keys.reportRightsTo(rights -> logged.add(rights.entries().firstKey().name()));
         for (String secret : List.of("", "s", "s ")) {
             write("credentials: [{accessKeyId: new, secretAccessKey: " + secret + "}]");
-            watch.check();
+            monitor.check();
         }
 
-        assertThat(told).containsExactly("old", "new");
+        assertThat(logged).containsExactly("old", "new");
     }
 
     @Test
     void aFileThatCannotBeUsedLeavesTheKeysAsTheyWere() throws Exception {
         for (String bad : List.of("credentials: [{accessKeyId: x}]", "credentials: []", "{", "")) {
             write(bad);
-            watch.check();
+            monitor.check();
             assertThat(keys.find("old")).isPresent();
         }
         Files.delete(file);
-        watch.check();
+        monitor.check();
         assertThat(keys.find("old")).isPresent();
         write("credentials: [{accessKeyId: new, secretAccessKey: s}]");
-        watch.check();
+        monitor.check();
         assertThat(keys.find("new")).isPresent();
     }
 
@@ -73,24 +73,24 @@ class AccessKeysTest {
         String allows =
                 "{\"Statement\": {\"Effect\": \"Allow\", \"Action\": \"*\", \"Resource\": \"*\"}}";
         write("- {accessKeyId: new, secretAccessKey: s, policies: [policy.json]}");
-        watch.check();
-        watch.check();
+        monitor.check();
+        monitor.check();
         assertThat(keys.find("new")).isEmpty();
         assertThat(keys.conditions())
                 .extracting(Condition::kind)
                 .containsExactly(AlarmKind.CREDENTIALS_INVALID);
 
         Files.writeString(policy, allows);
-        watch.check();
+        monitor.check();
         assertThat(newKeyMayScan()).isTrue();
         assertThat(keys.conditions()).isEmpty();
 
         Files.writeString(policy, allows.replace("Allow", "Deny"));
-        watch.check();
+        monitor.check();
         assertThat(newKeyMayScan()).isFalse();
 
         Files.writeString(policy, allows.substring(0, 40));
-        watch.check();
+        monitor.check();
         assertThat(newKeyMayScan()).isFalse();
         assertThat(keys.conditions()).hasSize(1);
     }
@@ -103,14 +103,14 @@ class AccessKeysTest {
     @Test
     void theAlarmNamesThePlaceAndQuotesNothing() throws Exception {
         write("- {accessKeyId: new, secretAccessKey: half,of-the-secret}");
-        watch.check();
+        monitor.check();
         assertThat(keys.conditions().getFirst().message())
                 .endsWith("keys.yaml:1")
                 .doesNotContain("of-the-secret");
     }
 
     @Test
-    void whatIsDoubtfulIsInForceAndRaisesAlarms() throws Exception {
+    void credentialsWithWarningsAreInForceAndRaiseAlarms() throws Exception {
         write(
                 """
                 - accessKeyId: new
@@ -121,7 +121,7 @@ class AccessKeysTest {
                         - {Effect: Allow, Action: ["dynamodb:Scan", "dynamodb:Qery"], Resource: "*"}
                         - {Effect: Deny, Action: "dynamodb:Sacn", Resource: "*"}
                 """);
-        watch.check();
+        monitor.check();
 
         assertThat(newKeyMayScan()).isTrue();
         assertThat(keys.conditions())

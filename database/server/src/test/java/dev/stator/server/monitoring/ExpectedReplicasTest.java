@@ -85,7 +85,7 @@ class ExpectedReplicasTest {
 
     /** While tables are created, the newest groups are always missing. */
     @Test
-    void groupsThatWereCompleteAreListedAgainOnlyAfterADoubt() {
+    void groupsThatWereCompleteAreListedAgainOnlyAfterInvalidation() {
         List<Long> pages = new ArrayList<>();
         Runnable update =
                 () ->

@@ -9,17 +9,17 @@ import org.junit.jupiter.api.Test;
 
 class OutageMonitorTest {
     private final Map<Outage, Outage> longest = new LinkedHashMap<>();
-    private final OutageMonitor watch =
+    private final OutageMonitor monitor =
             new OutageMonitor(each -> longest.put(each.beginning(), each));
 
     private void look(int... shares) {
         for (int i = 0; i < shares.length; i++) {
-            watch.observe(shares[i], 1_000 + 250L * i, 1_000 + 250L * i);
+            monitor.observe(shares[i], 1_000 + 250L * i, 1_000 + 250L * i);
         }
     }
 
     @Test
-    void aHandoverIsNoOutage() {
+    void aLeadershipTransferIsNoOutage() {
         look(5, 0, 5, 0);
         assertThat(longest).isEmpty();
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class QuorumLossTest {
     @Test
-    void aLossIsAConditionWhileItLastsAndItsEndIsToldOnce() {
+    void aLossIsAConditionWhileItLastsAndItsEndIsReportedOnce() {
         QuorumLoss loss = new QuorumLoss("the control plane");
         assertThat(loss.onQuorum(0)).isEmpty();
         for (int second = 10; second < 100; second += 5) {

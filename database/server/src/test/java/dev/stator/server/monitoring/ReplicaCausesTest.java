@@ -38,7 +38,7 @@ class ReplicaCausesTest {
                             .mapToObj(i -> new ClusterNode(id(i), "n" + i, "n" + i, "", false))
                             .toList());
 
-    private record Scene(IntPredicate isAway, List<ReplicaStatus> replicas) {}
+    private record Scene(IntPredicate isDown, List<ReplicaStatus> replicas) {}
 
     private static NodeId id(int node) {
         return new NodeId(7, node);
@@ -87,9 +87,9 @@ class ReplicaCausesTest {
                 null);
     }
 
-    private static List<Condition> read(List<ReplicaStatus> replicas, Reachability hearing) {
+    private static List<Condition> read(List<ReplicaStatus> replicas, Reachability reachability) {
         Scrape all = new Scrape();
-        all.add(Metric.NODES_UNHEARD, hearing.names(false).size(), "n0");
+        all.add(Metric.NODES_UNHEARD, reachability.names(false).size(), "n0");
         all.add(
                 Metric.REPLICAS_LEADERLESS,
                 replicas.stream().filter(it -> !it.serves()).count(),
@@ -102,10 +102,10 @@ class ReplicaCausesTest {
                 Metric.MEMBERS_ABSENT,
                 replicas.stream()
                         .flatMap(it -> it.configuration().members().stream())
-                        .filter(hearing::isDown)
+                        .filter(reachability::isDown)
                         .count(),
                 "n0");
-        return new ReplicaCauses("n0", id(0), replicas, hearing).addTo(MetricAlarms.of(all));
+        return new ReplicaCauses("n0", id(0), replicas, reachability).addTo(MetricAlarms.of(all));
     }
 
     @Test
@@ -139,14 +139,15 @@ class ReplicaCausesTest {
         List<Condition> reading = List.of();
         for (int second = 0; second < 600; second++) {
             Scene scene = scenes.apply(second);
-            Reachability hearing =
+            Reachability reachability =
                     new Reachability(
-                            () -> ALL, node -> !scene.isAway.test((int) node.low()), _ -> false);
+                            () -> ALL, node -> !scene.isDown.test((int) node.low()), _ -> false);
             if (second % 10 == 0) {
-                reading = read(scene.replicas, hearing);
+                reading = read(scene.replicas, reachability);
             }
             List<Condition> all = new ArrayList<>(reading);
-            hearing.names(false)
+            reachability
+                    .names(false)
                     .forEach(node -> all.add(new Condition(AlarmKind.NODE_UNREACHABLE, node, "")));
             book.update(all, 0, second * 1_000L).forEach(alarm -> fired.add(alarm.name()));
         }
@@ -154,15 +155,15 @@ class ReplicaCausesTest {
     }
 
     /** Each node is away, and then catches up. The partition has no leader after each stop. */
-    private static Scene rollingRestart(int second, int away, int pause, int catchUp) {
+    private static Scene rollingRestart(int second, int down, int pause, int catchUp) {
         IntFunction<Integer> sinceStop =
-                node -> node == 0 ? -1 : second - (node - 1) * (away + pause);
+                node -> node == 0 ? -1 : second - (node - 1) * (down + pause);
         boolean serves =
                 IntStream.range(1, NODES)
                         .map(sinceStop::apply)
-                        .noneMatch(since -> since >= 0 && since < away);
+                        .noneMatch(since -> since >= 0 && since < down);
         return new Scene(
-                node -> sinceStop.apply(node) >= 0 && sinceStop.apply(node) < away,
+                node -> sinceStop.apply(node) >= 0 && sinceStop.apply(node) < down,
                 List.of(
                         replica(
                                 2,
@@ -170,19 +171,19 @@ class ReplicaCausesTest {
                                 true,
                                 node ->
                                         sinceStop.apply(node) >= 0
-                                                && sinceStop.apply(node) < away + catchUp)));
+                                                && sinceStop.apply(node) < down + catchUp)));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {10, 19, 29})
-    void aRollingRestartFiresNoAlarm(int away) {
+    void aRollingRestartFiresNoAlarm(int down) {
         for (int start = 20; start < 30; start++) {
             for (int pause : List.of(10, 20, 45)) {
                 for (int catchUp : List.of(5, 25, 50)) {
                     int first = start;
                     assertThat(
                                     fired(second ->
-                                            rollingRestart(second - first, away, pause, catchUp)))
+                                            rollingRestart(second - first, down, pause, catchUp)))
                             .as("start %d, pause %d, catch-up %d", start, pause, catchUp)
                             .isEmpty();
                 }
@@ -219,7 +220,7 @@ class ReplicaCausesTest {
     }
 
     @Test
-    void aReplicaThatIsAwayAndBehindInTurnFires() {
+    void aReplicaThatIsDownAndBehindInTurnFires() {
         assertThat(
                         fired(second ->
                                 new Scene(

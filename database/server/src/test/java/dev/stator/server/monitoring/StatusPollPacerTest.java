@@ -19,15 +19,15 @@ class StatusPollPacerTest {
     private final List<Integer> readings = new ArrayList<>();
     private final List<Integer> announcements = new ArrayList<>();
 
-    private void watch(int replicas, int seconds, IntPredicate lacksLeader) {
-        StatusPollPacer pace = new StatusPollPacer();
+    private void monitor(int replicas, int seconds, IntPredicate lacksLeader) {
+        StatusPollPacer pacer = new StatusPollPacer();
         AlarmRegistry book = new AlarmRegistry();
         List<Condition> found = List.of();
         for (int second = 0; second < seconds; second++) {
-            if (second % MetricHistory.FINEST_STEP_SECONDS == 0 && pace.nextStep()) {
+            if (second % MetricHistory.FINEST_STEP_SECONDS == 0 && pacer.nextStep()) {
                 readings.add(second);
                 found = lacksLeader.test(second) ? List.of(NO_LEADER) : List.of();
-                pace.onPoll(replicas, found);
+                pacer.onPoll(replicas, found);
             }
             if (!book.update(found, 0, second * 1_000L).isEmpty()) {
                 announcements.add(second);
@@ -38,32 +38,32 @@ class StatusPollPacerTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 30, 60})
     void aConditionThatEndsInTimeRaisesNoAlarm(int lastsSeconds) {
-        watch(150_000, 300, second -> second < lastsSeconds);
+        monitor(150_000, 300, second -> second < lastsSeconds);
         assertThat(announcements).isEmpty();
     }
 
     @Test
     void aConditionThatLastsRaisesItsAlarmAndIsReadOnceInItsTime() {
-        watch(150_000, 230, _ -> true);
+        monitor(150_000, 230, _ -> true);
         assertThat(announcements).startsWith(60);
         assertThat(readings).containsExactly(0, 10, 20, 30, 40, 50, 60, 120, 180);
     }
 
     @Test
     void stepsAreSkippedOnceAllHasBeenWellForTheWaitingTime() {
-        watch(40_000, 140, second -> second == 0);
+        monitor(40_000, 140, second -> second == 0);
         assertThat(readings).containsExactly(0, 10, 20, 30, 40, 50, 60, 70, 100, 130);
     }
 
     @Test
     void aConditionThatComesAndGoesRaisesItsAlarm() {
-        watch(150_000, 100, second -> second % 70 < 50);
+        monitor(150_000, 100, second -> second % 70 < 50);
         assertThat(announcements).startsWith(70);
     }
 
     @Test
     void fewReplicasAreReadInEveryStep() {
-        watch(19_999, 30, _ -> false);
+        monitor(19_999, 30, _ -> false);
         assertThat(readings).containsExactly(0, 10, 20);
     }
 }

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OpenTransactionsTest {
     private static final long LEDGER = 3;
     private static final TransactionId ID = new TransactionId(1, 2);
-    private static final TransactionIntent MARK = new TransactionIntent(ID, "token", 5_000_000);
+    private static final TransactionIntent INTENT = new TransactionIntent(ID, "token", 5_000_000);
     private static final PlacementKey KEY = key("x");
 
     @TempDir private Path root;
@@ -52,7 +52,7 @@ class OpenTransactionsTest {
         "BEGUN,     3, 1, new old, 2 TORN",
         "none,      3, 2, new old, 2 TORN",
     })
-    void aTransactionIsWholeOrListed(
+    void aTransactionIsCompleteOrListed(
             String state, int first, int second, String values, String listed) throws Exception {
         try (WrittenDirectory node = new WrittenDirectory(root, 0)) {
             node.host(replica(1), 0, logOfItem().subList(0, first), Math.min(first, 2), 0);
@@ -93,12 +93,12 @@ class OpenTransactionsTest {
     }
 
     private static List<LogEntry> logOfItem() {
-        Command.Change change = put(KEY, item("x", "new"), MARK.timestampMicros());
+        Command.Change change = put(KEY, item("x", "new"), INTENT.timestampMicros());
         EncodedCommand made =
                 EncodedCommand.of(CommandCodec.encode(new Command.Changes(List.of(change))));
         return List.of(
                 entry(1, 1, new Command.Changes(List.of(put(KEY, item("x", "old"), 1)))),
-                entry(2, 1, new Command.Prepared(KEY, MARK, Optional.of(change))),
+                entry(2, 1, new Command.Prepared(KEY, INTENT, Optional.of(change))),
                 entry(3, 1, new Command.TransactionFinished(KEY, ID, Optional.of(made), 0)));
     }
 

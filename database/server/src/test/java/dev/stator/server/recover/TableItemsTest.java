@@ -155,11 +155,11 @@ class TableItemsTest {
         SortedMap<PlacementKey, Item> found = new TreeMap<>();
         try (StoppedNodes open =
                 StoppedNodes.open(Stream.of(nodes).map(root::resolve).toList(), SILENT)) {
-            List<KeySpan> pieces = new KnownGroups(open.all()).keySpansOf(TABLE);
-            TableItems items = new TableItems(pieces);
+            List<KeySpan> spans = new KnownGroups(open.all()).keySpansOf(TABLE);
+            TableItems items = new TableItems(spans);
             items.read((key, item) -> found.put(StoreKey.placementKey(key), item), SILENT);
             assertThat(items.count()).isEqualTo(found.size());
-            assertThat(readWithSmallOverlays(pieces)).isEqualTo(found);
+            assertThat(readWithSmallOverlays(spans)).isEqualTo(found);
             findings.clear();
             open.all().forEach(node -> findings.addAll(node.findings()));
             findings.addAll(items.findings());
@@ -167,11 +167,11 @@ class TableItemsTest {
         return found;
     }
 
-    private static SortedMap<PlacementKey, Item> readWithSmallOverlays(List<KeySpan> pieces)
+    private static SortedMap<PlacementKey, Item> readWithSmallOverlays(List<KeySpan> spans)
             throws IOException {
         SortedMap<PlacementKey, Item> found = new TreeMap<>();
-        for (KeySpan piece : pieces) {
-            KeySpanReader reader = new KeySpanReader(piece, new KeyCoverage(), 16 << 10);
+        for (KeySpan span : spans) {
+            KeySpanReader reader = new KeySpanReader(span, new KeyCoverage(), 16 << 10);
             for (var page = reader.next(); page.isPresent(); page = reader.next()) {
                 page.get()
                         .rows()

@@ -19,8 +19,8 @@ class VerifyStateTest {
     @TempDir private Path checked;
     private final List<String> notes = new ArrayList<>();
 
-    private VerifyState open(VerifyState.FileOptions choice, String version) throws IOException {
-        return VerifyState.open(choice, "subject", version, List.of(checked), notes::add);
+    private VerifyState open(VerifyState.FileOptions options, String version) throws IOException {
+        return VerifyState.open(options, "subject", version, List.of(checked), notes::add);
     }
 
     private VerifyState.FileOptions named(Path file) {
@@ -60,9 +60,9 @@ class VerifyStateTest {
             assertThat(changed.isIntact("object")).isFalse();
             assertThat(notes).singleElement().asString().startsWith("starting over");
         }
-        try (VerifyState anew =
+        try (VerifyState fresh =
                 open(new VerifyState.FileOptions(Optional.of(interrupted()), folder, true), "1")) {
-            assertThat(anew.cursorOf("range")).isEmpty();
+            assertThat(fresh.cursorOf("range")).isEmpty();
         }
     }
 

@@ -80,7 +80,8 @@ final class WrittenDirectory implements AutoCloseable {
      *
      * @param baseLsn above which the group's log begins
      */
-    void host(ReplicaDescriptor replica, long baseLsn, List<LogEntry> log, int applied, int cut)
+    void host(
+            ReplicaDescriptor replica, long baseLsn, List<LogEntry> log, int applied, int truncated)
             throws IOException {
         long group = replica.group().value();
         LogReplay replay = new LogReplay(replica);
@@ -93,12 +94,12 @@ final class WrittenDirectory implements AutoCloseable {
             }
             state = batch.state();
         }
-        Ballot baseBallot = cut == 0 ? Ballot.NONE : log.get(cut - 1).ballot();
+        Ballot baseBallot = truncated == 0 ? Ballot.NONE : log.get(truncated - 1).ballot();
         GroupRecord.Checkpoint first =
-                new GroupRecord.Checkpoint(baseBallot, baseLsn + cut, baseBallot, List.of());
+                new GroupRecord.Checkpoint(baseBallot, baseLsn + truncated, baseBallot, List.of());
         wal.append(
                 group, true, ReplicaRecordCodec.encode(new ReplicaRecord.Hosted(replica, first)));
-        for (int from = cut; from < log.size(); from += 3) {
+        for (int from = truncated; from < log.size(); from += 3) {
             GroupRecord more =
                     new GroupRecord.Appended(log.subList(from, Math.min(log.size(), from + 3)));
             wal.append(group, false, ReplicaRecordCodec.encode(new ReplicaRecord.Progress(more)));

@@ -111,7 +111,7 @@ class BacklogTest {
     }
 
     @Test
-    void theOldestFilesMakeRoomForStreams() throws IOException {
+    void theOldestFilesMakeSpaceForStreams() throws IOException {
         keep(1, 30);
         keep(31, 60);
 
@@ -126,7 +126,7 @@ class BacklogTest {
     }
 
     @Test
-    void aFullDiskGetsAllItsRoomBack() throws IOException {
+    void aFullDiskGetsAllItsSpaceBack() throws IOException {
         keep(1, 30);
 
         backlog.cleanUp(0, -1);
@@ -136,7 +136,7 @@ class BacklogTest {
     }
 
     @Test
-    void nothingIsWrittenIntoTheRoomThatLogAndStoreNeed() throws IOException {
+    void nothingIsWrittenIntoTheSpaceThatLogAndStoreNeed() throws IOException {
         backlog.keep(GROUP, entries(1, 30), 0);
 
         backlog.cleanUp(0, 40_000);
@@ -155,7 +155,7 @@ class BacklogTest {
 
     /** A file that is not the newest would have to be sealed. */
     @Test
-    void aStartAfterACrashNeedsNoRoom() throws IOException {
+    void aStartAfterACrashNeedsNoSpace() throws IOException {
         keep(1, 3);
         disk.create(new ChangeFile.Name(2, false).toString()).close();
         fails = true;
@@ -185,7 +185,7 @@ class BacklogTest {
     }
 
     @Test
-    void afterAFailedWriteItBeginsAnew() throws IOException {
+    void afterAFailedWriteItStartsOver() throws IOException {
         keep(1, 30);
         fails = true;
         keep(31, 32);
@@ -222,7 +222,7 @@ class BacklogTest {
     }
 
     @Test
-    void onceTheDiskHasRoomAgainItBeginsAnew() throws IOException {
+    void onceTheDiskHasSpaceAgainItStartsOver() throws IOException {
         backlog.keep(GROUP, entries(1, 1), 0);
         backlog.flush(Long.MAX_VALUE);
         backlog.keep(GROUP, entries(2, 2), 0);

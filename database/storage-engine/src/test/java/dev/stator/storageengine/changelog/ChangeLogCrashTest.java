@@ -24,7 +24,7 @@ class ChangeLogCrashTest {
     private static final long FOREVER = Long.MAX_VALUE / 4;
 
     @Test
-    void flushedEntriesAreNeverLostAndNoneIsToldTwice() throws IOException {
+    void flushedEntriesAreNeverLostAndNoneIsReturnedTwice() throws IOException {
         Counts total = new Counts();
         for (long seed = 1; seed <= SEEDS; seed++) {
             try {

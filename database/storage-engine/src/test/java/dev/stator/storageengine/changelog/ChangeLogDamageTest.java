@@ -65,7 +65,7 @@ class ChangeLogDamageTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anyFlippedBitCostsItsBlockAtMostAndIsTold(boolean sealed) throws IOException {
+    void anyFlippedBitCostsItsBlockAtMostAndIsReported(boolean sealed) throws IOException {
         String file = write(sealed);
         SimulatedDisk.Image whole = disk.image();
         int size = disk.content(file).length;
@@ -94,7 +94,7 @@ class ChangeLogDamageTest {
 
     /** Two heads and the index that repeats them: nobody knows what was there. */
     @Test
-    void damageThatHidesWhatIsMissingIsTold() throws IOException {
+    void damageThatHidesWhatIsMissingIsReported() throws IOException {
         String file = write(true);
         int size = disk.content(file).length;
         disk.flipBit(file, ChangeFile.HEADER_BYTES * 8L);
@@ -114,27 +114,27 @@ class ChangeLogDamageTest {
         SimulatedDisk.Image whole = disk.image();
         int size = disk.content(file).length;
         long last = history.lastLsn(1);
-        boolean mended = false;
-        for (int passing = 0; !mended; passing++) {
+        boolean repaired = false;
+        for (int passing = 0; !repaired; passing++) {
             disk.restore(whole);
             disk.flipBit(file, ChangeFile.HEADER_BYTES * 8L);
             disk.flipBit(file, (size - RecordFormat.HEAD_BYTES - 1) * 8L);
             ChangeLog log = GivenHistory.open(disk, SEALED_AT_ONCE);
             disk.armAfter(fault, passing);
-            mended = mend(log, last);
+            repaired = repair(log, last);
             disk.crashLosingUnsynced();
             ChangeLog again = GivenHistory.open(disk, SEALED_AT_ONCE);
             if (again.isComplete()) {
                 assertThat(history.check(again, 1, 0, last)).isEqualTo(last);
                 assertThat(history.check(again, 2, 0, history.lastLsn(2))).isZero();
             } else {
-                assertThat(mended).as("with %s passing", passing).isFalse();
+                assertThat(repaired).as("with %s passing", passing).isFalse();
             }
             disk.killProcess();
         }
     }
 
-    private static boolean mend(ChangeLog log, long lastLsn) {
+    private static boolean repair(ChangeLog log, long lastLsn) {
         try {
             log.beginAt(new GroupId(1), lastLsn, GivenHistory.MILLIS);
             log.salvageIncomplete();
@@ -233,7 +233,7 @@ class ChangeLogDamageTest {
     }
 
     @Test
-    void damageThatComesWhileTheLogIsOpenIsTold() throws IOException {
+    void damageThatComesWhileTheLogIsOpenIsReported() throws IOException {
         String file = write(true);
         ChangeLog log = GivenHistory.open(disk, SEALED_AT_ONCE);
         disk.flipBit(file, (ChangeFile.HEADER_BYTES + RecordFormat.HEAD_BYTES) * 8L);

@@ -79,19 +79,19 @@ class ChangeLogTest {
                 log.flush();
             }
         }
-        List<Long> told = new ArrayList<>();
-        log.read(GROUP, 4, 9, (entry, _) -> told.add(entry.lsn()));
-        assertThat(told).containsExactly(5L, 6L, 7L, 8L, 9L);
-        told.clear();
+        List<Long> reported = new ArrayList<>();
+        log.read(GROUP, 4, 9, (entry, _) -> reported.add(entry.lsn()));
+        assertThat(reported).containsExactly(5L, 6L, 7L, 8L, 9L);
+        reported.clear();
         log.read(
                 GROUP,
                 16,
                 20,
                 (_, writtenMillis) -> {
-                    told.add(writtenMillis - NOW);
-                    return told.size() < 3;
+                    reported.add(writtenMillis - NOW);
+                    return reported.size() < 3;
                 });
-        assertThat(told).containsExactly(17L, 18L, 19L);
+        assertThat(reported).containsExactly(17L, 18L, 19L);
     }
 
     /** The group seems to have left the node when the files are chosen, and only then. */
@@ -108,7 +108,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void anEntryThatComesAgainIsToldOnce() throws IOException {
+    void anEntryThatComesAgainIsReturnedOnce() throws IOException {
         give(GROUP, 3, NOW);
         give(GROUP, 4, NOW);
         reopen();
@@ -126,7 +126,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void aSnapshotLeavesAGapThatIsTold() throws IOException {
+    void aSnapshotLeavesAGapThatIsReported() throws IOException {
         give(GROUP, 3, NOW);
         log.beginAt(GROUP, 50, NOW);
         log.beginAt(OTHER, 9, NOW);
@@ -160,7 +160,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void oldFilesGoAsAWholeAndReadersAreTold() throws IOException {
+    void oldFilesGoAsAWholeAndReadersAreNotified() throws IOException {
         give(GROUP, 3, NOW);
         give(OTHER, 5, NOW);
         log.flush();
@@ -228,7 +228,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void filesGoFirstThatMakeRoomForTheMarksOfOthers() throws IOException {
+    void filesGoFirstThatMakeSpaceForTheGapMarkersOfOthers() throws IOException {
         give(OTHER, 1, NOW);
         log.flush();
         log.cleanUp(NOW, _ -> true);

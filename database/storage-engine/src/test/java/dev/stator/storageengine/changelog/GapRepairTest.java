@@ -102,7 +102,7 @@ class GapRepairTest {
     }
 
     @Test
-    void healedEntriesExpireAtTheirOriginalTime() throws IOException {
+    void repairedEntriesExpireAtTheirOriginalTime() throws IOException {
         give(10, 12, MILLIS);
         fill(0, 5, MILLIS - 900);
         fill(5, 10, MILLIS - 500);
@@ -187,7 +187,7 @@ class GapRepairTest {
     }
 
     @Test
-    void newerHealedEntriesTakeThePlaceOfOlderOwnOnes() throws IOException {
+    void newerRepairedEntriesTakeThePlaceOfOlderOwnOnes() throws IOException {
         give(0, 60, MILLIS - 500);
         give(120, 121, MILLIS);
         fill(60, 120, MILLIS - 100);

@@ -62,21 +62,21 @@ final class GivenHistory {
 
     /** The LSNs that a log tells of a group, those behind gaps included. */
     static List<Long> lsns(ChangeLog log, long group) throws IOException {
-        List<LogEntry> told = new ArrayList<>();
-        readAll(log, new GroupId(group), new GroupReader.Range(0, Long.MAX_VALUE - 1), told);
-        return told.stream().map(LogEntry::lsn).toList();
+        List<LogEntry> returned = new ArrayList<>();
+        readAll(log, new GroupId(group), new GroupReader.Range(0, Long.MAX_VALUE - 1), returned);
+        return returned.stream().map(LogEntry::lsn).toList();
     }
 
     /** Goes on where a reading ends before a gap; returns from which LSN on nothing is missing. */
     private static long readAll(
-            ChangeLog log, GroupId group, GroupReader.Range range, List<LogEntry> told)
+            ChangeLog log, GroupId group, GroupReader.Range range, List<LogEntry> returned)
             throws IOException {
         long complete = 0;
         Optional<Long> from = Optional.of(range.afterLsn());
         while (from.isPresent()) {
-            Stretch stretch = new Stretch(told);
-            complete = Math.max(complete, log.read(group, from.get(), range.toLsn(), stretch));
-            from = stretch.end;
+            RangeVisitor visitor = new RangeVisitor(returned);
+            complete = Math.max(complete, log.read(group, from.get(), range.toLsn(), visitor));
+            from = visitor.end;
         }
         return complete;
     }
@@ -86,13 +86,13 @@ final class GivenHistory {
      * that from the LSN on that the log names, which is returned.
      */
     long check(ChangeLog log, long group, long afterLsn, long toLsn) throws IOException {
-        List<LogEntry> told = new ArrayList<>();
+        List<LogEntry> returned = new ArrayList<>();
         long completeFrom =
-                readAll(log, new GroupId(group), new GroupReader.Range(afterLsn, toLsn), told);
+                readAll(log, new GroupId(group), new GroupReader.Range(afterLsn, toLsn), returned);
         NavigableMap<Long, LogEntry> given =
                 groups.getOrDefault(group, new TreeMap<>()).subMap(afterLsn, false, toLsn, true);
         long before = afterLsn;
-        for (LogEntry entry : told) {
+        for (LogEntry entry : returned) {
             assertThat(entry.lsn()).as("in order, and once").isGreaterThan(before);
             before = entry.lsn();
             LogEntry expected = given.get(entry.lsn());
@@ -102,7 +102,7 @@ final class GivenHistory {
             assertThat(entry.payload()).isEqualTo(expected.payload());
         }
         if (completeFrom < toLsn) {
-            assertThat(told.stream().map(LogEntry::lsn).filter(lsn -> lsn > completeFrom))
+            assertThat(returned.stream().map(LogEntry::lsn).filter(lsn -> lsn > completeFrom))
                     .as("of %s after %s, complete from %s on", group, afterLsn, completeFrom)
                     .containsExactlyElementsOf(
                             given.tailMap(Math.max(afterLsn, completeFrom), false).keySet());
@@ -111,17 +111,17 @@ final class GivenHistory {
     }
 
     /** What one reading tells, up to a gap. */
-    private static final class Stretch implements ChangeVisitor {
-        private final List<LogEntry> told;
+    private static final class RangeVisitor implements ChangeVisitor {
+        private final List<LogEntry> returned;
         private Optional<Long> end = Optional.empty();
 
-        Stretch(List<LogEntry> told) {
-            this.told = told;
+        RangeVisitor(List<LogEntry> returned) {
+            this.returned = returned;
         }
 
         @Override
         public boolean visit(LogEntry entry, long writtenMillis) {
-            return told.add(entry);
+            return returned.add(entry);
         }
 
         @Override

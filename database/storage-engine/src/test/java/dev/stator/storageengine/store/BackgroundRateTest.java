@@ -11,8 +11,8 @@ class BackgroundRateTest {
     private static final long MIB = 1L << 20;
     private static final long GIB = 1L << 30;
     private static final long SECOND_NANOS = 1_000_000_000L;
-    private static final long ROOM = 100 * GIB;
-    private static final Debt LITTLE = new Debt(4, 60 * MIB, 200 * MIB, ROOM);
+    private static final long FREE_BYTES = 100 * GIB;
+    private static final Debt LITTLE = new Debt(4, 60 * MIB, 200 * MIB, FREE_BYTES);
 
     private long nowNanos = -5 * SECOND_NANOS;
     private final BackgroundRate rate = new BackgroundRate(nowNanos);
@@ -46,12 +46,13 @@ class BackgroundRateTest {
     }
 
     @Test
-    void getsThatReadFilesHurryALevelZeroThatIsDue() {
+    void getsThatReadFilesExpediteALevelZeroThatIsDue() {
         rate.onRead(nowNanos);
 
-        assertThat(with(new Debt(3, 60 * MIB, 200 * MIB, ROOM))).isEqualTo(BYTES_PER_SECOND_MIN);
+        assertThat(with(new Debt(3, 60 * MIB, 200 * MIB, FREE_BYTES)))
+                .isEqualTo(BYTES_PER_SECOND_MIN);
         assertThat(with(LITTLE)).isEqualTo(64 * MIB);
-        assertThat(with(new Debt(6, 60 * MIB, 200 * MIB, ROOM))).isEqualTo(256 * MIB);
+        assertThat(with(new Debt(6, 60 * MIB, 200 * MIB, FREE_BYTES))).isEqualTo(256 * MIB);
         nowNanos += 5 * SECOND_NANOS;
         assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
     }
@@ -70,20 +71,21 @@ class BackgroundRateTest {
 
     @Test
     void pendingCompactionsGetTheirBytesInFiveMinutes() {
-        assertThat(with(new Debt(0, 30_000 * MIB, 0, ROOM))).isEqualTo(100 * MIB);
+        assertThat(with(new Debt(0, 30_000 * MIB, 0, FREE_BYTES))).isEqualTo(100 * MIB);
     }
 
     @Test
     void aLargeStoreCanBeReadInAnHour() {
-        assertThat(with(new Debt(0, 0, 360_000 * MIB, ROOM))).isEqualTo(100 * MIB);
+        assertThat(with(new Debt(0, 0, 360_000 * MIB, FREE_BYTES))).isEqualTo(100 * MIB);
     }
 
     @Test
     void newestFilesBringTheHighestRateOnceCopiesWait() {
-        assertThat(with(new Debt(8, 0, 0, ROOM))).isEqualTo(BYTES_PER_SECOND_MIN);
-        assertThat(with(new Debt(10, 0, 0, ROOM))).isEqualTo(4 * BYTES_PER_SECOND_MIN);
-        assertThat(with(new Debt(12, 0, 0, ROOM))).isEqualTo(BYTES_PER_SECOND_MAX);
-        assertThat(with(new Debt(72, Long.MAX_VALUE, 0, ROOM))).isEqualTo(BYTES_PER_SECOND_MAX);
+        assertThat(with(new Debt(8, 0, 0, FREE_BYTES))).isEqualTo(BYTES_PER_SECOND_MIN);
+        assertThat(with(new Debt(10, 0, 0, FREE_BYTES))).isEqualTo(4 * BYTES_PER_SECOND_MIN);
+        assertThat(with(new Debt(12, 0, 0, FREE_BYTES))).isEqualTo(BYTES_PER_SECOND_MAX);
+        assertThat(with(new Debt(72, Long.MAX_VALUE, 0, FREE_BYTES)))
+                .isEqualTo(BYTES_PER_SECOND_MAX);
     }
 
     @Test

@@ -87,7 +87,7 @@ abstract class PartitionStoreContractTest {
     }
 
     @Test
-    void whatWasJustWrittenIsToldFromMemory() throws IOException {
+    void whatWasJustWrittenIsReadFromMemory() throws IOException {
         write(1, 5, put("a", "1"), put("b", "2"));
         write(1, 6, delete("b"));
         assertThat(store().getFromMemory(key("a")))
@@ -179,7 +179,7 @@ abstract class PartitionStoreContractTest {
     }
 
     @Test
-    void aViewShowsOneMomentItemsAndPositionsTogether() throws IOException {
+    void aViewShowsItemsAndPositionsOfOnePointInTime() throws IOException {
         write(1, 1, put("a", "old"), put("b", "old"));
         try (StoreView view = store().view()) {
             write(1, 2, put("a", "new"), delete("b"), put("c", "new"));
@@ -293,12 +293,12 @@ abstract class PartitionStoreContractTest {
             while (written.get() < before + 20) {
                 Thread.onSpinWait();
             }
-            long told = lsnOf(store.flush());
+            long reported = lsnOf(store.flush());
             ended.set(true);
             writes.get();
             crash(round);
             lsn = lsnOf(store().appliedPositions());
-            assertThat(lsn).isBetween(told, written.get());
+            assertThat(lsn).isBetween(reported, written.get());
             assertThat(get("a")).isEqualTo("" + lsn);
         }
     }

@@ -83,7 +83,7 @@ class ReplaceableStoreTest {
 
     @ParameterizedTest
     @EnumSource(Damage.class)
-    void aStoreThatCannotBeOpenedBeginsAnew(Damage damage) throws IOException {
+    void aStoreThatCannotBeOpenedStartsEmpty(Damage damage) throws IOException {
         for (String part : List.of("CURRENT", "MANIFEST")) {
             damage(file(part), damage);
             try (ReplaceableStore store = open()) {
@@ -102,7 +102,7 @@ class ReplaceableStoreTest {
 
     @ParameterizedTest
     @EnumSource(Damage.class)
-    void aStoreOfWhichNoRowCanBeReadBeginsAnew(Damage damage) throws IOException {
+    void aStoreOfWhichNoRowCanBeReadStartsEmpty(Damage damage) throws IOException {
         damage(file(".sst"), damage);
         try (ReplaceableStore store = open()) {
             assertThat(store.appliedPositions()).isEmpty();
@@ -112,7 +112,7 @@ class ReplaceableStoreTest {
     }
 
     @Test
-    void aSoundStoreStays() throws IOException {
+    void anIntactStoreStays() throws IOException {
         damage(file("OPTIONS"), Damage.EMPTIED);
         try (ReplaceableStore store = open()) {
             assertThat(store.wasReplaced()).isFalse();

@@ -170,7 +170,7 @@ class RocksPartitionStoreTest extends PartitionStoreContractTest {
     }
 
     @Test
-    void aDamagedBlockIsToldFromAStoreThatFails() throws IOException {
+    void aDamagedBlockIsDistinguishedFromAStoreThatFails() throws IOException {
         byte[] filler = new byte[1000];
         new SplittableRandom(1).nextBytes(filler);
         StoreWrite put = new StoreWrite.Put(key("k"), filler);

@@ -91,12 +91,12 @@ class RocksSpaceTest {
         return keys.size();
     }
 
-    private void awaitGroupsInFiles(int groups, long roomBytes) throws Exception {
-        until(() -> store.fitInto(roomBytes).fileBytes() < (groups + 0.25) * ROWS * ROW_BYTES);
+    private void awaitGroupsInFiles(int groups, long availableBytes) throws Exception {
+        until(() -> store.fitInto(availableBytes).fileBytes() < (groups + 0.25) * ROWS * ROW_BYTES);
     }
 
     @Test
-    void theFilesOfARemovedGroupGoWithoutAnyRoomForCompactions() throws Exception {
+    void theFilesOfARemovedGroupGoWithoutAnySpaceForCompactions() throws Exception {
         create();
         ingest(1);
         ingest(2);
@@ -150,7 +150,7 @@ class RocksSpaceTest {
     }
 
     @Test
-    void compactionsWaitForRoomAndStallNoFlushMeanwhile() throws Exception {
+    void compactionsWaitForSpaceAndStallNoFlushMeanwhile() throws Exception {
         create();
         int flushes = 40;
         for (int i = 0; i < flushes; i++) {
@@ -180,7 +180,7 @@ class RocksSpaceTest {
     }
 
     @Test
-    void aSnapshotThatFillsTheDiskFailsAloneAndGivesItsRoomBack() throws Exception {
+    void aSnapshotThatFillsTheDiskFailsAloneAndGivesItsSpaceBack() throws Exception {
         createOnASmallDisk();
         disk.fillAllBut(1 << 20);
         StoreFile file = store.newFile();
@@ -200,7 +200,7 @@ class RocksSpaceTest {
     }
 
     @Test
-    void aStoreWhoseCompactionHasFilledTheDiskRecoversWithTheRoom() throws Exception {
+    void aStoreWhoseCompactionHasFilledTheDiskRecoversWithTheSpace() throws Exception {
         createOnASmallDisk();
         store.fitInto(0);
         for (int group = 1; group <= 5; group++) {
@@ -220,7 +220,7 @@ class RocksSpaceTest {
                 .isInstanceOf(StoreFullException.class);
         assertThat(count(store, 5)).isEqualTo(ROWS);
 
-        disk.makeRoom();
+        disk.freeSpace();
         until(this::flushes);
         write(7, ROWS);
         store.flush();

@@ -126,8 +126,8 @@ class SalvageTest {
     private List<Integer> lostRows(PartitionStore store) throws IOException {
         StoreRanges damage = store.damage();
         NavigableMap<byte[], byte[]> found = new TreeMap<>(Arrays::compareUnsigned);
-        for (StoreRange sound : StoreRanges.of(ALL).without(damage).ranges()) {
-            store.scan(sound, (key, value) -> found.put(key, value) == null);
+        for (StoreRange intact : StoreRanges.of(ALL).without(damage).ranges()) {
+            store.scan(intact, (key, value) -> found.put(key, value) == null);
         }
         List<Integer> lost = new ArrayList<>();
         model.forEach((key, value) -> {
@@ -294,13 +294,13 @@ class SalvageTest {
     }
 
     /** Checks that a write is refused as on any full disk, and is taken with the room. */
-    private void assertWritesReturnWithTheRoom(PartitionStore store) throws IOException {
+    private void assertWritesReturnWithTheSpace(PartitionStore store) throws IOException {
         assertThat(store.flush()).isEqualTo(store.appliedPositions());
         assertThat(store.fitInto(0)).isEqualTo(StoreSpace.NONE);
         assertThat(store.status()).isPresent();
         List<StoreBatch> batch = List.of(new StoreBatch(GROUP, ++lsn, List.of(put(1)), List.of()));
         assertThatThrownBy(() -> store.write(batch)).isInstanceOf(StoreFullException.class);
-        disk.makeRoom();
+        disk.freeSpace();
         store.write(batch);
     }
 
@@ -330,21 +330,21 @@ class SalvageTest {
             until(() -> !isExchangeWaiting());
 
             assertThat(store.get(key(2))).isEqualTo(model.get(key(2)));
-            assertWritesReturnWithTheRoom(store);
+            assertWritesReturnWithTheSpace(store);
             store.ingest(incoming);
             assertThat(lostRows(store)).containsExactly(300);
         }
     }
 
     @Test
-    void aStoreWithoutRoomToOpenServesReads() throws Exception {
+    void aStoreWithoutSpaceToOpenServesReads() throws Exception {
         disk.mount(parent);
         Path directory = filled("a");
         disk.fillAllBut(0);
         ReplaceableStore.open(directory, OPTIONS).close();
         try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
             assertThat(lostRows(store)).isEmpty();
-            assertWritesReturnWithTheRoom(store);
+            assertWritesReturnWithTheSpace(store);
         }
         try (ReplaceableStore store = ReplaceableStore.open(directory, OPTIONS)) {
             assertThat(lostRows(store)).isEmpty();
@@ -352,7 +352,7 @@ class SalvageTest {
     }
 
     @Test
-    void aStoreWithoutRoomForItsSalvageServesItsSoundRows() throws Exception {
+    void aStoreWithoutSpaceForItsSalvageServesItsIntactRows() throws Exception {
         disk.mount(parent);
         Path directory = filled("a");
         loseAFile(directory);
@@ -362,14 +362,14 @@ class SalvageTest {
             assertThat(store.get(key(2))).isEqualTo(model.get(key(2)));
             assertThatThrownBy(() -> store.get(key(-1))).isInstanceOf(CorruptStoreException.class);
 
-            disk.makeRoom();
+            disk.freeSpace();
             write(store, put(1));
             assertThat(lostRows(store)).containsExactly(-2, -1);
         }
     }
 
     @Test
-    void anUnreadableStoreIsSetAsideOnceWhenThereIsRoom() throws Exception {
+    void anUnreadableStoreIsSetAsideOnceWhenThereIsSpace() throws Exception {
         disk.mount(parent);
         Path directory = filled("a");
         Files.delete(directory.resolve("CURRENT"));
@@ -378,7 +378,7 @@ class SalvageTest {
             assertThatThrownBy(() -> ReplaceableStore.open(directory, OPTIONS).close())
                     .isInstanceOf(StoreFullException.class);
         }
-        disk.makeRoom();
+        disk.freeSpace();
         ReplaceableStore.open(directory, OPTIONS).close();
         assertThat(directory.resolveSibling("").toFile().list())
                 .containsExactlyInAnyOrder("store", "store.damaged");

@@ -42,7 +42,7 @@ final class SmallDisk {
         Files.delete(gap);
     }
 
-    void makeRoom() throws IOException {
+    void freeSpace() throws IOException {
         Files.delete(file("other"));
     }
 

@@ -23,7 +23,8 @@ class TableFileCheckTest {
     private static final StoreRange ALL = new StoreRange(new byte[0], new byte[] {9});
 
     @Test
-    void flushedAndIngestedFilesAreSoundUntilABitFlips(@TempDir Path directory) throws IOException {
+    void flushedAndIngestedFilesAreIntactUntilABitFlips(@TempDir Path directory)
+            throws IOException {
         try (RocksPartitionStore store =
                 RocksPartitionStore.create(directory, new RocksStoreOptions(8L << 20, 8L << 20))) {
             store.write(

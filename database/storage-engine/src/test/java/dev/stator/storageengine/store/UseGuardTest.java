@@ -9,7 +9,7 @@ class UseGuardTest {
     private final UseGuard guard = new UseGuard("it");
 
     @Test
-    void whoIsTurnedAwayIsNotWaitedFor() {
+    void aRefusedCallerIsNotWaitedFor() {
         guard.enter();
         assertThat(guard.close()).isTrue();
         assertThat(guard.close()).as("twice").isFalse();

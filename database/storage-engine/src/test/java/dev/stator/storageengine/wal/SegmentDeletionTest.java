@@ -115,7 +115,7 @@ class SegmentDeletionTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatRecoveryHasCutOffStaysAwayAfterTheNextCrash(boolean reused) throws IOException {
+    void whatRecoveryHasTruncatedStaysGoneAfterTheNextCrash(boolean reused) throws IOException {
         WalOptions pages = new WalOptions(4 * PAGE_BYTES, 0, 128);
         SharedWal wal = SharedWal.create(disk.open(), NODE, pages);
         if (reused) {

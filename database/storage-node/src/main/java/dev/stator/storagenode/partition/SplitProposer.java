@@ -79,7 +79,7 @@ public final class SplitProposer {
     private final PartitionHost host;
     private final CommittedState committed;
     private final MetadataProposer metadata;
-    private final SplitInputs parts;
+    private final SplitInputs inputs;
 
     /** Takes the requests that were held, once the split is decided. */
     private final BiConsumer<Caller, PartitionRequest<?>> resubmit;
@@ -97,12 +97,12 @@ public final class SplitProposer {
             PartitionHost host,
             CommittedState committed,
             MetadataProposer metadata,
-            SplitInputs parts,
+            SplitInputs inputs,
             BiConsumer<Caller, PartitionRequest<?>> resubmit) {
         this.host = host;
         this.committed = committed;
         this.metadata = metadata;
-        this.parts = parts;
+        this.inputs = inputs;
         this.resubmit = resubmit;
     }
 
@@ -139,7 +139,7 @@ public final class SplitProposer {
             waiting.forEach(each -> host.answer(each.caller(), Refusals.NO_LEASE));
             waiting.clear();
         }
-        if (parts.serving().appliedLsn() < proposedLsn) {
+        if (inputs.serving().appliedLsn() < proposedLsn) {
             if (committed.lsn() >= proposedLsn) {
                 host.expediteStore(PartitionHost.Urgency.NOW);
             }
@@ -158,14 +158,14 @@ public final class SplitProposer {
             resume();
             return Optional.of(decided);
         }
-        if (phase == SplitPhase.IDLE && parts.serving().servesAll() && ensureDefinition(order)) {
+        if (phase == SplitPhase.IDLE && inputs.serving().servesAll() && ensureDefinition(order)) {
             obstacle(order)
                     .or(group::obstacle)
                     .ifPresentOrElse(found -> decline(order, found), () -> drain(group, nowNanos));
         }
         if (phase == SplitPhase.DRAINING) {
             Optional<String> undrained =
-                    parts.writes().isIdle()
+                    inputs.writes().isIdle()
                             ? group.undrained()
                             : Optional.of("writes are under way");
             if (undrained.isEmpty()) {
@@ -182,7 +182,7 @@ public final class SplitProposer {
      * soon will.
      */
     private boolean ensureDefinition(SplitPartition order) {
-        TableRules rules = parts.rules();
+        TableRules rules = inputs.rules();
         Optional<TableView> unknown =
                 order.table()
                         .filter(table ->
@@ -202,15 +202,15 @@ public final class SplitProposer {
                 || key.bytes().size() > SplitMessage.KEY_BYTES_MAX) {
             return Optional.of("the key does not divide it");
         }
-        if (parts.rules().local().exist() && !key.isBetweenCollections()) {
+        if (inputs.rules().local().exist() && !key.isBetweenCollections()) {
             return Optional.of("the key may divide an item collection with local indexes");
         }
-        if (!parts.rules()
+        if (!inputs.rules()
                 .openStreamShard()
                 .equals(order.table().flatMap(TableView::streamShard))) {
             return Optional.of("its stream has changed");
         }
-        return parts.rules().metadata().stream()
+        return inputs.rules().metadata().stream()
                 .flatMap(table -> table.kept().stream())
                 .filter(index -> index.state().status() == IndexStatus.CREATING)
                 .findFirst()
@@ -221,11 +221,11 @@ public final class SplitProposer {
         phase = SplitPhase.DRAINING;
         waiting = new ArrayList<>();
         deadlineNanos = nowNanos + DRAIN_NANOS_MAX + DRAIN_ROUND_TRIPS * group.roundTripNanos();
-        parts.commands().pause(true);
+        inputs.commands().pause(true);
     }
 
     private void propose(SplitPartition order, GroupView group) {
-        TableRules rules = parts.rules();
+        TableRules rules = inputs.rules();
         KeyRange range = new KeyRange(order.key(), committed.descriptor().range().to());
         Optional<TableMetadata> tableMetadata =
                 rules.openStreamShard()
@@ -241,42 +241,42 @@ public final class SplitProposer {
                                 range,
                                 members,
                                 tableMetadata,
-                                parts.feedReceiver().positions(),
-                                parts.writes().prepared().in(range)));
+                                inputs.feedReceiver().positions(),
+                                inputs.writes().prepared().in(range)));
         if (command.length > CommandCodec.COMMAND_BYTES_MAX) {
             decline(order, "transactions have prepared too much");
             return;
         }
-        parts.commands().pause(false);
+        inputs.commands().pause(false);
         boolean isProposed =
-                parts.commands()
+                inputs.commands()
                         .propose(
                                 command,
                                 new InternalCommands.Callback() {
                                     @Override
                                     public void applied() {
                                         rules.applied();
-                                        parts.writes().prepared().splitOff(range);
+                                        inputs.writes().prepared().splitOff(range);
                                     }
                                 });
         if (!isProposed) {
             decline(order, "its log takes no entries");
             return;
         }
-        parts.commands().pause(true);
+        inputs.commands().pause(true);
         phase = SplitPhase.PROPOSED;
-        proposedLsn = parts.commands().lastLsn();
+        proposedLsn = inputs.commands().lastLsn();
         tableMetadata.ifPresent(rules::proposed);
     }
 
     private void decline(SplitPartition order, String reason) {
         obstacle = reason;
-        parts.commands().pause(false);
-        if (parts.commands()
+        inputs.commands().pause(false);
+        if (inputs.commands()
                 .propose(
                         CommandCodec.encode(new Command.SplitDeclined(order.child())),
                         new InternalCommands.Callback() {})) {
-            proposedLsn = parts.commands().lastLsn();
+            proposedLsn = inputs.commands().lastLsn();
         }
         resume();
     }
@@ -296,7 +296,7 @@ public final class SplitProposer {
         List<HeldRequest> released = waiting;
         waiting = List.of();
         phase = SplitPhase.IDLE;
-        parts.commands().pause(false);
+        inputs.commands().pause(false);
         return released;
     }
 }

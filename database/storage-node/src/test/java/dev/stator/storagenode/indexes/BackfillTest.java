@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How an index gets the items that were there before it. */
-class BackfillTest extends PropagatorFixture {
+class BackfillTest extends FeedSenderFixture {
     @Test
     void itemsThatWereThereBeforeAreFilledInPageByPage() {
         for (int i = 0; i < 10; i++) {
@@ -24,11 +24,11 @@ class BackfillTest extends PropagatorFixture {
         }
         table.commit();
         table.define(IndexStatus.CREATING);
-        assertThat(table.table.leader().propagator.backfilled()).isEmpty();
+        assertThat(table.table.leader().feedSender.backfilled()).isEmpty();
         table.settle();
         checkSame();
         assertThat(table.indexed()).hasSize(10);
-        assertThat(table.table.leader().propagator.backfilled())
+        assertThat(table.table.leader().feedSender.backfilled())
                 .containsExactly(table.index().placement().id());
     }
 
@@ -75,8 +75,8 @@ class BackfillTest extends PropagatorFixture {
         }
         table.define(IndexStatus.CREATING);
         askOnly();
-        table.pieces().stream()
-                .filter(piece -> isFor(piece, table.target(ahead)))
+        table.requests().stream()
+                .filter(request -> isFor(request, table.target(ahead)))
                 .forEach(table::deliver);
         table.commit();
         table.wire.clear();
@@ -99,9 +99,9 @@ class BackfillTest extends PropagatorFixture {
         electSource();
         askOnly();
 
-        assertThat(table.table.leader().propagator.backfilled()).isEmpty();
+        assertThat(table.table.leader().feedSender.backfilled()).isEmpty();
         table.settle();
-        assertThat(table.table.leader().propagator.backfilled()).hasSize(1);
+        assertThat(table.table.leader().feedSender.backfilled()).hasSize(1);
     }
 
     @Test
@@ -127,7 +127,7 @@ class BackfillTest extends PropagatorFixture {
         }
         table.define(IndexStatus.CREATING);
         int writes = 0;
-        while (table.table.leader().propagator.backfilled().isEmpty()) {
+        while (table.table.leader().feedSender.backfilled().isEmpty()) {
             assertThat(++writes).isLessThan(500);
             table.put("busy", writes % 2 == 0 ? LOW : HIGH);
             table.commit();
@@ -144,7 +144,7 @@ class BackfillTest extends PropagatorFixture {
         table.define(IndexStatus.ACTIVE);
         table.settle();
         assertThat(table.indexed()).isEmpty();
-        assertThat(table.table.leader().propagator.backfilled()).isEmpty();
+        assertThat(table.table.leader().feedSender.backfilled()).isEmpty();
     }
 
     /** A page with the item is under way while the item is deleted. */
@@ -190,16 +190,16 @@ class BackfillTest extends PropagatorFixture {
             table.put(IndexedTable.item("k", color, note));
         }
         table.table.commitAll();
-        FeedSender propagator = table.table.leader().propagator;
+        FeedSender feedSender = table.table.leader().feedSender;
         for (int i = 0; i < 100; i++) {
             table.table.leader().completeScans();
             List.copyOf(table.wire).forEach(table::deliver);
             table.groups.values().forEach(IndexedTable.Group::commitAll);
-            if (!propagator.backfilled().isEmpty()) {
+            if (!feedSender.backfilled().isEmpty()) {
                 checkSame();
             }
         }
-        assertThat(propagator.backfilled()).isNotEmpty();
+        assertThat(feedSender.backfilled()).isNotEmpty();
     }
 
     /** The page was read by a leader that was deposed, and comes when a later record was taken. */
@@ -209,7 +209,7 @@ class BackfillTest extends PropagatorFixture {
         table.commit();
         table.define(IndexStatus.CREATING);
         askOnly();
-        List<Envelope> late = table.pieces();
+        List<Envelope> late = table.requests();
         table.wire.clear();
         table.delete("k");
         table.table.commitAll();
@@ -240,8 +240,8 @@ class BackfillTest extends PropagatorFixture {
         questions.forEach(table::repeat);
         List.copyOf(table.wire).forEach(table::deliver);
         deposed.completeScans();
-        table.pieces().stream()
-                .filter(piece -> piece.from().equals(deposed))
+        table.requests().stream()
+                .filter(request -> request.from().equals(deposed))
                 .forEach(table::deliver);
         table.settle();
 
@@ -251,7 +251,7 @@ class BackfillTest extends PropagatorFixture {
     /** The new leader delivers the record of the deletion, and falls silent. */
     private void takeOnlyTheRecord() {
         askOnly();
-        table.pieces().forEach(table::deliver);
+        table.requests().forEach(table::deliver);
         table.groups.values().forEach(IndexedTable.Group::commitAll);
         assertThat(table.position(0).lsn() + table.position(1).lsn()).isPositive();
         assertThat(table.position(0).backfilled() || table.position(1).backfilled()).isFalse();

@@ -23,17 +23,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a propagator feeds an index, step by step; see {@link IndexedTable}. */
-class FeedSenderTest extends PropagatorFixture {
+class FeedSenderTest extends FeedSenderFixture {
     @Test
     void theTwoColorsAreInDifferentPartitions() {
         defineActive();
         table.put("k", LOW);
         commitAndRead();
-        ApplyChanges low = (ApplyChanges) onlyPiece().message();
+        ApplyChanges low = (ApplyChanges) onlyRequest().message();
         table.settle();
         table.put("l", HIGH);
         commitAndRead();
-        assertThat(((ApplyChanges) onlyPiece().message()).group()).isNotEqualTo(low.group());
+        assertThat(((ApplyChanges) onlyRequest().message()).group()).isNotEqualTo(low.group());
     }
 
     @Test
@@ -42,7 +42,7 @@ class FeedSenderTest extends PropagatorFixture {
         table.put("k", LOW);
         commitAndRead();
         assertThat(table.wire).hasSize(2);
-        assertThat(table.pieces()).isEmpty();
+        assertThat(table.requests()).isEmpty();
         table.settle();
         checkSame();
     }
@@ -82,42 +82,42 @@ class FeedSenderTest extends PropagatorFixture {
     }
 
     @Test
-    void onePageIsUnderWayAtATime() {
+    void onePageIsInFlightAtATime() {
         defineActive();
         table.put("k", LOW);
         commitAndRead();
         table.put("l", HIGH);
         commitAndRead();
-        onlyPiece();
+        onlyRequest();
         table.settle();
         checkSame();
     }
 
     @Test
-    void aPieceThatIsRepeatedIsTakenOnce() {
+    void aRequestThatIsRepeatedIsTakenOnce() {
         defineActive();
         table.put("k", LOW);
         commitAndRead();
-        Envelope piece = onlyPiece();
+        Envelope request = onlyRequest();
         table.settle();
         table.delete("k");
         table.settle();
-        table.repeat(piece);
+        table.repeat(request);
         table.settle();
         assertThat(table.indexed()).isEmpty();
     }
 
     @Test
-    void aLostPieceIsSentAgain() {
+    void aLostRequestIsSentAgain() {
         defineActive();
         table.put("k", LOW);
         commitAndRead();
-        Envelope piece = onlyPiece();
+        Envelope request = onlyRequest();
         table.wire.clear();
         table.pass(FeedTarget.RESEND_NANOS - 1);
         assertThat(table.wire).isEmpty();
         table.pass(1);
-        assertThat(onlyPiece().message()).isEqualTo(piece.message());
+        assertThat(onlyRequest().message()).isEqualTo(request.message());
         table.settle();
         checkSame();
     }
@@ -143,11 +143,11 @@ class FeedSenderTest extends PropagatorFixture {
     }
 
     @Test
-    void anAnswerToAnEarlierPieceChangesNothing() {
+    void anAnswerToAnEarlierRequestChangesNothing() {
         defineActive();
         table.put("k", LOW);
         commitAndRead();
-        table.deliver(onlyPiece());
+        table.deliver(onlyRequest());
         table.groups.values().forEach(IndexedTable.Group::commitAll);
         Envelope answer = table.wire.getFirst();
         assertThat(answer.message()).isInstanceOf(ChangesApplied.class);
@@ -155,7 +155,7 @@ class FeedSenderTest extends PropagatorFixture {
         table.delete("k");
         commitAndRead();
         table.repeat(answer);
-        onlyPiece();
+        onlyRequest();
         table.settle();
         assertThat(table.indexed()).isEmpty();
     }
@@ -166,12 +166,12 @@ class FeedSenderTest extends PropagatorFixture {
         defineActive();
         table.put("k", LOW);
         commitAndRead();
-        Envelope early = onlyPiece();
+        Envelope early = onlyRequest();
         table.wire.clear();
         table.put("l", LOW);
         electSource();
         askOnly();
-        Envelope late = onlyPiece();
+        Envelope late = onlyRequest();
         assertThat(late.message()).isNotEqualTo(early.message());
         table.deliver(late);
         Envelope answer = lastWins(early);
@@ -190,7 +190,7 @@ class FeedSenderTest extends PropagatorFixture {
         target.commitAll();
         table.wire.clear();
         table.pass(FeedTarget.RESEND_NANOS);
-        table.deliver(onlyPiece());
+        table.deliver(onlyRequest());
         return table.wire.getFirst();
     }
 
@@ -199,7 +199,7 @@ class FeedSenderTest extends PropagatorFixture {
         defineActive();
         table.put("k", LOW);
         table.commit();
-        table.deliver(onlyPiece());
+        table.deliver(onlyRequest());
         table.commit();
         table.wire.clear();
         electSource();
@@ -211,13 +211,13 @@ class FeedSenderTest extends PropagatorFixture {
     }
 
     @Test
-    void aLeaderOfTheIndexThatLostAPieceIsSentItAgain() {
+    void aLeaderOfTheIndexThatLostARequestIsSentItAgain() {
         defineActive();
         table.put("k", LOW);
         commitAndRead();
-        Envelope piece = onlyPiece();
-        table.deliver(piece);
-        IndexedTable.Group target = table.groupOf(piece);
+        Envelope request = onlyRequest();
+        table.deliver(request);
+        IndexedTable.Group target = table.groupOf(request);
         target.loseTail();
         target.elect();
         table.settle();
@@ -247,10 +247,10 @@ class FeedSenderTest extends PropagatorFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void recordsStayUntilEachIndexHasThem(boolean isFirstSilent) {
+    void recordsStayUntilEachIndexHasThem(boolean isFirstUnresponsive) {
         var second = table.defineWithSecond(IndexedTable.NOTE);
-        List<Long> silent =
-                (isFirstSilent ? table.index() : second)
+        List<Long> unresponsive =
+                (isFirstUnresponsive ? table.index() : second)
                         .placement().partitions().stream()
                                 .map(PartitionDescriptor::groupId)
                                 .toList();
@@ -258,12 +258,12 @@ class FeedSenderTest extends PropagatorFixture {
         for (int i = 0; i < 100; i++) {
             table.commit();
             table.wire.removeIf(envelope ->
-                    envelope.message() instanceof ApplyChanges piece
-                            && silent.contains(piece.group().value()));
+                    envelope.message() instanceof ApplyChanges request
+                            && unresponsive.contains(request.group().value()));
             List.copyOf(table.wire).forEach(table::deliver);
             table.pass(FeedSender.TRUNCATE_NANOS);
         }
-        assertThat(table.indexed()).as("the first index").hasSize(isFirstSilent ? 0 : 1);
+        assertThat(table.indexed()).as("the first index").hasSize(isFirstUnresponsive ? 0 : 1);
         assertThat(table.recordsLeft()).isEqualTo(1);
         table.settle();
         table.pass(FeedSender.TRUNCATE_NANOS);
@@ -287,11 +287,11 @@ class FeedSenderTest extends PropagatorFixture {
 
     /** Its partitions are others, so what was under way to the old ones cannot reach them. */
     @Test
-    void anIndexOfTheSameNameIsToldNothingOfTheOldOne() {
+    void anIndexOfTheSameNameIsSentNothingOfTheOldOne() {
         defineActive();
         table.put("k", LOW);
         commitAndRead();
-        Envelope old = onlyPiece();
+        Envelope old = onlyRequest();
         table.wire.clear();
         table.drop();
         table.delete("k");
@@ -330,7 +330,7 @@ class FeedSenderTest extends PropagatorFixture {
         table.put("k", LOW);
         table.table.commitNext();
         assertThat(table.table.leader().appliedLsn()).isLessThan(table.table.lastLsn());
-        onlyPiece();
+        onlyRequest();
         table.settle();
         checkSame();
     }
@@ -348,7 +348,7 @@ class FeedSenderTest extends PropagatorFixture {
     }
 
     @Test
-    void theHostIsToldHowFarTheIndexIs() {
+    void theHostIsNotifiedOfTheProgressOfTheIndex() {
         defineActive();
         table.put("k", LOW);
         table.table.commitNext();
@@ -373,7 +373,7 @@ class FeedSenderTest extends PropagatorFixture {
     /** No log takes an entry of any size. */
     @ParameterizedTest
     @EnumSource
-    void aPieceEndsWithTheChangeThatFillsItsPage(Source source) {
+    void aRequestEndsWithTheChangeThatFillsItsPage(Source source) {
         String note = "x".repeat(FeedHost.PAGE_BYTES / 2);
         table.recordsInLog = source == Source.FILES;
         if (source != Source.ITEMS) {
@@ -390,8 +390,8 @@ class FeedSenderTest extends PropagatorFixture {
         }
 
         while (!table.wire.isEmpty()) {
-            assertThat(table.pieces())
-                    .map(piece -> ((ApplyChanges) piece.message()).command().size())
+            assertThat(table.requests())
+                    .map(request -> ((ApplyChanges) request.message()).command().size())
                     .allMatch(bytes -> bytes < 3 * note.length());
             table.deliver(table.wire.getFirst());
             table.commit();
@@ -420,7 +420,7 @@ class FeedSenderTest extends PropagatorFixture {
 
     /** Else a second's worth of records could throttle the table. */
     @Test
-    void manyRecordsAreTrimmedWithoutWaiting() {
+    void manyRecordsAreTruncatedWithoutWaiting() {
         defineActive();
         table.put("first", LOW);
         table.step();
@@ -435,7 +435,7 @@ class FeedSenderTest extends PropagatorFixture {
     }
 
     @Test
-    void aReplicaAsksForTicksUntilItsRecordsAreTrimmed() {
+    void aReplicaAsksForTicksUntilItsRecordsAreTruncated() {
         defineActive();
         Replica leader = table.table.leader();
         for (String color : List.of(LOW, HIGH)) {
@@ -443,10 +443,10 @@ class FeedSenderTest extends PropagatorFixture {
             table.step();
         }
         assertThat(leader.records().bytes()).isPositive();
-        assertThat(leader.propagator.advance()).isTrue();
+        assertThat(leader.feedSender.advance()).isTrue();
 
         table.settle();
-        assertThat(leader.propagator.advance()).isFalse();
+        assertThat(leader.feedSender.advance()).isFalse();
     }
 
     @Test
@@ -502,7 +502,7 @@ class FeedSenderTest extends PropagatorFixture {
     }
 
     @Test
-    void anIndexIsToldOfAChangeThatConcernsNoOtherOne() {
+    void anIndexIsNotifiedOfAChangeThatConcernsNoOtherOne() {
         table.defineWithSecond(IndexedTable.NOTE);
         table.put(IndexedTable.item("k", "", "n"));
         table.commit();
@@ -524,14 +524,14 @@ class FeedSenderTest extends PropagatorFixture {
 
     /** As where the index was split, and the other part has all that is left to be swept. */
     @Test
-    void aRepairEndsAtAPartitionThatHasNoneOfTheUnsweptKeys() {
+    void aRepairEndsAtAPartitionThatHasNoKeysLeftToCleanUp() {
         table.define(IndexStatus.ACTIVE);
         Optional<KeyRange> upper = Optional.of(table.target(1).descriptor.range());
         FeedPosition left = new FeedPosition(0, PlacementKey.FIRST, true, upper);
         ApplyChanges asked = (ApplyChanges) table.wire.removeFirst().message();
         table.table
                 .leader()
-                .propagator
+                .feedSender
                 .onAnswer(
                         IndexedTable.OTHER_MEMBER,
                         new ChangesApplied(asked.callId(), asked.group(), asked.source(), left));
@@ -539,38 +539,38 @@ class FeedSenderTest extends PropagatorFixture {
         table.deliver(table.wire.getFirst());
         table.deliver(table.wire.getFirst());
 
-        assertThat(((ApplyChanges) onlyPiece().message()).from()).isEqualTo(left);
+        assertThat(((ApplyChanges) onlyRequest().message()).from()).isEqualTo(left);
     }
 
     /** A split waits for that. */
     @Test
-    void whatIsUntakenIsWhatTheSlowestIndexLacks() {
+    void whatIsUnappliedIsWhatTheSlowestIndexLacks() {
         long second =
                 table.defineWithSecond(IndexedTable.NOTE)
                         .placement()
                         .partitions()
                         .getFirst()
                         .groupId();
-        FeedSender propagator = table.table.leader().propagator;
+        FeedSender feedSender = table.table.leader().feedSender;
         table.put(IndexedTable.item("k", LOW, "n"));
         for (int i = 0; i < 10; i++) {
             table.commit();
             table.wire.removeIf(envelope ->
-                    envelope.message() instanceof ApplyChanges piece
-                            && piece.group().value() == second);
+                    envelope.message() instanceof ApplyChanges request
+                            && request.group().value() == second);
             List.copyOf(table.wire).forEach(table::deliver);
         }
 
         assertThat(table.indexed()).hasSize(1);
-        assertThat(propagator.unappliedBytes()).isPositive();
-        assertThat(propagator.knowsPositions()).isFalse();
+        assertThat(feedSender.unappliedBytes()).isPositive();
+        assertThat(feedSender.knowsPositions()).isFalse();
     }
 
     // ---- Lag
 
     /** Of the one index there is. */
     private FeedSender.Lag lag() {
-        return table.table.leader().propagator.lags().firstEntry().getValue();
+        return table.table.leader().feedSender.lags().firstEntry().getValue();
     }
 
     @Test

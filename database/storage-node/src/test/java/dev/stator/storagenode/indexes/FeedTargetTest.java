@@ -66,7 +66,7 @@ class FeedTargetTest {
     }
 
     @Test
-    void whatIsUnderWayGoesToTheNewMembersOfAPartitionThatHasMoved() {
+    void whatIsInFlightGoesToTheNewMembersOfAPartitionThatHasMoved() {
         target.requestPosition();
         pass(FeedTarget.RESEND_NANOS);
         table.asked.clear();
@@ -120,9 +120,9 @@ class FeedTargetTest {
 
         narrow.send(whole, List.of());
 
-        var piece = (ApplyChanges) table.wire.getLast().message();
-        var changes = (Command.IndexChanges) CommandCodec.decode(piece.command().unsafeArray());
-        assertThat(piece.from()).isEqualTo(whole);
+        var request = (ApplyChanges) table.wire.getLast().message();
+        var changes = (Command.IndexChanges) CommandCodec.decode(request.command().unsafeArray());
+        assertThat(request.from()).isEqualTo(whole);
         assertThat(changes.position().cleanupRange()).contains(lower);
     }
 }

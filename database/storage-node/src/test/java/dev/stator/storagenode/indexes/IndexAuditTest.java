@@ -157,9 +157,9 @@ class IndexAuditTest {
         private Optional<Result> auditPage(Side side, KeyRange range) {
             Replica leader = table.table.leader();
             TableId index = table.index().placement().id();
-            assertThat(leader.propagator.auditable()).contains(index);
+            assertThat(leader.feedSender.auditable()).contains(index);
             follow(leader);
-            IndexAudit audit = leader.propagator.audit(index, side, range);
+            IndexAudit audit = leader.feedSender.audit(index, side, range);
             int lease = 100;
             while (!audit.advance()) {
                 act();
@@ -172,7 +172,7 @@ class IndexAuditTest {
                     }
                 }
             }
-            leader.propagator.endAudit();
+            leader.feedSender.endAudit();
             return audit.result();
         }
 

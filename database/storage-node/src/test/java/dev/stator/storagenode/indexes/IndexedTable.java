@@ -213,7 +213,7 @@ final class IndexedTable {
         ask();
         table.commitAll();
         assertThat(known).as("the catalog is taken").isTrue();
-        table.leader().propagator.advance();
+        table.leader().feedSender.advance();
     }
 
     /** The table is to have the index; its partition is told when it is asked. */
@@ -250,8 +250,8 @@ final class IndexedTable {
     }
 
     /** The group that a piece is for. */
-    Group groupOf(Envelope piece) {
-        return group(((ApplyChanges) piece.message()).group());
+    Group groupOf(Envelope request) {
+        return group(((ApplyChanges) request.message()).group());
     }
 
     private Group group(GroupId id) {
@@ -387,7 +387,7 @@ final class IndexedTable {
     void pass(long nanos) {
         nowNanos += nanos;
         for (Group group : groups.values()) {
-            group.leader().propagator.advance();
+            group.leader().feedSender.advance();
         }
     }
 
@@ -399,10 +399,10 @@ final class IndexedTable {
     /** Delivers a message that may come once more. */
     void repeat(Envelope envelope) {
         switch (envelope.message()) {
-            case ApplyChanges piece -> {
-                Group group = groups.get(piece.group());
+            case ApplyChanges request -> {
+                Group group = groups.get(request.group());
                 if (group != null) {
-                    take(group.leader(), piece, envelope.from());
+                    take(group.leader(), request, envelope.from());
                 }
             }
             case ListEntries list -> list(list, envelope.from());
@@ -411,15 +411,15 @@ final class IndexedTable {
                         ask.afterLsn() < othersKeepAfterLsn
                                 ? List.of()
                                 : table.entries(ask.afterLsn(), ask.toLsn());
-                LogEntries told = new LogEntries(ask.callId(), ask.group(), entries);
-                wire.add(new Envelope(told, envelope.from(), envelope.from()));
+                LogEntries answer = new LogEntries(ask.callId(), ask.group(), entries);
+                wire.add(new Envelope(answer, envelope.from(), envelope.from()));
             }
             case ChangesApplied _, LogEntries _, EntriesListed _ -> {
-                asker(envelope).propagator.onAnswer(OTHER_MEMBER, envelope.message());
-                asker(envelope).propagator.advance();
+                asker(envelope).feedSender.onAnswer(OTHER_MEMBER, envelope.message());
+                asker(envelope).feedSender.advance();
             }
             case ChangesRefused notTaken ->
-                    asker(envelope).propagator.onAnswer(OTHER_MEMBER, notTaken);
+                    asker(envelope).feedSender.onAnswer(OTHER_MEMBER, notTaken);
             default -> throw new AssertionError("not expected: " + envelope);
         }
     }
@@ -447,32 +447,32 @@ final class IndexedTable {
         return asker;
     }
 
-    private void take(Replica replica, ApplyChanges piece, Replica asker) {
+    private void take(Replica replica, ApplyChanges request, Replica asker) {
         replica.partition.applyChanges(
-                piece,
+                request,
                 position -> {
                     IndexMessage answer =
                             position.isPresent()
                                     ? new ChangesApplied(
-                                            piece.callId(),
-                                            piece.group(),
-                                            piece.source(),
+                                            request.callId(),
+                                            request.group(),
+                                            request.source(),
                                             position.get())
                                     : new ChangesRefused(
-                                            piece.callId(),
-                                            piece.group(),
-                                            piece.source(),
+                                            request.callId(),
+                                            request.group(),
+                                            request.source(),
                                             Optional.empty());
                     wire.add(new Envelope(answer, replica, asker));
                 });
     }
 
     /** The pieces under way, questions for a position left out. */
-    List<Envelope> pieces() {
+    List<Envelope> requests() {
         return wire.stream()
                 .filter(envelope ->
-                        envelope.message() instanceof ApplyChanges piece
-                                && piece.command().size() > 0)
+                        envelope.message() instanceof ApplyChanges request
+                                && request.command().size() > 0)
                 .toList();
     }
 
@@ -539,7 +539,7 @@ final class IndexedTable {
             log.add(new LogEntry(log.size() + 1, ballot, LogEntry.Kind.BALLOT_START, new byte[0]));
             leader = next;
             next.partition.startLeading(log.size());
-            next.propagator.reset();
+            next.feedSender.reset();
             commitAll();
         }
 
@@ -576,7 +576,7 @@ final class IndexedTable {
             if (!storesLag) {
                 replica.store();
             }
-            replica.propagator.advance();
+            replica.feedSender.advance();
             return true;
         }
 
@@ -591,7 +591,7 @@ final class IndexedTable {
 
         void store() {
             leader().store();
-            leader().propagator.advance();
+            leader().feedSender.advance();
         }
     }
 }

@@ -130,7 +130,7 @@ class PropagationPropertyTest {
             assertThat(table.indexed()).isEqualTo(table.expected());
             assertThat(table.recordsLeft()).isZero();
             assertThat(table.table.leader().records().bytes()).isZero();
-            assertThat(table.table.leader().propagator.isRepairing()).isFalse();
+            assertThat(table.table.leader().feedSender.isRepairing()).isFalse();
             assertThat(table.inLocalIndex())
                     .containsExactlyInAnyOrderElementsOf(
                             hasLocal ? table.itemsWithNotes() : List.of());
@@ -172,17 +172,17 @@ class PropagationPropertyTest {
 
         private boolean hasCaughtUp() {
             Replica leader = table.table.leader();
-            return leader.propagator.lags().containsKey(table.index().placement().id())
-                    && leader.propagator.knowsPositions()
-                    && !leader.propagator.isRepairing()
-                    && leader.propagator.unappliedBytes() == 0
+            return leader.feedSender.lags().containsKey(table.index().placement().id())
+                    && leader.feedSender.knowsPositions()
+                    && !leader.feedSender.isRepairing()
+                    && leader.feedSender.unappliedBytes() == 0
                     && (state == IndexStatus.ACTIVE || isBackfilled());
         }
 
         private boolean isBackfilled() {
             return table.table
                     .leader()
-                    .propagator
+                    .feedSender
                     .backfilled()
                     .contains(table.index().placement().id());
         }
@@ -310,7 +310,7 @@ class PropagationPropertyTest {
             if (!deposed.isEmpty()) {
                 Replica old = deposed.get(random.nextInt(deposed.size()));
                 old.completeScans();
-                old.propagator.advance();
+                old.feedSender.advance();
             }
         }
 

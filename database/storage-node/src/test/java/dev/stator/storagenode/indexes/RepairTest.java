@@ -66,7 +66,7 @@ class RepairTest {
         table.settle();
         assertThat(table.indexed()).isEqualTo(table.expected()).hasSize(ITEMS - 1);
         assertThat(table.repairsBegun).isEqualTo(repairs);
-        assertThat(leader().propagator.lags().values()).containsOnly(FeedSender.Lag.NONE);
+        assertThat(leader().feedSender.lags().values()).containsOnly(FeedSender.Lag.NONE);
     }
 
     @Test
@@ -113,7 +113,7 @@ class RepairTest {
         for (int i = 0; i < 200; i++) {
             step();
             assertThat(table.indexed()).containsAllEntriesOf(unchanged);
-            wasShown |= leader().propagator.lags().firstEntry().getValue().isRepairing();
+            wasShown |= leader().feedSender.lags().firstEntry().getValue().isRepairing();
         }
 
         assertThat(wasShown).isTrue();
@@ -157,8 +157,8 @@ class RepairTest {
         table.loseRecords();
         for (int i = 0; i < 200; i++) {
             step();
-            if (leader().propagator.isRepairing()) {
-                assertThat(leader().propagator.backfilled()).isEmpty();
+            if (leader().feedSender.isRepairing()) {
+                assertThat(leader().feedSender.backfilled()).isEmpty();
             }
         }
         assertWhole(1);
@@ -166,7 +166,7 @@ class RepairTest {
 
     /** The items of other partitions of the table are not in this store. */
     @Test
-    void aSweepDeletesTheEntriesOfItsOwnKeysOnly() {
+    void aCleanupDeletesTheEntriesOfItsOwnKeysOnly() {
         KeySchema key = SampleTables.wanted("t").key();
         KeyRange lower = KeyRange.segment(0, 2);
         IndexedTable.Group empty =
@@ -198,7 +198,7 @@ class RepairTest {
 
     /** Both have taken the same records, and one has read further in the log. */
     @Test
-    void noTrimTakesAwayWhatAnotherFeedIsAskingFor() {
+    void noTruncationDropsWhatAnotherFeedIsAskingFor() {
         table.settle();
         TableId second = table.defineWithSecond(IndexedTable.NOTE).placement().id();
         table.settle();
@@ -272,7 +272,7 @@ class RepairTest {
             }
             table.commit();
             replica.completeScans();
-            replica.propagator.advance();
+            replica.feedSender.advance();
         }
         return delivered;
     }

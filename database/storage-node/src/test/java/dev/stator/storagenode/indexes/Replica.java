@@ -38,7 +38,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
     private final IndexedTable all;
     private final Group group;
     final Partition partition;
-    final FeedSender propagator;
+    final FeedSender feedSender;
     final NavigableMap<byte[], byte[]> store = new TreeMap<>(Arrays::compareUnsigned);
     private final ArrayDeque<Runnable> reads = new ArrayDeque<>();
     final ArrayDeque<Runnable> scans = new ArrayDeque<>();
@@ -59,7 +59,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
         this.all = all;
         this.group = group;
         this.partition = new Partition(group.descriptor, this, new ItemCache(0));
-        this.propagator = new FeedSender(this);
+        this.feedSender = new FeedSender(this);
     }
 
     void takeNext() {
@@ -109,7 +109,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
     /** Comes to know that it leads no more. */
     void stopLeading() {
         partition.stopLeading();
-        propagator.reset();
+        feedSender.reset();
     }
 
     void completeReads() {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An item that loses its vector keeps the keys of its entry, which must go all the same. */
-class VectorFeedTest extends PropagatorFixture {
+class VectorFeedTest extends FeedSenderFixture {
     private void put(String key, int dimensions) {
         var attributes = new LinkedHashMap<>(IndexedTable.item(key, "red", "n").attributes());
         attributes.put(

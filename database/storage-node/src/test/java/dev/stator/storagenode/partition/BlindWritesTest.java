@@ -105,7 +105,7 @@ class BlindWritesTest {
     }
 
     @Test
-    void healedRowsAreLookedAtAgain() {
+    void repairedRowsAreCheckedAgain() {
         assertThat(reads(blindPut("a", 1))).isTrue();
         host.store.put(
                 StoreKey.of(LeaderFixture.TABLE_ID, key("lost")),

@@ -30,7 +30,7 @@ class EntryEffectsTest {
     private static final ReplicaDescriptor PARTITION =
             new ReplicaDescriptor(GROUP, 1, KeyRange.ALL, List.of());
 
-    private static EntryEffects trimTo(long lsn) {
+    private static EntryEffects truncateTo(long lsn) {
         byte[] command = CommandCodec.encode(new Command.RecordsTruncated(lsn, 100));
         return EntryEffects.of(
                 new LogEntry(
@@ -45,7 +45,7 @@ class EntryEffectsTest {
 
     @Test
     void changeRecordsGoRowByRow() {
-        EntryEffects effects = trimTo(12);
+        EntryEffects effects = truncateTo(12);
         assertThat(effects.rangeDeletes()).isEmpty();
         assertThat(effects.writes())
                 .usingRecursiveFieldByFieldElementComparator()
@@ -58,7 +58,7 @@ class EntryEffectsTest {
 
     @Test
     void whereAMillionEntriesHadNoneTheirRangeGoes() {
-        EntryEffects effects = trimTo(1_000_000);
+        EntryEffects effects = truncateTo(1_000_000);
         assertThat(effects.writes()).isEmpty();
         assertThat(effects.rangeDeletes())
                 .usingRecursiveFieldByFieldElementComparator()
@@ -67,7 +67,7 @@ class EntryEffectsTest {
 
     /** Every replica must come to the same, also one of the version before. */
     @Test
-    void recordsInRowsMoveNoTrimAndRowsEndOnce() {
+    void recordsInRowsMoveNoTruncationAndRowsEndOnce() {
         assertThat(ChangeRecords.NONE.plus(9, 100).truncatedLsn()).isZero();
         assertThat(ChangeRecords.NONE.inLogAbove(5).inLogAbove(9).rowsToLsn()).isEqualTo(5);
     }
@@ -77,12 +77,12 @@ class EntryEffectsTest {
         var recorded =
                 new Command.RecordedChanges(
                         List.of(new Command.Change.Delete(key, 1)), List.of(Optional.empty()));
-        var told = Optional.of(new Command.StreamRecord(Optional.empty(), false));
+        var streamRecord = Optional.of(new Command.StreamRecord(Optional.empty(), false));
         var move = new Command.ExpiryMove(5, 0);
         List<Command> plain =
                 List.of(
                         recorded,
-                        new Command.TrackedChange(encoded(recorded), told, move),
+                        new Command.TrackedChange(encoded(recorded), streamRecord, move),
                         new Command.TrackedChange(encoded(recorded), Optional.empty(), move));
         List<Command> all = new ArrayList<>(plain);
         for (Command change : plain) {

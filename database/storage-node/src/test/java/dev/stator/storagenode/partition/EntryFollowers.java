@@ -64,7 +64,7 @@ final class EntryFollowers {
         return !records.isEmpty() || !writes.isEmpty();
     }
 
-    void requireDating() {
+    void requireTimeRecord() {
         BinaryReader reader = new BinaryReader(entry.payload());
         var _ = CommandCodec.read(reader);
         require(

@@ -306,7 +306,7 @@ class ExpiryWorkerTest {
 
     /** What was under way then tells nobody that it has ended. */
     @Test
-    void whoLeadsAgainGoesOnWhateverWasUnderWay() {
+    void aReelectedLeaderGoesOnWhateverWasInFlight() {
         enable(1);
         leader.call(put("a", nowSeconds() + 2));
         run(1);
@@ -322,7 +322,7 @@ class ExpiryWorkerTest {
     }
 
     @Test
-    void whoEnablesItAnewHasAllItemsSearched() {
+    void enablingItAgainHasAllItemsSearched() {
         enable(1);
         leader.call(put("a", nowSeconds() + 10));
         run(2);
@@ -356,8 +356,9 @@ class ExpiryWorkerTest {
         leader.call(put("a", nowSeconds() + 2));
         run(1);
         TransactionId id = new TransactionId(1, 1);
-        var mark = new TransactionIntent(id, "id/1", host.wallClockMillis * 1_000 + 999);
-        leader.call(new Prepare(key("a"), mark, Optional.empty(), Optional.empty(), false, false));
+        var intent = new TransactionIntent(id, "id/1", host.wallClockMillis * 1_000 + 999);
+        leader.call(
+                new Prepare(key("a"), intent, Optional.empty(), Optional.empty(), false, false));
         run(5);
         assertThat(exists("a")).isTrue();
         leader.call(new Finish(key("a"), id, false));

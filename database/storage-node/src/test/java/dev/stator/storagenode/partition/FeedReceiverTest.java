@@ -71,13 +71,13 @@ class FeedReceiverTest {
     }
 
     @Test
-    void anIndexThatWasToldNothingIsAtTheStart() {
+    void anIndexThatWasSentNothingIsAtTheStart() {
         ask(SOURCE);
         assertThat(answers).containsExactly(Optional.of(FeedPosition.START));
     }
 
     @Test
-    void aPieceIsAnsweredOnceWhenItIsCommitted() {
+    void aRequestIsAnsweredOnceWhenItIsCommitted() {
         take(FeedPosition.START, AT_10, put("a", 1));
         assertThat(answers).isEmpty();
         leader.partition.apply(leader.log.getLast());
@@ -88,7 +88,7 @@ class FeedReceiverTest {
     }
 
     @Test
-    void aRepeatedPieceIsNotTakenAgain() {
+    void aRepeatedRequestIsNotTakenAgain() {
         take(FeedPosition.START, AT_10, put("a", 1));
         leader.applyAll();
         take(AT_10, AT_20, put("a", 2));
@@ -102,7 +102,7 @@ class FeedReceiverTest {
     }
 
     @Test
-    void aPieceOutOfOrderIsNotTaken() {
+    void aRequestOutOfOrderIsNotTaken() {
         take(AT_10, AT_20, put("a", 2));
         leader.applyAll();
         assertThat(stored("a")).isEmpty();
@@ -111,7 +111,7 @@ class FeedReceiverTest {
 
     /** The changes up to there are the same, but not what was filled in. */
     @Test
-    void aPieceFromAnotherPlaceInTheBackfillIsNotTaken() {
+    void aRequestFromAnotherPlaceInTheBackfillIsNotTaken() {
         FeedPosition filled = new FeedPosition(10, Requests.key("m"), false);
         take(FeedPosition.START, filled, put("a", 1));
         leader.applyAll();
@@ -122,7 +122,7 @@ class FeedReceiverTest {
     }
 
     @Test
-    void nothingElseIsTakenWhileAPieceIsUnderWay() {
+    void nothingElseIsTakenWhileARequestIsInFlight() {
         take(FeedPosition.START, AT_10, put("a", 1));
         take(FeedPosition.START, AT_20, put("a", 2));
         ask(SOURCE);
@@ -134,7 +134,7 @@ class FeedReceiverTest {
     }
 
     @Test
-    void thePartitionsOfATableAreToldApart() {
+    void thePartitionsOfATableAreDistinguished() {
         take(FeedPosition.START, AT_10, put("a", 1));
         take(OTHER_SOURCE, FeedPosition.START, command(OTHER_SOURCE, AT_20, put("b", 2)));
         leader.applyAll();
@@ -173,7 +173,7 @@ class FeedReceiverTest {
     }
 
     @Test
-    void whoLosesLeadershipSaysThatNothingCanBeTold() {
+    void aDeposedLeaderAnswersWithoutAPosition() {
         take(FeedPosition.START, AT_10, put("a", 1));
         leader.partition.stopLeading();
         assertThat(answers).containsExactly(Optional.empty());
@@ -183,7 +183,7 @@ class FeedReceiverTest {
 
     /** The next leader may have the entry, or not: it is where its rows say. */
     @Test
-    void aPieceThatWasLostWithItsLeaderIsTakenWhenItComesAgain() {
+    void aRequestThatWasLostWithItsLeaderIsTakenWhenItComesAgain() {
         take(FeedPosition.START, AT_10, put("a", 1));
         leader.partition.stopLeading();
         leader.log.removeLast();

@@ -115,18 +115,18 @@ final class GlobalPartition {
     /** Prepares a change, or a check, and returns its commit. */
     Finish prepare(String pk, @Nullable Change change) {
         host.wallClockMillis++;
-        var mark = new TransactionIntent(new TransactionId(1, ++transactions), "id", nowMicros());
+        var intent = new TransactionIntent(new TransactionId(1, ++transactions), "id", nowMicros());
         assertThat(
                         leader.call(
                                 new Prepare(
                                         key(pk),
-                                        mark,
+                                        intent,
                                         Optional.ofNullable(change),
                                         Optional.empty(),
                                         false,
                                         false)))
                 .isInstanceOf(Written.class);
-        return new Finish(key(pk), mark.id(), true);
+        return new Finish(key(pk), intent.id(), true);
     }
 
     void transact(String pk, @Nullable Change change) {

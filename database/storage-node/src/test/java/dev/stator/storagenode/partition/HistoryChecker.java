@@ -29,7 +29,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.storagenode.partition.History.Operation;
 import dev.stator.storagenode.partition.PlainTable.Effect;
-import dev.stator.storagenode.partition.PlainTable.Moment;
+import dev.stator.storagenode.partition.PlainTable.LeaderTimes;
 import dev.stator.storagenode.partition.PlainTable.Outcome;
 import dev.stator.storagenode.partition.PlainTable.Row;
 import java.util.ArrayList;
@@ -52,11 +52,11 @@ import org.jspecify.annotations.Nullable;
  * leaves before the entry on which it rests is committed. A write fails only for a reason of its
  * own, and then has no entry.
  */
-final class HistoryChecker implements ClusterWatch {
+final class HistoryChecker implements ClusterListener {
     /** What the model has said to a write. */
     private static final class Verdict {
         private final Outcome outcome;
-        private final Moment at;
+        private final LeaderTimes at;
         private final Row before;
         private final boolean mayBeBlind;
 
@@ -69,7 +69,7 @@ final class HistoryChecker implements ClusterWatch {
         private boolean isProposed;
         private @Nullable PartitionResponse refusalOfLog;
 
-        Verdict(OnItem<?> request, PlainTable table, Moment at, Position basis) {
+        Verdict(OnItem<?> request, PlainTable table, LeaderTimes at, Position basis) {
             this.outcome = table.evaluate(request, at);
             this.at = at;
             this.before = table.row(request.key());
@@ -101,7 +101,7 @@ final class HistoryChecker implements ClusterWatch {
     private final Map<Operation, Verdict> verdicts = new HashMap<>();
     private final Map<PlacementKey, Operation> unproposed = new LinkedHashMap<>();
     private final Map<PlacementKey, Integer> lastEvaluated = new HashMap<>();
-    private final Map<ScriptedHost, Long> settledMicros = new HashMap<>();
+    private final Map<ScriptedHost, Long> closedMicros = new HashMap<>();
 
     /** Of each consistent read, the latest position that an answer had shown before it came. */
     private final Map<Operation, Long> floors = new HashMap<>();
@@ -138,8 +138,8 @@ final class HistoryChecker implements ClusterWatch {
         }
     }
 
-    private Moment momentOf(ScriptedHost host) {
-        return new Moment(host.wallClockMillis * 1_000, settledMicros.getOrDefault(host, 0L));
+    private LeaderTimes timesOf(ScriptedHost host) {
+        return new LeaderTimes(host.wallClockMillis * 1_000, closedMicros.getOrDefault(host, 0L));
     }
 
     // ---- Evaluation
@@ -163,7 +163,7 @@ final class HistoryChecker implements ClusterWatch {
         Integer last = lastEvaluated.put(key, operation.id);
         require(last == null || last < operation.id, "a key's writes keep their order", operation);
         requireEntry(unproposed.remove(key));
-        Verdict verdict = new Verdict(request, table(), momentOf(host), basisOf(key));
+        Verdict verdict = new Verdict(request, table(), timesOf(host), basisOf(key));
         verdicts.put(operation, verdict);
         if (verdict.effect != null) {
             unproposed.put(key, operation);
@@ -252,7 +252,7 @@ final class HistoryChecker implements ClusterWatch {
             if (verdict == null) {
                 require(host.serves, "only a leader with a lease writes", entry);
                 var expire = new PartitionRequest.Expire(key, 0);
-                verdict = new Verdict(expire, table, momentOf(host), log.getLast());
+                verdict = new Verdict(expire, table, timesOf(host), log.getLast());
                 count(true, "expiry");
             }
             Effect effect = verdict.effect;
@@ -263,7 +263,7 @@ final class HistoryChecker implements ClusterWatch {
                     operation);
             followers.expect(key, Objects.requireNonNull(effect), operation == null);
             if (host.clockJumps != null && effect.micros() > verdict.at.clockMicros() + 500_000) {
-                followers.requireDating();
+                followers.requireTimeRecord();
                 count(true, "dated write");
             }
             table = table.after(key, effect, entry.lsn());
@@ -318,8 +318,8 @@ final class HistoryChecker implements ClusterWatch {
     }
 
     @Override
-    public void settled(long micros, ScriptedHost host, long committedLsn) {
-        settledMicros.merge(host, micros, Math::max);
+    public void timestampClosed(long micros, ScriptedHost host, long committedLsn) {
+        closedMicros.merge(host, micros, Math::max);
         for (Position position : log.subList((int) committedLsn + 1, log.size())) {
             require(
                     micros < position.oldestMicros(),
@@ -332,7 +332,7 @@ final class HistoryChecker implements ClusterWatch {
             require(
                     held == null
                             || !table().range().contains(key)
-                            || micros < held.mark().timestampMicros(),
+                            || micros < held.intent().timestampMicros(),
                     "the settled time is below every prepared transaction",
                     micros,
                     held);
@@ -422,14 +422,14 @@ final class HistoryChecker implements ClusterWatch {
         if (verdict.mayBeBlind
                 && expected instanceof Written written
                 && written.beforeSizeBytes() > 0
-                && response instanceof Written told
-                && told.beforeSizeBytes() == 0) {
+                && response instanceof Written answered
+                && answered.beforeSizeBytes() == 0) {
             expected = new Written(Optional.empty(), Optional.empty(), 0, written.afterSizeBytes());
             count(true, "blind write over an item");
         } else if (verdict.mayBeBlind
                 && expected instanceof Refused refused
-                && response instanceof Refused told
-                && told.sizeBytes() == 0) {
+                && response instanceof Refused answered
+                && answered.sizeBytes() == 0) {
             expected = new Refused(refused.error(), 0);
         }
         require(isSame(response, expected), "an answer is the model's", operation, expected);

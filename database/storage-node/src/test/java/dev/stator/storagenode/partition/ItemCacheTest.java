@@ -156,7 +156,7 @@ class ItemCacheTest {
     }
 
     @Test
-    void replacingAnItemDoesNotLoseRoom() {
+    void replacingAnItemDoesNotLoseSpace() {
         ItemCache cache = new ItemCache(3 * VALUE_BYTES);
         replica.appliedLsn = 1_000;
         put(cache, replica, 1, 1);

@@ -211,7 +211,7 @@ class ItemVersionsTest {
     }
 
     @Test
-    void theStoreIsToldToKeepAWriteWithoutARecord() {
+    void theStoreIsAskedToKeepAWriteWithoutARecord() {
         leader.send(delete("a"));
         host.completeReads();
 

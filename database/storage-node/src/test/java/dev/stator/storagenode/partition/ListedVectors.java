@@ -12,7 +12,7 @@ import java.util.List;
 /** A vector cache for one replica, without a bound. */
 final class ListedVectors implements VectorCache {
     final List<VectorBlock> blocks = new ArrayList<>();
-    long roomBytes = 1 << 20;
+    long availableBytes = 1 << 20;
 
     @Override
     public List<VectorBlock> find(
@@ -27,7 +27,7 @@ final class ListedVectors implements VectorCache {
 
     @Override
     public long availableBytes() {
-        return roomBytes;
+        return availableBytes;
     }
 
     @Override

@@ -89,7 +89,7 @@ class LocalIndexesHistoryTest {
                             history,
                             LocalIndexTable.descriptor(),
                             COLLECTION_BYTES_MAX,
-                            new ClusterWatch() {});
+                            new ClusterListener() {});
         }
 
         void run() {

@@ -271,9 +271,9 @@ class LocalIndexesTest {
 
     /** The same as a part of a transaction. */
     private static PartitionRequest<?> prepared(PartitionRequest.Write write) {
-        var mark = new TransactionIntent(new TransactionId(1, 1), "id/1", 1_000_999);
+        var intent = new TransactionIntent(new TransactionId(1, 1), "id/1", 1_000_999);
         return new PartitionRequest.Prepare(
-                write.key(), mark, Optional.of(write.change()), Optional.empty(), false, false);
+                write.key(), intent, Optional.of(write.change()), Optional.empty(), false, false);
     }
 
     @Test
@@ -392,7 +392,7 @@ class LocalIndexesTest {
 
     /** Of the size of a collection when it is written to, and of an item that is fetched. */
     @Test
-    void whoeverMeetsDamageIsAnswered() {
+    void everyRequestThatMeetsDamageIsAnswered() {
         written(put("pk", "a", "sk", "1", "color", "red", "more", "m"));
         TestCaller writer = leader.send(put("pk", "a", "sk", "2"));
         leader.host.reads.removeFirst().damaged().run();

@@ -152,7 +152,7 @@ class PartitionBoundsTest {
 
     /** Else a partition would take nothing any more after some changes of its leader. */
     @Test
-    void whatWasPendingWhenTheLeadershipWasLostTakesNoRoom() {
+    void whatWasPendingWhenTheLeadershipWasLostTakesNoCapacity() {
         Write large =
                 Requests.write(
                         "a",

@@ -140,7 +140,7 @@ class PartitionOrderTest extends PartitionFixture {
     }
 
     @Test
-    void anItemIsReadFromTheStoreOnceWhileThereIsRoom() {
+    void anItemIsReadFromTheStoreOnceWhileThereIsSpace() {
         leader.call(put("a", 1));
         leader.partition = leader.over(new ItemCache(1 << 20));
         leader.lead();

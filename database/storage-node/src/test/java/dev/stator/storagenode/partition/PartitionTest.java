@@ -64,7 +64,7 @@ class PartitionTest extends PartitionFixture {
 
     @Test
     void imagesAreGivenOnlyWhereTheyAreAskedFor() {
-        Write silent =
+        Write withoutImages =
                 new Write(
                         key("a"),
                         new PartitionRequest.Change.Put(item("a", 2)),
@@ -73,10 +73,16 @@ class PartitionTest extends PartitionFixture {
                         false,
                         false);
         leader.call(put("a", 1));
-        assertThat(leader.call(silent))
+        assertThat(leader.call(withoutImages))
                 .isEqualTo(new Written(Optional.empty(), Optional.empty(), SIZE, SIZE));
         Write conditional =
-                new Write(key("a"), silent.change(), Optional.of(NOT_EXISTS), true, true, false);
+                new Write(
+                        key("a"),
+                        withoutImages.change(),
+                        Optional.of(NOT_EXISTS),
+                        true,
+                        true,
+                        false);
         assertThat(leader.call(conditional)).isEqualTo(new ConditionFailed(Optional.empty(), SIZE));
     }
 
@@ -124,29 +130,29 @@ class PartitionTest extends PartitionFixture {
 
     @Test
     void anUpdateMayFillAnItemAsAPutMay() {
-        int room = ItemSize.MAX_ITEM_BYTES - ItemSize.of(keyItem("a")) - 1;
-        AttributeValue fits = new AttributeValue.S("x".repeat(room));
-        AttributeValue tooLarge = new AttributeValue.S("x".repeat(room + 1));
+        int freeBytes = ItemSize.MAX_ITEM_BYTES - ItemSize.of(keyItem("a")) - 1;
+        AttributeValue fits = new AttributeValue.S("x".repeat(freeBytes));
+        AttributeValue tooLarge = new AttributeValue.S("x".repeat(freeBytes + 1));
         assertThat(leader.call(update("a", Requests.set("s", fits)))).isInstanceOf(Written.class);
         assertThat(leader.call(update("a", Requests.set("s", tooLarge))))
                 .isEqualTo(
                         new Refused(
                                 new ApiError.Validation(
                                         "Item size to update has exceeded the maximum allowed size"),
-                                ItemSize.of(keyItem("a")) + 1 + room));
+                                ItemSize.of(keyItem("a")) + 1 + freeBytes));
     }
 
     @Test
     void anItemMayBeAsLargeAsTheLimitAndNotLarger() {
-        int room = ItemSize.MAX_ITEM_BYTES - ItemSize.of(keyItem("b")) - 1;
+        int freeBytes = ItemSize.MAX_ITEM_BYTES - ItemSize.of(keyItem("b")) - 1;
         Write fits =
                 Requests.write(
                         "b",
-                        new PartitionRequest.Change.Put(Requests.itemWithText("b", room)),
+                        new PartitionRequest.Change.Put(Requests.itemWithText("b", freeBytes)),
                         Optional.empty());
         assertThat(leader.call(fits)).isInstanceOf(Written.class);
         int entries = leader.log.size();
-        Item large = Requests.itemWithText("b", room + 1);
+        Item large = Requests.itemWithText("b", freeBytes + 1);
         Write put = Requests.write("b", new PartitionRequest.Change.Put(large), Optional.empty());
         assertThat(leader.call(put))
                 .isEqualTo(

@@ -67,7 +67,7 @@ record PlainTable(
      *
      * @param isCheck whether the item stays as it is
      */
-    record Held(TransactionIntent mark, boolean isCheck, @Nullable Item after) {}
+    record Held(TransactionIntent intent, boolean isCheck, @Nullable Item after) {}
 
     /**
      * All that is known of a key.
@@ -94,7 +94,7 @@ record PlainTable(
     }
 
     /** The leader's clock, and the time that it has settled. */
-    record Moment(long clockMicros, long settledMicros) {}
+    record LeaderTimes(long clockMicros, long closedMicros) {}
 
     /**
      * What an entry does to a key.
@@ -164,10 +164,10 @@ record PlainTable(
 
     // ---- Requests
 
-    Outcome evaluate(PartitionRequest.OnItem<?> request, Moment at) {
+    Outcome evaluate(PartitionRequest.OnItem<?> request, LeaderTimes at) {
         Held held = row(request.key()).held();
         if (held != null && !(request instanceof Finish)) {
-            return new Outcome(new Conflict(held.mark(), false));
+            return new Outcome(new Conflict(held.intent(), false));
         }
         return switch (request) {
             case Write write -> write(write, at);
@@ -177,7 +177,7 @@ record PlainTable(
         };
     }
 
-    private Outcome write(Write write, Moment at) {
+    private Outcome write(Write write, LeaderTimes at) {
         PlacementKey key = write.key();
         Item before = row(key).item();
         Item after;
@@ -212,7 +212,7 @@ record PlainTable(
         return replace(write, after, at);
     }
 
-    private Outcome replace(Write write, @Nullable Item after, Moment at) {
+    private Outcome replace(Write write, @Nullable Item after, LeaderTimes at) {
         PlacementKey key = write.key();
         Item before = row(key).item();
         long bytes = collectionBytes(key, before);
@@ -230,22 +230,22 @@ record PlainTable(
     }
 
     /** Returns the effect of a client's write that is no part of a transaction. */
-    Effect localWrite(PlacementKey key, @Nullable Item after, Moment at) {
+    Effect localWrite(PlacementKey key, @Nullable Item after, LeaderTimes at) {
         return localWrite(key, after, nextMicros(key, at), at);
     }
 
-    private long nextMicros(PlacementKey key, Moment at) {
+    private long nextMicros(PlacementKey key, LeaderTimes at) {
         Stamped before = row(key).stamped();
         return LongStream.of(
                         at.clockMicros(),
-                        at.settledMicros() + 1,
+                        at.closedMicros() + 1,
                         lastDeleteMicros + 1,
                         before == null ? 0 : before.micros() + 1)
                 .max()
                 .orElseThrow();
     }
 
-    private Effect localWrite(PlacementKey key, @Nullable Item after, long micros, Moment at) {
+    private Effect localWrite(PlacementKey key, @Nullable Item after, long micros, LeaderTimes at) {
         GlobalTable.Definition global = definition.global();
         long aheadMicros = micros - at.clockMicros();
         if (global == null) {
@@ -277,7 +277,7 @@ record PlainTable(
         return new Effect(taken(write, micros).after(), micros, write);
     }
 
-    private Outcome replicated(PlacementKey key, Change.Replicated change, Moment at) {
+    private Outcome replicated(PlacementKey key, Change.Replicated change, LeaderTimes at) {
         GlobalTable.Definition global = definition.global();
         if (global == null || !change.fromReplicaId().equals(PEER)) {
             return refused(Refusals.UNKNOWN_REPLICA.error(), null);
@@ -307,7 +307,7 @@ record PlainTable(
                 written(key, write.item().orElse(null), false, false), taken(write, micros));
     }
 
-    private Outcome purge(PlacementKey key, Version version, Moment at) {
+    private Outcome purge(PlacementKey key, Version version, LeaderTimes at) {
         GlobalTable.Definition global = definition.global();
         Tombstone tombstone = row(key).tombstone();
         boolean isDue =
@@ -322,7 +322,7 @@ record PlainTable(
                 : new Outcome(OUTDATED);
     }
 
-    private Outcome expire(PlacementKey key, Moment at) {
+    private Outcome expire(PlacementKey key, LeaderTimes at) {
         Stamped before = row(key).stamped();
         GlobalTable.Definition global = definition.global();
         if (before == null || !isExpired(before.item(), at.clockMicros())) {
@@ -347,7 +347,7 @@ record PlainTable(
                 : 0;
     }
 
-    private Outcome prepare(Prepare prepare, Moment at) {
+    private Outcome prepare(Prepare prepare, LeaderTimes at) {
         Row row = row(prepare.key());
         long micros = prepare.intent().timestampMicros();
         long itemMicros = row.stamped() == null ? lastDeleteMicros : row.stamped().micros();
@@ -357,8 +357,8 @@ record PlainTable(
             return new Outcome(new TimestampRejected(itemMicros));
         } else if (Math.abs(micros - at.clockMicros()) > SKEW_MICROS) {
             return new Outcome(new TimestampRejected(0));
-        } else if (micros <= at.settledMicros()) {
-            return new Outcome(new TimestampRejected(at.settledMicros()));
+        } else if (micros <= at.closedMicros()) {
+            return new Outcome(new TimestampRejected(at.closedMicros()));
         } else if (prepare.condition().isPresent()
                 && !holds(prepare.condition().get(), row.item())) {
             return failedCondition(row.item(), prepare.itemOnFailure());
@@ -388,18 +388,18 @@ record PlainTable(
                 new Effect(new Row(row.stamped(), row.tombstone(), held, 0), 0, null));
     }
 
-    private Outcome finish(Finish finish, Moment at) {
+    private Outcome finish(Finish finish, LeaderTimes at) {
         PlacementKey key = finish.key();
         Row row = row(key);
         Held held = row.held();
         var finished = new PartitionResponse.Finished();
-        if (held == null || !held.mark().id().equals(finish.transaction())) {
+        if (held == null || !held.intent().id().equals(finish.transaction())) {
             return new Outcome(finished);
         } else if (!finish.commit()) {
             Row freed = new Row(row.stamped(), row.tombstone(), null, 0);
             return new Outcome(finished, new Effect(freed, 0, null));
         }
-        long micros = held.mark().timestampMicros();
+        long micros = held.intent().timestampMicros();
         boolean isGlobal = definition.global() != null;
         if (isGlobal && !held.isCheck()) {
             return new Outcome(finished, localWrite(key, held.after(), micros, at));

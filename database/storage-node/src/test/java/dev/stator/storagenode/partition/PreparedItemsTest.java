@@ -56,13 +56,13 @@ class PreparedItemsTest {
     private final LeaderFixture leader = new LeaderFixture();
     private final ScriptedHost host = leader.host;
 
-    private static TransactionIntent mark(TransactionId id, long timestampMicros) {
+    private static TransactionIntent intent(TransactionId id, long timestampMicros) {
         return new TransactionIntent(id, "id/" + id, timestampMicros);
     }
 
     private static Prepare prepare(TransactionId id, long micros, String pk, Change change) {
         return new Prepare(
-                key(pk), mark(id, micros), Optional.of(change), Optional.empty(), true, true);
+                key(pk), intent(id, micros), Optional.of(change), Optional.empty(), true, true);
     }
 
     private static Prepare preparePut(String pk, long v) {
@@ -71,7 +71,7 @@ class PreparedItemsTest {
 
     private static Prepare check(TransactionId id, long micros, String pk, Condition condition) {
         return new Prepare(
-                key(pk), mark(id, micros), Optional.empty(), Optional.of(condition), true, true);
+                key(pk), intent(id, micros), Optional.empty(), Optional.of(condition), true, true);
     }
 
     private static Finish commit(String pk) {
@@ -130,14 +130,14 @@ class PreparedItemsTest {
     void writesOfOthersAndReadsOfTransactionsAreRefusedMeanwhile() {
         leader.call(put("a", 1));
         leader.call(preparePut("a", 2));
-        Conflict conflict = new Conflict(mark(ONE, MICROS), false);
+        Conflict conflict = new Conflict(intent(ONE, MICROS), false);
         assertThat(leader.call(put("a", 2))).isEqualTo(conflict);
         assertThat(leader.call(delete("a"))).isEqualTo(conflict);
         assertThat(leader.call(check(OTHER, MICROS + 1, "a", EXISTS))).isEqualTo(conflict);
         assertThat(version("a")).isEqualTo(conflict);
         assertThat(leader.call(put("b", 1))).isInstanceOf(Written.class);
         host.wallClockMillis += PartitionLimits.STALLED_MILLIS;
-        assertThat(leader.call(put("a", 2))).isEqualTo(new Conflict(mark(ONE, MICROS), true));
+        assertThat(leader.call(put("a", 2))).isEqualTo(new Conflict(intent(ONE, MICROS), true));
     }
 
     /**
@@ -150,19 +150,19 @@ class PreparedItemsTest {
         leader.send(commit("a"));
         var reader = leader.send(new ReadVersion(key("a"), Optional.empty()));
         host.completeReads();
-        assertThat(leader.answer(reader)).isEqualTo(new Conflict(mark(ONE, MICROS), false));
+        assertThat(leader.answer(reader)).isEqualTo(new Conflict(intent(ONE, MICROS), false));
     }
 
     /** Nor does the end of what prepared it count as that of the commit. */
     @Test
-    void aCommitThatIsUnderWayKeepsReadsOfTransactionsAway() {
+    void aCommitThatIsInFlightKeepsReadsOfTransactionsAway() {
         leader.call(put("a", 1));
         leader.send(preparePut("a", 2));
         leader.send(commit("a"));
         host.completeReads();
         leader.applyNext();
         var reader = leader.send(new ReadVersion(key("a"), Optional.empty()));
-        assertThat(leader.answer(reader)).isEqualTo(new Conflict(mark(ONE, MICROS), false));
+        assertThat(leader.answer(reader)).isEqualTo(new Conflict(intent(ONE, MICROS), false));
         leader.applyNext();
         assertThat(version("a")).isInstanceOf(GotVersion.class);
     }
@@ -201,7 +201,7 @@ class PreparedItemsTest {
                 PlacementKey.of(
                         new AttributeValue.S("k".repeat(PartitionLimits.PREPARE_BYTES_MAX)));
         Optional<Change> put = Optional.of(new Change.Put(item("a", 1)));
-        var prepare = new Prepare(longKey, mark(ONE, MICROS), put, Optional.empty(), true, true);
+        var prepare = new Prepare(longKey, intent(ONE, MICROS), put, Optional.empty(), true, true);
         int entries = leader.log.size();
         assertThat(leader.call(prepare)).isInstanceOf(Refused.class);
         assertThat(leader.log).hasSize(entries);
@@ -229,7 +229,7 @@ class PreparedItemsTest {
             leader.lead();
         }
         host.completeScans();
-        assertThat(leader.call(put("a", 1))).isEqualTo(new Conflict(mark(ONE, MICROS), false));
+        assertThat(leader.call(put("a", 1))).isEqualTo(new Conflict(intent(ONE, MICROS), false));
     }
 
     @Test
@@ -271,7 +271,7 @@ class PreparedItemsTest {
     }
 
     @Test
-    void aConditionIsNotToldToFailOnWhatMayBeLost() {
+    void aConditionIsNotReportedAsFailedOnWhatMayBeLost() {
         TestCaller write = leader.send(put("a", 1));
         TestCaller check = leader.send(check(ONE, MICROS + 1_000, "a", NOT_EXISTS));
         host.completeReads();
@@ -403,11 +403,11 @@ class PreparedItemsTest {
     @Test
     void aPrepareOfLongAgoIsRefused() {
         host.wallClockMillis += 2 * PartitionLimits.PREPARE_SKEW_MILLIS;
-        long eldestMicros = (host.wallClockMillis - PartitionLimits.PREPARE_SKEW_MILLIS) * 1_000;
+        long oldestMicros = (host.wallClockMillis - PartitionLimits.PREPARE_SKEW_MILLIS) * 1_000;
         Change change = new Change.Put(item("a", 1));
-        assertThat(leader.call(prepare(ONE, eldestMicros - 1, "a", change)))
+        assertThat(leader.call(prepare(ONE, oldestMicros - 1, "a", change)))
                 .isEqualTo(new TimestampRejected(0));
-        assertThat(leader.call(prepare(ONE, eldestMicros, "a", change)))
+        assertThat(leader.call(prepare(ONE, oldestMicros, "a", change)))
                 .isInstanceOf(Written.class);
     }
 
@@ -416,11 +416,11 @@ class PreparedItemsTest {
     void aTransactionIsStalledAfterSecondsOfTheLeadersClock() {
         host.wallClockMillis += PartitionLimits.STALLED_MILLIS + 1_000;
         leader.call(preparePut("a", 2));
-        assertThat(leader.call(put("a", 1))).isEqualTo(new Conflict(mark(ONE, MICROS), false));
+        assertThat(leader.call(put("a", 1))).isEqualTo(new Conflict(intent(ONE, MICROS), false));
         host.wallClockMillis += PartitionLimits.STALLED_MILLIS - 1;
-        assertThat(leader.call(put("a", 1))).isEqualTo(new Conflict(mark(ONE, MICROS), false));
+        assertThat(leader.call(put("a", 1))).isEqualTo(new Conflict(intent(ONE, MICROS), false));
         host.wallClockMillis += 1;
-        assertThat(leader.call(put("a", 1))).isEqualTo(new Conflict(mark(ONE, MICROS), true));
+        assertThat(leader.call(put("a", 1))).isEqualTo(new Conflict(intent(ONE, MICROS), true));
     }
 
     @Test
@@ -472,7 +472,7 @@ class PreparedItemsTest {
     }
 
     @Test
-    void aWriteIsEvaluatedOnWhatACommitUnderWayMakes() {
+    void aWriteIsEvaluatedOnWhatACommitInFlightMakes() {
         leader.call(put("a", 1));
         leader.call(preparePut("a", 2));
         leader.send(commit("a"));

@@ -217,7 +217,7 @@ final class RandomRequests {
         PlacementKey key = LocalIndexTable.key(someKey(row -> row.held() != null));
         PlainTable.Held held = table.get().row(key).held();
         TransactionId id =
-                held == null || oneIn(8) ? new TransactionId(1, transactions) : held.mark().id();
+                held == null || oneIn(8) ? new TransactionId(1, transactions) : held.intent().id();
         return new Finish(key, id, !oneIn(4));
     }
 

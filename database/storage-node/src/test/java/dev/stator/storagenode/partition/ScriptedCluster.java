@@ -99,7 +99,7 @@ final class ScriptedCluster {
     private final EnumMap<Event, Integer> weights = new EnumMap<>(Event.class);
     private final int totalWeight;
     private final History history;
-    private final ClusterWatch watch;
+    private final ClusterListener listener;
     private final List<Node> nodes = new ArrayList<>();
     private final List<LogEntry> log = new ArrayList<>();
     private ReplicaDescriptor descriptor;
@@ -130,7 +130,7 @@ final class ScriptedCluster {
         private Partition partition;
 
         /** Whether the partition has been told that it leads. */
-        private boolean toldToLead;
+        private boolean askedToLead;
 
         /** The end of the log as a replaced leader sees it. */
         private long ownLastLsn;
@@ -161,7 +161,7 @@ final class ScriptedCluster {
             current.hasGivenUp =
                     caller -> {
                         Operation operation = history.operations().get(caller.id());
-                        watch.evaluates(operation, current, committedLsn);
+                        listener.evaluates(operation, current, committedLsn);
                         return operation.hasGivenUp;
                     };
             current.answered =
@@ -169,7 +169,7 @@ final class ScriptedCluster {
                         Operation operation = history.operations().get(caller.id());
                         operation.response = current.answers.get(caller);
                         operation.committedLsn = committedLsn;
-                        watch.answered(operation);
+                        listener.answered(operation);
                     };
             return new Partition(descriptor, current, cache, current.storedLsn, current.state);
         }
@@ -177,7 +177,7 @@ final class ScriptedCluster {
         private OptionalLong propose(byte[] command) {
             if (random.nextInt(25) == 0) {
                 host.isDiskFull = random.nextBoolean();
-                watch.refused(command, host);
+                listener.refused(command, host);
                 return OptionalLong.empty();
             }
             if (this != leader) {
@@ -215,7 +215,7 @@ final class ScriptedCluster {
         }
 
         boolean replaced() {
-            return toldToLead && this != leader;
+            return askedToLead && this != leader;
         }
 
         long takenLsn() {
@@ -233,7 +233,7 @@ final class ScriptedCluster {
             StoreBatch batch = batches.poll();
             if (batch != null) {
                 host.store(batch);
-                watch.stored(batch, host);
+                listener.stored(batch, host);
                 if (split != null && split.followsChild()) {
                     long child = split.child().value();
                     batch.child()
@@ -250,11 +250,11 @@ final class ScriptedCluster {
         }
 
         void stopLeading() {
-            if (toldToLead) {
-                toldToLead = false;
-                watch.leadershipEnds();
+            if (askedToLead) {
+                askedToLead = false;
+                listener.leadershipEnds();
                 partition.stopLeading();
-                watch.stepEnded();
+                listener.stepEnded();
             }
         }
 
@@ -276,7 +276,7 @@ final class ScriptedCluster {
         void failSomeRead() {
             if (!host.reads.isEmpty()) {
                 ScriptedHost.Read read = host.reads.remove(random.nextInt(host.reads.size()));
-                watch.readFails(read.key());
+                listener.readFails(read.key());
                 read.damaged().run();
             }
         }
@@ -312,7 +312,7 @@ final class ScriptedCluster {
             History history,
             ReplicaDescriptor descriptor,
             long collectionBytesMax,
-            ClusterWatch watch) {
+            ClusterListener listener) {
         this.random = random;
         this.descriptor = descriptor;
         this.collectionBytesMax = collectionBytesMax;
@@ -321,7 +321,7 @@ final class ScriptedCluster {
         this.stallsReads = random.nextInt(3) == 0;
         this.ticks = random.nextInt(4) != 0;
         this.history = history;
-        this.watch = watch;
+        this.listener = listener;
         int total = 0;
         for (Event event : Event.values()) {
             int weight = event.draw(random);
@@ -338,7 +338,7 @@ final class ScriptedCluster {
 
     private void append(LogEntry.Kind kind, byte[] payload) {
         log.add(new LogEntry(log.size() + 1, ballot, kind, payload));
-        watch.appended(log.getLast(), leader.host);
+        listener.appended(log.getLast(), leader.host);
     }
 
     List<LogEntry> committedLog() {
@@ -371,9 +371,9 @@ final class ScriptedCluster {
     private Operation send(Node node, PartitionRequest<?> request, boolean isOfBatch) {
         Operation operation = history.invoked(request, node.takenLsn());
         asked.add(node.host);
-        watch.invoked(operation);
+        listener.invoked(operation);
         node.partition.handle(new TestCaller(operation.id, isOfBatch), request);
-        watch.stepEnded();
+        listener.stepEnded();
         return operation;
     }
 
@@ -429,7 +429,7 @@ final class ScriptedCluster {
         split = null;
         committedLsn = first.appliedLsn();
         truncate(committedLsn);
-        watch.followsChild(descriptor);
+        listener.followsChild(descriptor);
         elect();
     }
 
@@ -451,7 +451,7 @@ final class ScriptedCluster {
             draw -= candidate.getValue();
             if (draw < 0) {
                 happen(candidate.getKey(), node);
-                watch.stepEnded();
+                listener.stepEnded();
                 return;
             }
         }
@@ -519,13 +519,14 @@ final class ScriptedCluster {
     /** Lets the leader do what no client asks for. */
     private void work() {
         advanceSplit();
-        watch.stepEnded();
+        listener.stepEnded();
         expiryNanos += 500_000_000;
         leader.partition.expireItems(expiryNanos);
         if (hasArchive) {
             leader.partition
                     .closeTimestamp(clockMicros() - random.nextInt(100) * 1_000L)
-                    .ifPresent(micros -> watch.settled(micros, leader.host, committedLsn));
+                    .ifPresent(
+                            micros -> listener.timestampClosed(micros, leader.host, committedLsn));
         }
     }
 
@@ -540,7 +541,7 @@ final class ScriptedCluster {
 
     private void truncate(long lsn) {
         log.subList((int) lsn, log.size()).clear();
-        watch.truncated(lsn);
+        listener.truncated(lsn);
     }
 
     /**
@@ -555,7 +556,7 @@ final class ScriptedCluster {
         ballot = ballot.next(leader.id);
         append(LogEntry.Kind.BALLOT_START, new byte[0]);
         leader.stopLeading();
-        leader.toldToLead = true;
+        leader.askedToLead = true;
         leader.partition.startLeading(log.size());
         for (Node node : nodes) {
             node.host.serves = node == leader;
@@ -579,7 +580,7 @@ final class ScriptedCluster {
             advanceSplit();
             for (Node node : nodes) {
                 busy |= node.finish();
-                watch.stepEnded();
+                listener.stepEnded();
             }
             busy |= committedLsn < log.size();
         }

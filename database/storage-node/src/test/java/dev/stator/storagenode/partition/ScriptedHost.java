@@ -45,7 +45,7 @@ final class ScriptedHost implements PlainPartitionHost {
     Optional<NodeId> leader = Optional.empty();
     double load;
     long wallClockMillis = 1_000;
-    long maySettleMicros;
+    long maxClosedMicros;
     @Nullable ClockJumps clockJumps;
     boolean callersHaveGivenUp;
     Predicate<TestCaller> hasGivenUp = _ -> false;
@@ -256,7 +256,7 @@ final class ScriptedHost implements PlainPartitionHost {
 
     @Override
     public long maxClosedMicros() {
-        return maySettleMicros;
+        return maxClosedMicros;
     }
 
     @Override

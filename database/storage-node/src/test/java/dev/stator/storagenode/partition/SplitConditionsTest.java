@@ -53,14 +53,14 @@ class SplitConditionsTest {
     private LeaderFixture parent = new LeaderFixture();
     private PlacementKey key = key("a");
     private Optional<TableView> view = Optional.empty();
-    private Optional<String> underWay = Optional.empty();
+    private Optional<String> inFlight = Optional.empty();
 
     private Optional<SplitDecided> advance(GroupId child) {
         GroupId group = parent.partition.descriptor().group();
         var order = new SplitPartition(group, child, key, FIRST, view);
         return parent.partition
                 .splitProposer()
-                .advance(order, new SplittingGroup(parent.log, MEMBERS, underWay), 0);
+                .advance(order, new SplittingGroup(parent.log, MEMBERS, inFlight), 0);
     }
 
     private SplitDecided decide(GroupId child) {
@@ -185,8 +185,8 @@ class SplitConditionsTest {
     /** Its next leader would look for the end of a transaction that it cannot finish. */
     @Test
     void theParentKeepsNothingThatWasPreparedOfTheChildsKeys() {
-        var mark = new TransactionIntent(new TransactionId(1, 1), "id/1", 1_000_999);
-        parent.call(new Prepare(key, mark, Optional.empty(), Optional.empty(), false, false));
+        var intent = new TransactionIntent(new TransactionId(1, 1), "id/1", 1_000_999);
+        parent.call(new Prepare(key, intent, Optional.empty(), Optional.empty(), false, false));
         byte[] row = StoreKey.prepared(parent.partition.descriptor().group(), key);
         assertThat(parent.host.store.get(row)).isNotNull();
 
@@ -197,7 +197,7 @@ class SplitConditionsTest {
 
     @Test
     void writesWaitForASplitOnlyWhileTheLeaseLasts() {
-        underWay = Optional.of("a member lags");
+        inFlight = Optional.of("a member lags");
         advance(CHILD);
         TestCaller waiting = parent.send(put("a", 1));
 

@@ -60,7 +60,7 @@ class SplitProposerTest {
             List.of(new Member(LeaderFixture.SELF, Member.Role.STORAGE));
 
     private final LeaderFixture parent = new LeaderFixture();
-    private Optional<String> underWay = Optional.empty();
+    private Optional<String> inFlight = Optional.empty();
 
     private Optional<SplitDecided> advance(long nowNanos) {
         GroupId group = parent.partition.descriptor().group();
@@ -68,7 +68,7 @@ class SplitProposerTest {
                 new SplitPartition(group, CHILD, key(UPPER), LeaderFixture.SELF, Optional.empty());
         return parent.partition
                 .splitProposer()
-                .advance(order, new SplittingGroup(parent.log, MEMBERS, underWay), nowNanos);
+                .advance(order, new SplittingGroup(parent.log, MEMBERS, inFlight), nowNanos);
     }
 
     /** Applies the split that is proposed; returns the child, which leads. */
@@ -100,17 +100,17 @@ class SplitProposerTest {
     private static Optional<FeedPosition> feed(LeaderFixture index, FeedPosition from, String pk) {
         Item entry = item(pk, 1);
         var change = new Command.Change.Put(key(pk), StoredItem.of(entry, 1, ItemSize.of(entry)));
-        var piece =
+        var request =
                 new Command.IndexChanges(SOURCE, from.withLsn(from.lsn() + 10), List.of(change));
-        return give(index, from, piece);
+        return give(index, from, request);
     }
 
     private static Optional<FeedPosition> give(
-            LeaderFixture index, FeedPosition from, Command.IndexChanges piece) {
+            LeaderFixture index, FeedPosition from, Command.IndexChanges request) {
         GroupId group = index.partition.descriptor().group();
         List<Optional<FeedPosition>> answers = new ArrayList<>();
         index.partition.applyChanges(
-                new ApplyChanges(1, group, SOURCE, from, Bytes.wrap(CommandCodec.encode(piece))),
+                new ApplyChanges(1, group, SOURCE, from, Bytes.wrap(CommandCodec.encode(request))),
                 answers::add);
         index.applyAll();
         return answers.getFirst();
@@ -118,7 +118,7 @@ class SplitProposerTest {
 
     /** The child may take writes before the parent learns of the commit. */
     @Test
-    void nothingIsSettledWhileASplitIsProposed() {
+    void noTimestampIsClosedWhileASplitIsProposed() {
         advance(0);
         assertThat(parent.partition.closeTimestamp(7)).isEmpty();
         applySplit();
@@ -177,8 +177,8 @@ class SplitProposerTest {
     }
 
     @Test
-    void writesGoOnWhereWhatIsUnderWayDoesNotEnd() {
-        underWay = Optional.of("a member lags");
+    void writesGoOnWhereWhatIsInFlightDoesNotEnd() {
+        inFlight = Optional.of("a member lags");
         advance(0);
         TestCaller writer = parent.send(put(UPPER, 1));
         assertThat(parent.host.reads).isEmpty();
@@ -194,7 +194,7 @@ class SplitProposerTest {
 
     @Test
     void aSplitEndsWithTheLeadership() {
-        underWay = Optional.of("a member lags");
+        inFlight = Optional.of("a member lags");
         advance(0);
         TestCaller writer = parent.send(put(UPPER, 1));
 
@@ -267,7 +267,7 @@ class SplitProposerTest {
 
     /** It would stand above the split in the parent's log, with keys of the child. */
     @Test
-    void anIndexTakesNoPieceWhileItsSplitIsProposed() {
+    void anIndexTakesNoRequestWhileItsSplitIsProposed() {
         advance(0);
 
         assertThat(feed(parent, FeedPosition.START, UPPER)).isEmpty();

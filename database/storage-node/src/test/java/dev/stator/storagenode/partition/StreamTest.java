@@ -61,7 +61,7 @@ class StreamTest {
     }
 
     @Test
-    void everyChangeIsToldOnceAndInOrder() {
+    void everyChangeIsReportedOnceAndInOrder() {
         table.stream(StreamViewType.NEW_AND_OLD_IMAGES);
         leader.call(put("a", 1));
         leader.call(update("a", add("v", 2)));
@@ -110,14 +110,14 @@ class StreamTest {
     }
 
     @Test
-    void aTransactionIsToldWhenItTakesPlace() {
+    void aTransactionIsReportedWhenItTakesPlace() {
         table.stream(StreamViewType.NEW_AND_OLD_IMAGES);
         TransactionId id = new TransactionId(1, 1);
-        TransactionIntent mark = new TransactionIntent(id, "id/1", 1_000_999);
+        TransactionIntent intent = new TransactionIntent(id, "id/1", 1_000_999);
         leader.call(
                 new Prepare(
                         key("a"),
-                        mark,
+                        intent,
                         Optional.of(new Change.Put(item("a", 5))),
                         Optional.empty(),
                         false,
@@ -304,17 +304,17 @@ class StreamTest {
         leader.log.removeLast();
         leader.lead();
         leader.host.completeScans();
-        boolean[] told = {false};
-        leader.partition.metadata().defineTable(9, known, () -> told[0] = true);
+        boolean[] answered = {false};
+        leader.partition.metadata().defineTable(9, known, () -> answered[0] = true);
         leader.applyAll();
-        assertThat(told[0]).isTrue();
-        told[0] = false;
-        leader.partition.metadata().defineTable(9, known, () -> told[0] = true);
-        assertThat(told[0]).as("what is known is said at once").isTrue();
+        assertThat(answered[0]).isTrue();
+        answered[0] = false;
+        leader.partition.metadata().defineTable(9, known, () -> answered[0] = true);
+        assertThat(answered[0]).as("what is known is said at once").isTrue();
     }
 
     @Test
-    void recordsAreTrimmedByOneEntryAtATimeAlsoUnderTheNextLeader() {
+    void recordsAreTruncatedByOneEntryAtATimeAlsoUnderTheNextLeader() {
         table.stream(StreamViewType.NEW_IMAGE);
         int entries = leader.log.size();
         leader.partition.metadata().changeRecords(new Command.RecordsTruncated(1, 0));
@@ -361,7 +361,7 @@ class StreamTest {
     }
 
     @Test
-    void whoeverAsksForChangesIsAnswered() {
+    void everyRequestForChangesIsAnswered() {
         table.stream(StreamViewType.NEW_IMAGE);
         leader.call(put("a", 1));
         leader.host.forgottenLsn = leader.log.size();
@@ -404,7 +404,7 @@ class StreamTest {
 
     /** It would make no records, and take the next shard for a part of this one. */
     @Test
-    void aLeaderThatHasNotReadItsCatalogNeitherWritesNorTells() {
+    void aLeaderThatHasNotReadItsMetadataNeitherWritesNorReports() {
         table.stream(StreamViewType.NEW_IMAGE);
         StreamBounds shard = table.shard().orElseThrow();
         leader.partition = leader.over(new ItemCache(0));
@@ -420,7 +420,7 @@ class StreamTest {
     }
 
     @Test
-    void aCatalogThatWasReadInAnEarlierTermDoesNotCount() {
+    void metadataThatWasReadInAnEarlierTermDoesNotCount() {
         table.stream(StreamViewType.NEW_IMAGE);
         leader.partition.stopLeading();
         leader.lead();
@@ -437,7 +437,7 @@ class StreamTest {
     }
 
     @Test
-    void writesThatAreUnderWayWhenAStreamIsDisabledAreInIt() {
+    void writesThatAreInFlightWhenAStreamIsDisabledAreInIt() {
         table.stream(StreamViewType.NEW_IMAGE);
         leader.send(put("a", 1));
         leader.host.completeReads();
@@ -484,24 +484,26 @@ class StreamTest {
 
     /** Auto-admin would note what the next leader may not have. */
     @Test
-    void nothingIsToldOfACatalogThatIsOnlyProposed() {
+    void metadataThatIsOnlyProposedIsNotReported() {
         table.stream(StreamViewType.NEW_IMAGE);
         StreamBounds first = table.shard().orElseThrow();
         TableMetadata known = leader.partition.tableMetadata().orElseThrow();
-        List<String> told = new ArrayList<>();
+        List<String> answered = new ArrayList<>();
 
         leader.partition
                 .metadata()
-                .endStreamShard(first, leader.log.size() + 1, () -> told.add("ended"));
+                .endStreamShard(first, leader.log.size() + 1, () -> answered.add("ended"));
         leader.partition
                 .metadata()
-                .endStreamShard(first, leader.log.size() + 1, () -> told.add("again"));
-        leader.partition.metadata().defineTable(1, known.definition(), () -> told.add("defined"));
+                .endStreamShard(first, leader.log.size() + 1, () -> answered.add("again"));
+        leader.partition
+                .metadata()
+                .defineTable(1, known.definition(), () -> answered.add("defined"));
 
-        assertThat(told).isEmpty();
+        assertThat(answered).isEmpty();
         assertThat(table.shard()).isEmpty();
         leader.applyAll();
-        assertThat(told).containsExactly("ended");
+        assertThat(answered).containsExactly("ended");
     }
 
     @Test
@@ -509,8 +511,9 @@ class StreamTest {
         leader.call(put("a", 1));
         table.stream(StreamViewType.NEW_IMAGE);
         TransactionId id = new TransactionId(1, 1);
-        TransactionIntent mark = new TransactionIntent(id, "id/1", 1_000_999);
-        leader.call(new Prepare(key("a"), mark, Optional.empty(), Optional.empty(), false, false));
+        TransactionIntent intent = new TransactionIntent(id, "id/1", 1_000_999);
+        leader.call(
+                new Prepare(key("a"), intent, Optional.empty(), Optional.empty(), false, false));
         leader.call(new Finish(key("a"), id, true));
 
         assertThat(table.changes()).isEmpty();
@@ -521,9 +524,9 @@ class StreamTest {
         table.stream(StreamViewType.NEW_IMAGE);
         leader.call(put("a", 1));
         TransactionId id = new TransactionId(1, 1);
-        TransactionIntent mark = new TransactionIntent(id, "id/1", 1_000_999);
+        TransactionIntent intent = new TransactionIntent(id, "id/1", 1_000_999);
         Optional<Change> delete = Optional.of(new Change.Delete());
-        leader.call(new Prepare(key("a"), mark, delete, Optional.empty(), false, false));
+        leader.call(new Prepare(key("a"), intent, delete, Optional.empty(), false, false));
         leader.call(new Finish(key("a"), id, true));
 
         assertThat(table.changes()).hasSize(2).noneMatch(ItemChange::expired);

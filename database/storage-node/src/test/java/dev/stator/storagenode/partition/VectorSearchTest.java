@@ -158,7 +158,7 @@ class VectorSearchTest {
             int action = random.nextInt(12);
             if (step % 25 == 0) {
                 assertExact(random.nextInt(10_000), random.nextInt(1, 100), random.nextInt(5, 200));
-                host.vectors.roomBytes = random.nextInt(20_000);
+                host.vectors.availableBytes = random.nextInt(20_000);
             } else if (action < 2) {
                 put("k" + random.nextInt(150), random.nextInt(10_000));
             } else if (action < 3) {
@@ -205,7 +205,7 @@ class VectorSearchTest {
     }
 
     @Test
-    void anEntryThatIsDeletedDuringASearchMakesRoomForTheNext() {
+    void anEntryThatIsDeletedDuringASearchMakesSpaceForTheNext() {
         pageOf(send());
         var caller = send();
         delete("k1");

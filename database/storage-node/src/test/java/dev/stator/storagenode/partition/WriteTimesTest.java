@@ -274,7 +274,7 @@ class WriteTimesTest {
 
     @ParameterizedTest
     @EnumSource
-    void aTimestampIsAboveTheSettledTime(Way way) {
+    void aTimestampIsAboveTheClosedTimestamp(Way way) {
         boundTimestamps();
         at(107_000, () -> leader.partition.closeTimestamp(106_500_000));
 
@@ -283,9 +283,9 @@ class WriteTimesTest {
 
     @ParameterizedTest
     @EnumSource
-    void aTimestampIsAboveWhatAnEarlierLeaderMayHaveSettled(Way way) {
+    void aTimestampIsAboveWhatAnEarlierLeaderMayHaveClosed(Way way) {
         boundTimestamps();
-        host.maySettleMicros = 108_000_000;
+        host.maxClosedMicros = 108_000_000;
         restart();
 
         assertThat(timestampBy(way)).isEqualTo(108_000_001);
@@ -406,51 +406,51 @@ class WriteTimesTest {
 
     // ---- The settled time
 
-    private long settle() {
+    private long closeTimestamp() {
         return leader.partition.closeTimestamp(100_000_000).orElseThrow();
     }
 
     @Test
-    void theSettledTimeIsBelowTheEarliestOfSeveralUncommittedWrites() {
+    void theClosedTimestampIsBelowTheEarliestOfSeveralUncommittedWrites() {
         at(99_000, () -> propose(put("x", 1)));
         at(97_000, () -> propose(delete("b")));
         at(98_000, () -> propose(put("y", 1)));
 
-        assertThat(settle()).isEqualTo(96_999_999);
+        assertThat(closeTimestamp()).isEqualTo(96_999_999);
     }
 
     @Test
-    void theSettledTimeIsBelowTheEarliestWriteOfASharedEntry() {
+    void theClosedTimestampIsBelowTheEarliestWriteOfASharedEntry() {
         at(99_000, () -> leader.call(put("a", 1)));
         leader.sendBatch(put("a", 2), put("x", 1));
         at(97_000, this::evaluate);
 
-        assertThat(settle()).isEqualTo(96_999_999);
+        assertThat(closeTimestamp()).isEqualTo(96_999_999);
     }
 
     @Test
-    void theSettledTimeIsBelowTheEarliestOfSeveralTransactions() {
+    void theClosedTimestampIsBelowTheEarliestOfSeveralTransactions() {
         leader.call(prepare("x", 99_000_000, null));
         leader.call(prepare("y", 96_000_000, null));
         leader.call(prepare("z", 98_000_000, null));
         at(97_000, () -> propose(put("a", 1)));
 
-        assertThat(settle()).isEqualTo(95_999_999);
+        assertThat(closeTimestamp()).isEqualTo(95_999_999);
     }
 
     @ParameterizedTest
     @CsvSource({"109999999, 110000000", "110000000, 100000000"})
-    void theSettledTimeHoldsUntilTheClockIsTenSecondsBelow(
-            long settledMicros, long expectedMicros) {
-        at(120_000, () -> leader.partition.closeTimestamp(settledMicros));
+    void theClosedTimestampHoldsUntilTheClockIsTenSecondsBelow(
+            long closedMicros, long expectedMicros) {
+        at(120_000, () -> leader.partition.closeTimestamp(closedMicros));
 
         assertThat(timestampBy(Way.PUT)).isEqualTo(expectedMicros);
     }
 
     @Test
-    void theSettledTimeNeverFalls() {
+    void theClosedTimestampNeverFalls() {
         at(107_000, () -> leader.partition.closeTimestamp(106_000_000));
-        settle();
+        closeTimestamp();
 
         assertThat(timestampBy(Way.PUT)).isEqualTo(106_000_001);
     }
@@ -509,7 +509,7 @@ class WriteTimesTest {
 
     @ParameterizedTest
     @CsvSource({"100499999, 0", "100500000, 100500001"})
-    void aDatingIsItsTimestampUpToHalfASecondAhead(long itemMicros, long expectedMicros) {
+    void aTimeRecordIsItsTimestampUpToHalfASecondAhead(long itemMicros, long expectedMicros) {
         dateEntries();
         transact("a", itemMicros, null);
 
@@ -517,7 +517,7 @@ class WriteTimesTest {
     }
 
     @Test
-    void aDatingIsTheClock() {
+    void aTimeRecordIsTheClock() {
         dateEntries();
         at(103_000, () -> leader.call(put("a", 1)));
 
@@ -525,7 +525,7 @@ class WriteTimesTest {
     }
 
     @Test
-    void aDatingIsAboveTheSettledTime() {
+    void aTimeRecordIsAboveTheClosedTimestamp() {
         dateEntries();
         at(103_000, () -> leader.call(put("a", 1)));
         at(103_000, () -> leader.partition.closeTimestamp(101_000_000));
@@ -534,7 +534,7 @@ class WriteTimesTest {
     }
 
     @Test
-    void aDatingIsAboveTheLatestTransaction() {
+    void aTimeRecordIsAboveTheLatestTransaction() {
         dateEntries();
         at(103_000, () -> leader.call(put("a", 1)));
         transact("x", 100_300_000, new Change.Put(item("x", 1)));

@@ -45,7 +45,7 @@ class ArchiveScrubTest extends ScrubFixture {
             group.writeFor(4_000);
             group.restart(group.nodes.get(round % 3), 300);
         }
-        group.heal();
+        group.endFaults();
         ScrubState state = afterNextPass();
         assertThat(group.findings).isEmpty();
         assertThat(archiveIn(state)).isEqualTo(ArchiveCoverage.COMPARED);
@@ -62,7 +62,7 @@ class ArchiveScrubTest extends ScrubFixture {
     }
 
     @Test
-    void theSameWrongRowInTwoReplicasChangesNothingAndOtherRowsAreHealed() {
+    void theSameWrongRowInTwoReplicasChangesNothingAndOtherRowsAreRepaired() {
         scrub(20_000, 1 << 30);
         ModelNode right = followers().getFirst();
         List<ModelNode> wrong = group.nodes.stream().filter(node -> node != right).toList();
@@ -78,12 +78,12 @@ class ArchiveScrubTest extends ScrubFixture {
                         tuple(Kind.WRONG, Optional.of(right.id), 2L));
         group.check(right);
         assertThat(wrong).noneMatch(node -> has(node, 5));
-        assertThat(archive.bases).as("bases, which would lose the right row").isZero();
+        assertThat(archive.fullCopies).as("bases, which would lose the right row").isZero();
     }
 
     @ParameterizedTest
     @CsvSource({"SUPERSEDED, 1", "DAMAGED, 300"})
-    void anArchiveThatHasFailedOneReadStillForbidsAHealing(Outcome failure, int item) {
+    void anArchiveThatHasFailedOneReadStillForbidsARepair(Outcome failure, int item) {
         scrub(20_000, 1 << 30);
         ModelNode right = followers().getFirst();
         group.nodes.stream()
@@ -106,7 +106,7 @@ class ArchiveScrubTest extends ScrubFixture {
     }
 
     @Test
-    void anArchiveThatAloneIsWrongIsNarrowedToKeysAndGetsABase() {
+    void anArchiveThatAloneIsWrongIsNarrowedToKeysAndGetsAFullCopy() {
         scrub(20_000, 1 << 30);
         archive.wrong.addAll(
                 List.of(
@@ -118,23 +118,23 @@ class ArchiveScrubTest extends ScrubFixture {
                 .extracting(ScrubFinding::kind, ScrubFinding::rows, ScrubFinding::key)
                 .containsExactly(tuple(Kind.ARCHIVE, 3L, Bytes.wrap(key(30))));
         assertThat(group.counts).doesNotContainKey("repairs");
-        assertThat(archive.bases).isOne();
+        assertThat(archive.fullCopies).isOne();
         assertThat(afterNextPass().findings()).isEmpty();
     }
 
     @Test
-    void noBaseIsAskedForWhileAReplicaIsDown() {
+    void noFullCopyIsAskedForWhileAReplicaIsDown() {
         scrub(20_000, 1 << 30);
         followers().getFirst().crash();
         archive.wrong.add(new StoreWrite.Delete(key(30)));
         assertThat(afterNextPass().findings())
                 .extracting(ScrubFinding::kind)
                 .containsExactly(Kind.ARCHIVE);
-        assertThat(archive.bases).isZero();
+        assertThat(archive.fullCopies).isZero();
     }
 
     @Test
-    void aHealingWaitsForAnArchiveThatIsAwayButNotForOneWithAGap() {
+    void aRepairWaitsForAnArchiveThatIsDownButNotForOneWithAGap() {
         scrub(20_000, 1 << 30);
         ModelNode wrong = followers().getFirst();
         spoil(wrong, new StoreWrite.Delete(key(3)), new StoreWrite.Delete(key(300)));
@@ -190,9 +190,9 @@ class ArchiveScrubTest extends ScrubFixture {
     }
 
     @Test
-    void aPassGoesBackWhenABaseOvertakesItsSteps() {
+    void aPassGoesBackWhenAFullCopyOvertakesItsSteps() {
         leaveClaimsUnchecked();
-        archive.takeBase();
+        archive.takeFullCopy();
         group.await("the end", () -> leader().scrubState().ended().isPresent());
         assertThat(archiveIn(leader().scrubState())).isEqualTo(ArchiveCoverage.COMPARED);
         assertThat(group.findings).isEmpty();

@@ -19,7 +19,7 @@ public abstract class FollowerFixture extends ShardFixture {
 
     @BeforeEach
     void follow() {
-        effects.backlogHasRoom = true;
+        effects.backlogHasSpace = true;
         shard.start(Map.of(), 0);
         shard.host(replica(B, A, C));
     }

@@ -28,10 +28,10 @@ class LastCopyTest {
     }
 
     @Test
-    void aGroupHealsWhileItIsWrittenThoughNoReplicaIsWhole() {
+    void aGroupIsRepairedWhileItIsWrittenThoughNoReplicaIsIntact() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             try {
-                damageAndHeal(new ModelGroup(seed, FeatureLevel.HIGHEST));
+                damageAndRepair(new ModelGroup(seed, FeatureLevel.HIGHEST));
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
             }
@@ -39,7 +39,7 @@ class LastCopyTest {
     }
 
     /** The two lose ranges in turn, some of which touch. */
-    private static void damageAndHeal(ModelGroup group) {
+    private static void damageAndRepair(ModelGroup group) {
         int lost = group.random.nextInt(3);
         loseStore(group.nodes.get(lost));
         for (int from = 0, part = 0; from < ModelGroup.ITEMS - 60; part++) {
@@ -52,7 +52,7 @@ class LastCopyTest {
             group.writeFor(group.random.nextInt(1_500));
             group.restart(group.nodes.get(group.random.nextInt(3)), group.random.nextInt(500));
         }
-        group.heal();
+        group.endFaults();
         assertThat(group.counts).containsKeys("repairs", "snapshots");
     }
 
@@ -68,9 +68,9 @@ class LastCopyTest {
         group.runFor(100_000);
 
         for (int item = 98; item < 104; item++) {
-            boolean isSound = item < 100 || item >= 102;
-            assertThat(group.serves(ModelGroup.get(item))).as("get %d", item).isEqualTo(isSound);
-            assertThat(group.serves(group.put(item))).as("put %d", item).isEqualTo(isSound);
+            boolean isIntact = item < 100 || item >= 102;
+            assertThat(group.serves(ModelGroup.get(item))).as("get %d", item).isEqualTo(isIntact);
+            assertThat(group.serves(group.put(item))).as("put %d", item).isEqualTo(isIntact);
         }
         for (ModelNode node : damaged) {
             assertThat(node.status().orElseThrow())
@@ -96,7 +96,7 @@ class LastCopyTest {
         assertThat(group.serves(ModelGroup.get(200))).isTrue();
         assertThat(group.counts).doesNotContainKey("repairs");
         group.featureLevel = FeatureLevel.REPAIRS;
-        group.heal();
+        group.endFaults();
     }
 
     /** The range of tombstones lies between the last item and the group's rows. */
@@ -109,14 +109,14 @@ class LastCopyTest {
                         ModelGroup.items(390, 391).from(), StoreKey.rowsOf(ModelGroup.ID).to());
         group.nodes.get(2).store.lose(lost);
 
-        group.heal();
+        group.endFaults();
 
         assertThat(group.counts).containsKey("repairs").doesNotContainKey("snapshots");
     }
 
     /** Nothing has read the damage before the snapshot is due. */
     @Test
-    void aReplicaThatLagsKeepsItsItemsWhileNoOtherCopyIsWhole() {
+    void aReplicaThatLagsKeepsItsItemsWhileNoOtherCopyIsIntact() {
         ModelGroup group = new ModelGroup(1, FeatureLevel.HIGHEST);
         ModelNode lagging = group.nodes.get(2);
         group.cutOff.add(lagging);
@@ -158,7 +158,7 @@ class LastCopyTest {
             group.nodes.get(2).after(0, mistake);
             assertThatThrownBy(() -> group.runFor(1)).isInstanceOf(Invariants.Violation.class);
         }
-        group.heal();
+        group.endFaults();
     }
 
     private static ReplicaStorage storage(StorageShard shard) {

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 class LeaderlessTest extends FollowerFixture {
     private static final long LATER_NANOS = 10_000_000_000L;
 
-    private boolean isLeaderless(Set<NodeId> silent, Set<NodeId> relayed) {
-        return shard.isLeaderless(GROUP, silent::contains, relayed::contains, LATER_NANOS);
+    private boolean isLeaderless(Set<NodeId> unresponsive, Set<NodeId> relayed) {
+        return shard.isLeaderless(GROUP, unresponsive::contains, relayed::contains, LATER_NANOS);
     }
 
     @Test

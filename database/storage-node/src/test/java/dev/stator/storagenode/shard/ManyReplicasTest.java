@@ -29,7 +29,7 @@ class ManyReplicasTest extends ShardFixture {
     }
 
     @Test
-    void aGroupThatAClientWaitsForCampaignsOutOfTurn() {
+    void aGroupThatAClientWaitsForStartsItsElectionOutOfTurn() {
         shard.start(Map.of(), 0);
         GroupId last = new GroupId(400);
         for (int id = 2; id <= last.value(); id++) {

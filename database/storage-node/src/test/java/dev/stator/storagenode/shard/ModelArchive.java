@@ -29,8 +29,8 @@ final class ModelArchive {
 
     long readMillis = 1;
     long reachedLsn;
-    long baseLsn;
-    int bases;
+    long fullCopyLsn;
+    int fullCopies;
     int urgentUploads;
     boolean uploads = true;
 
@@ -51,11 +51,11 @@ final class ModelArchive {
         group.after(UPLOAD_MILLIS * ModelGroup.MILLIS, this::upload);
     }
 
-    void takeBase() {
-        bases++;
+    void takeFullCopy() {
+        fullCopies++;
         wrong.clear();
-        baseLsn = group.committedLsn();
-        reachedLsn = baseLsn;
+        fullCopyLsn = group.committedLsn();
+        reachedLsn = fullCopyLsn;
     }
 
     ArchiveCopy at(ModelNode node) {
@@ -69,7 +69,7 @@ final class ModelArchive {
             @Override
             public void reportMismatch(GroupId ignored, long lsn) {
                 whenContradicted.run();
-                takeBase();
+                takeFullCopy();
             }
         };
     }
@@ -79,7 +79,7 @@ final class ModelArchive {
             return failure;
         } else if (!failures.isEmpty()) {
             return failures.remove();
-        } else if (read.lsn() < baseLsn) {
+        } else if (read.lsn() < fullCopyLsn) {
             return Outcome.SUPERSEDED;
         } else if (reachedLsn < read.unchangedSinceLsn()) {
             if (read.isUrgent() && uploads) {

@@ -345,7 +345,7 @@ final class ModelGroup {
     }
 
     /** Ends all faults; then all three replicas must come to be whole, and equal to the model. */
-    void heal() {
+    void endFaults() {
         hasFaults = false;
         cutOff.clear();
         runFor(1);
@@ -353,11 +353,11 @@ final class ModelGroup {
         writeFor(500);
         await(
                 "all are whole",
-                () -> leader().isPresent() && nodes.stream().allMatch(this::isWhole));
+                () -> leader().isPresent() && nodes.stream().allMatch(this::isIntact));
         nodes.forEach(this::check);
     }
 
-    private boolean isWhole(ModelNode node) {
+    private boolean isIntact(ModelNode node) {
         return node.status().filter(status -> status.hasItems() && !status.damaged()).isPresent()
                 && node.store.present.position.appliedLsn() == committed.lastKey();
     }

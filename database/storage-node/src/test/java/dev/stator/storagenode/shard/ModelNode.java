@@ -45,7 +45,7 @@ final class ModelNode implements PlainShardPort {
 
     boolean flushesByItself = true;
     boolean isBeingSalvaged;
-    boolean hasRoomForEvidence = true;
+    boolean hasSpaceForEvidence = true;
     long evidenceMillis;
     final List<StoreWrite> evidence = new ArrayList<>();
 
@@ -311,10 +311,10 @@ final class ModelNode implements PlainShardPort {
             after(
                     evidenceMillis * MILLIS + group.random.nextLong(4 * MILLIS),
                     _ -> {
-                        if (hasRoomForEvidence) {
+                        if (hasSpaceForEvidence) {
                             evidence.addAll(rows);
                         }
-                        kept.accept(hasRoomForEvidence);
+                        kept.accept(hasSpaceForEvidence);
                     });
             group.count("evidence");
         }
@@ -336,15 +336,15 @@ final class ModelNode implements PlainShardPort {
     }
 
     private final class Spooling implements SpoolPort {
-        private final ModelSpool intake;
+        private final ModelSpool spool;
 
-        Spooling(ModelSpool intake) {
-            this.intake = intake;
+        Spooling(ModelSpool spool) {
+            this.spool = spool;
         }
 
         @Override
         public SpoolSink sink() {
-            return intake;
+            return spool;
         }
 
         @Override
@@ -354,13 +354,13 @@ final class ModelNode implements PlainShardPort {
 
         @Override
         public long closeLagMicros() {
-            return ModelSpool.SETTLE_LAG_MICROS;
+            return ModelSpool.CLOSE_LAG_MICROS;
         }
 
         @Override
         public void flush(Runnable then) {
             soon(() -> {
-                intake.flush();
+                spool.flush();
                 then.run();
             });
         }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /** The spool of a {@link ModelNode}. A crash takes all that was not flushed. */
 final class ModelSpool implements SpoolSink {
-    static final long SETTLE_LAG_MICROS = 2_000_000;
+    static final long CLOSE_LAG_MICROS = 2_000_000;
 
     /** The durable entries, by their LSNs. */
     final NavigableMap<Long, LogEntry> entries = new TreeMap<>();
@@ -21,7 +21,7 @@ final class ModelSpool implements SpoolSink {
     final List<ArchiveRecord> records = new ArrayList<>();
 
     boolean spools = true;
-    boolean hasRoom = true;
+    boolean hasSpace = true;
     long lostBytes;
 
     /** Whether the next record that is no entry is lost. */
@@ -69,7 +69,7 @@ final class ModelSpool implements SpoolSink {
 
     @Override
     public boolean hasSpaceForFullCopy() {
-        return hasRoom;
+        return hasSpace;
     }
 
     @Override

@@ -23,8 +23,8 @@ class PacedStartTest extends ShardFixture {
         shard.logged().recover(GROUP, ReplicaRecordCodec.encode(hosted));
         shard.start(Map.of(), 0);
         effects.storeKeepsUp = false;
-        var news = new GroupMessage.Accept(led, 1, led, List.of(), 1, 0, 1);
-        deliver(B, new Message.Replication(GROUP, news));
+        var update = new GroupMessage.Accept(led, 1, led, List.of(), 1, 0, 1);
+        deliver(B, new Message.Replication(GROUP, update));
         shard.onTick(0);
         assertThat(effects.batches).isEmpty();
 

@@ -34,7 +34,7 @@ public interface PlainShardPort extends ShardPort {
 
     @Override
     default StreamRepairPort streamRepair() {
-        return PlainHealingPort.WITHOUT_GAPS;
+        return PlainStreamRepairPort.WITHOUT_GAPS;
     }
 
     @Override
@@ -119,7 +119,7 @@ public interface PlainShardPort extends ShardPort {
 
     @Override
     default void readStore(
-            ChainedReads reads, Tenant waiter, Runnable then, Consumer<String> damaged) {
+            ChainedReads reads, Tenant tenant, Runnable then, Consumer<String> damaged) {
         throw new IllegalStateException("no vector index");
     }
 

@@ -43,7 +43,7 @@ class ReplicaCopyingTest {
             group.writeFor(group.random.nextInt(2_500));
             interrupt(group, receiver);
         }
-        group.heal();
+        group.endFaults();
     }
 
     private static void makeNeedSnapshot(ModelGroup group, ModelNode receiver) {

@@ -66,7 +66,7 @@ class ReplicaLossTest extends ShardFixture {
     }
 
     /** All committed: the beginning of a ballot, and changes of one item. */
-    private static GroupMessage.Accept accept(long afterLsn, int changes, long trimLsn) {
+    private static GroupMessage.Accept accept(long afterLsn, int changes, long truncateLsn) {
         List<LogEntry> entries = new ArrayList<>();
         entries.add(new LogEntry(afterLsn + 1, LED, LogEntry.Kind.BALLOT_START, new byte[0]));
         for (int i = 0; i < changes; i++) {
@@ -74,7 +74,7 @@ class ReplicaLossTest extends ShardFixture {
         }
         long last = entries.getLast().lsn();
         Ballot previous = afterLsn == 0 ? Ballot.NONE : LED;
-        return new GroupMessage.Accept(LED, afterLsn, previous, entries, last, trimLsn, 1);
+        return new GroupMessage.Accept(LED, afterLsn, previous, entries, last, truncateLsn, 1);
     }
 
     private void host() {
@@ -147,7 +147,7 @@ class ReplicaLossTest extends ShardFixture {
     /** The log lets old segments go: what it has last is what counts after a restart. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatIsWrittenAnewOfAReplicaThatHasJoinedIsTheReplica(boolean asLogReplica) {
+    void whatIsWrittenAgainOfAReplicaThatHasJoinedIsTheReplica(boolean asLogReplica) {
         shard.start(Map.of(), 0);
         deliver(B, new MembershipMessage.JoinGroup(replica(B, C)));
         shard.onLogSynced(effects.records, 0);
@@ -167,7 +167,7 @@ class ReplicaLossTest extends ShardFixture {
 
     /** After a restart it would be there again, and promise what others do not expect. */
     @Test
-    void ofAReplicaThatWasDroppedNothingIsWrittenAnew() {
+    void ofAReplicaThatWasDroppedNothingIsWrittenAgain() {
         host();
         shard.checkpoint(GROUP, 0);
         deliver(B, new Message.DropReplica(1, GROUP));
@@ -314,7 +314,7 @@ class ReplicaLossTest extends ShardFixture {
     }
 
     @Test
-    void aPieceOfASnapshotIsNoLargerThanItMayBe() {
+    void aChunkOfASnapshotIsNoLargerThanItMayBe() {
         int bytesMax = context().limits().snapshotChunkBytes();
         for (byte row = 0; row < 20; row++) {
             byte[] key = StoreKey.of(1, PlacementKey.of(new AttributeValue.S("k" + row)));
@@ -334,7 +334,7 @@ class ReplicaLossTest extends ShardFixture {
 
     /** The receiver's change log begins behind the snapshot: a crash here would leave a gap. */
     @Test
-    void theLastPieceOfASnapshotLeavesOnceTheSendersChangesAreDurable() {
+    void theLastChunkOfASnapshotLeavesOnceTheSendersChangesAreDurable() {
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
         byte[] ownRow =
@@ -418,7 +418,7 @@ class ReplicaLossTest extends ShardFixture {
     /** Whoever reads them there knows by that up to where they are complete. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theChangeLogIsToldWhereTheChangesEndThatAReplicaHad(boolean removed) {
+    void theChangeLogLearnsWhereTheChangesEndThatAReplicaHad(boolean removed) {
         shard.logged().recover(GROUP, hosted());
         GroupRecord entries = new GroupRecord.Appended(accept(0, 0, 0).entries());
         shard.logged()

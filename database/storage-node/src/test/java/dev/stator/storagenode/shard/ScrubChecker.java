@@ -49,8 +49,8 @@ final class ScrubChecker {
         this.archive = archive;
         group.hasWrongRows = true;
         group.whenCommitted = this::onCommitted;
-        group.whenRepairing = this::checkHealing;
-        archive.whenContradicted = this::checkBase;
+        group.whenRepairing = this::checkRepair;
+        archive.whenContradicted = this::checkFullCopy;
     }
 
     ScrubState logged() {
@@ -87,12 +87,12 @@ final class ScrubChecker {
     }
 
     /** Returns whether no row is wrong in more than one replica. */
-    boolean canBeHealed() {
+    boolean canBeRepaired() {
         return right.keySet().stream().allMatch(key -> wrongCopies(key) <= 1);
     }
 
     /** Puts the right rows back, as an operator would. */
-    void mendAll() {
+    void repairAll() {
         right.forEach((key, row) -> {
             StoreWrite write =
                     row.<StoreWrite>map(value -> new StoreWrite.Put(key, value.unsafeArray()))
@@ -210,7 +210,7 @@ final class ScrubChecker {
     }
 
     /** A base is read from one replica, and replaces the archive's evidence. */
-    private void checkBase() {
+    private void checkFullCopy() {
         assertThat(group.findings).extracting(ScrubFinding::kind).contains(Kind.ARCHIVE);
         if (logged.lastPass() > earlierPass) {
             assertThat(right.keySet())
@@ -219,13 +219,13 @@ final class ScrubChecker {
         }
     }
 
-    private void checkHealing(ModelNode node, StoreBatch batch) {
+    private void checkRepair(ModelNode node, StoreBatch batch) {
         assertThat(node.status().orElseThrow().leads()).as("a leader is healed").isFalse();
-        ModelStore.State healed = node.store.present.copy();
-        healed.apply(batch);
+        ModelStore.State repaired = node.store.present.copy();
+        repaired.apply(batch);
         right.forEach((key, row) -> {
             Optional<Bytes> before = rowOf(node, key);
-            if (before.equals(Optional.ofNullable(healed.rows.get(key)).map(Bytes::wrap))) {
+            if (before.equals(Optional.ofNullable(repaired.rows.get(key)).map(Bytes::wrap))) {
                 return;
             }
             assertThat(node.evidence)

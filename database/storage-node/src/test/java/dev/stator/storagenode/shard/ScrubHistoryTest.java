@@ -60,7 +60,7 @@ class ScrubHistoryTest {
         for (int round = 0; round < ROUNDS; round++) {
             history.plant();
             history.live();
-            history.calmDown();
+            history.endFaults();
             history.checkOutcome();
         }
         assertThat(history.countOfManyRows()).isEqualTo(MANY_ROWS);
@@ -195,9 +195,9 @@ class ScrubHistoryTest {
 
         void live() {
             group.hasFaults = true;
-            int calm = random.nextInt(6, 40);
+            int faultOneIn = random.nextInt(6, 40);
             for (int step = 0; step < STEPS; step++) {
-                if (random.nextInt(calm) == 0) {
+                if (random.nextInt(faultOneIn) == 0) {
                     group.disturb();
                 }
                 if (random.nextInt(6) == 0) {
@@ -219,7 +219,7 @@ class ScrubHistoryTest {
                 case 0 -> changeLimits();
                 case 1 -> order(checker.logged().lastPass() - random.nextInt(2));
                 case 2 -> anyNode().evidenceMillis = noneOrUpTo(4_000);
-                case 3 -> anyNode().hasRoomForEvidence = random.nextInt(3) != 0;
+                case 3 -> anyNode().hasSpaceForEvidence = random.nextInt(3) != 0;
                 case 4 -> archive.uploads = random.nextInt(3) != 0;
                 case 5 -> archive.readMillis = 1 + noneOrUpTo(600);
                 case 6 -> archive.failure = random.nextInt(3) == 0 ? failure() : null;
@@ -228,8 +228,8 @@ class ScrubHistoryTest {
                 case 9, 10 -> stall(STALLED.get(random.nextInt(STALLED.size())));
                 default -> {
                     // A base overtakes the steps, and has the archive's wrong rows again.
-                    archive.baseLsn = group.committedLsn();
-                    archive.reachedLsn = archive.baseLsn;
+                    archive.fullCopyLsn = group.committedLsn();
+                    archive.reachedLsn = archive.fullCopyLsn;
                 }
             }
         }
@@ -264,7 +264,7 @@ class ScrubHistoryTest {
             }
         }
 
-        void calmDown() {
+        void endFaults() {
             group.hasFaults = false;
             group.scrubLimits = new ScrubLimits(1_000_000, 1 << 30, 8_000);
             archive.uploads = true;
@@ -273,7 +273,7 @@ class ScrubHistoryTest {
             archive.failures.clear();
             for (ModelNode node : group.nodes) {
                 node.evidenceMillis = 0;
-                node.hasRoomForEvidence = true;
+                node.hasSpaceForEvidence = true;
                 node.flushesByItself = true;
             }
             group.runFor(16_000);
@@ -295,12 +295,12 @@ class ScrubHistoryTest {
 
         void checkOutcome() {
             afterNextPass();
-            if (checker.canBeHealed()) {
+            if (checker.canBeRepaired()) {
                 // A leader that has handed over has not asked for the base.
                 afterNextPass();
                 assertThat(archive.wrong).as("the archive's wrong rows").isEmpty();
             } else {
-                checker.mendAll();
+                checker.repairAll();
             }
             ScrubState state = afterNextPass();
             assertThat(state.findings())

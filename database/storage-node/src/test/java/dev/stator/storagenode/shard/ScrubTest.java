@@ -30,7 +30,7 @@ class ScrubTest extends ScrubFixture {
             group.writeFor(2_000);
             group.restart(group.nodes.get(round % 3), 300);
         }
-        group.heal();
+        group.endFaults();
         ScrubState state = afterNextPass();
         assertThat(group.findings).isEmpty();
         assertThat(state.ended().orElseThrow().coverage().copies()).isEqualTo(ModelGroup.NODES);
@@ -38,7 +38,7 @@ class ScrubTest extends ScrubFixture {
     }
 
     @Test
-    void aFollowerIsHealedOfMissingStaleAndExtraRowsWhileItIsWritten() {
+    void aFollowersMissingStaleAndExtraRowsAreRepairedWhileItIsWritten() {
         scrub(2_000, 1 << 30);
         ModelNode wrong = followers().getFirst();
         byte[] extra = StoreKey.prepared(ModelGroup.ID, PlacementKey.FIRST);
@@ -61,7 +61,7 @@ class ScrubTest extends ScrubFixture {
     }
 
     @Test
-    void aHealingDoesNotCopyAWrongRowOfItsSourceThatLiesBetweenItsKeys() {
+    void aRepairDoesNotCopyAWrongRowOfItsSourceThatLiesBetweenItsKeys() {
         scrub(20_000, 1 << 30);
         ModelNode wrong = followers().getFirst();
         List<ModelNode> sources = group.nodes.stream().filter(node -> node != wrong).toList();
@@ -75,7 +75,7 @@ class ScrubTest extends ScrubFixture {
     }
 
     @Test
-    void aWrongLeaderHandsOverAndForgetsWhatItHasCached() {
+    void aWrongLeaderTransfersLeadershipAndForgetsWhatItHasCached() {
         group.cacheBytes = 1 << 20;
         scrub(20_000, 1 << 30);
         ModelNode wrong = leader();
@@ -98,14 +98,14 @@ class ScrubTest extends ScrubFixture {
         ModelNode other = followers().getLast();
         spoil(one, new StoreWrite.Delete(key(5)), new StoreWrite.Delete(key(200)));
         spoil(other, new StoreWrite.Put(key(5), new byte[] {1}));
-        one.hasRoomForEvidence = false;
+        one.hasSpaceForEvidence = false;
 
         assertThat(afterNextPass().findings())
                 .extracting(ScrubFinding::kind)
                 .containsExactly(Kind.UNDECIDED, Kind.UNHEALED, Kind.WRONG);
         assertThat(group.counts).doesNotContainKey("repairs");
 
-        one.hasRoomForEvidence = true;
+        one.hasSpaceForEvidence = true;
         assertThat(group.serves(group.put(5))).isTrue();
         assertThat(afterNextPass().findings())
                 .extracting(ScrubFinding::kind)
@@ -114,17 +114,17 @@ class ScrubTest extends ScrubFixture {
     }
 
     @Test
-    void twoEqualCopiesThatCannotBeDecodedDoNotReplaceTheSoundOne() {
+    void twoEqualCopiesThatCannotBeDecodedDoNotReplaceTheIntactOne() {
         scrub(2_000, 1 << 30);
-        ModelNode sound = followers().getFirst();
+        ModelNode intact = followers().getFirst();
         group.nodes.stream()
-                .filter(node -> node != sound)
+                .filter(node -> node != intact)
                 .forEach(node -> spoil(node, new StoreWrite.Put(key(5), new byte[] {1})));
 
         assertThat(afterNextPass().findings())
                 .extracting(ScrubFinding::kind)
                 .contains(Kind.UNHEALED);
-        group.check(sound);
+        group.check(intact);
     }
 
     @Test
@@ -158,7 +158,7 @@ class ScrubTest extends ScrubFixture {
     }
 
     @Test
-    void theCensusDoesNotCountAnIdleGroupAgain() {
+    void theItemCountScanDoesNotCountAnIdleGroupAgain() {
         scrub(500, 1 << 30);
         group.runFor(3_000);
         assertThat(group.counts.remove("scans")).isPositive();
@@ -177,7 +177,7 @@ class ScrubTest extends ScrubFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aFollowerThatComesToLeadDuringItsHealingIsLeftAlone(boolean hasBegun) {
+    void aFollowerThatComesToLeadDuringItsRepairIsLeftAlone(boolean hasBegun) {
         scrub(2_000, 1 << 30);
         ModelNode wrong = followers().getFirst();
         spoil(wrong, new StoreWrite.Delete(key(5)));
@@ -207,7 +207,7 @@ class ScrubTest extends ScrubFixture {
     }
 
     @Test
-    void aHealingWaitsForItsEvidenceAndIsDurableWhenItIsReported() {
+    void aRepairWaitsForItsEvidenceAndIsDurableWhenItIsReported() {
         scrub(2_000, 1 << 30);
         ModelNode wrong = followers().getFirst();
         wrong.evidenceMillis = 3_000;

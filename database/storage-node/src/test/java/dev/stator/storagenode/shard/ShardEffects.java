@@ -121,8 +121,8 @@ public final class ShardEffects implements PlainShardPort {
     public final List<LongConsumer> logReads = new ArrayList<>();
     public final List<Runnable> backlogReads = new ArrayList<>();
     public final List<LogEntry> backlog = new ArrayList<>();
-    public boolean backlogHasRoom;
-    public StreamRepairPort healing = PlainHealingPort.WITHOUT_GAPS;
+    public boolean backlogHasSpace;
+    public StreamRepairPort streamRepair = PlainStreamRepairPort.WITHOUT_GAPS;
     StoreRanges damage = StoreRanges.NONE;
     final List<StoreRanges> disowned = new ArrayList<>();
     public final List<ReplicaRecord> logged = new ArrayList<>();
@@ -221,7 +221,7 @@ public final class ShardEffects implements PlainShardPort {
 
     @Override
     public StreamRepairPort streamRepair() {
-        return healing;
+        return streamRepair;
     }
 
     @Override
@@ -252,7 +252,7 @@ public final class ShardEffects implements PlainShardPort {
 
     @Override
     public boolean appendToBacklog(GroupId group, List<LogEntry> entries) {
-        return backlogHasRoom && backlog.addAll(entries);
+        return backlogHasSpace && backlog.addAll(entries);
     }
 
     @Override

@@ -70,7 +70,7 @@ class ShardEventsTest extends ShardFixture {
 
     /** The logs of all are cut by that. */
     @Test
-    void theLeaderIsToldWhatAStoreHasFlushed() {
+    void theLeaderIsNotifiedOfWhatAStoreHasFlushed() {
         followB();
         shard.onStoreFlushed(Map.of(GROUP.value(), 1L), 0);
         assertThat(takeSentTo(B))
@@ -85,8 +85,8 @@ class ShardEventsTest extends ShardFixture {
     void aHeartbeatTellsOfGroupsWhoseLeaderHasResigned() {
         followB();
         assertThat(shard.status(0).getFirst().leaderBallot()).isEqualTo(LED_BY_B);
-        List<GroupBallot> ceded = List.of(new GroupBallot(GROUP, LED_BY_B));
-        deliver(B, new NodeMessage.Heartbeat(1, 2, 0, ceded), 0);
+        List<GroupBallot> steppedDown = List.of(new GroupBallot(GROUP, LED_BY_B));
+        deliver(B, new NodeMessage.Heartbeat(1, 2, 0, steppedDown), 0);
         assertThat(shard.status(0).getFirst().leaderBallot()).isEqualTo(Ballot.NONE);
     }
 
@@ -143,7 +143,7 @@ class ShardEventsTest extends ShardFixture {
     }
 
     @Test
-    void aNodeThatHasComeIsSentHeartbeatsAndNews() {
+    void aNodeThatHasComeIsSentHeartbeatsAndUpdates() {
         shard.start(Map.of(), 0);
         NodeId added = new NodeId(0xD, 4);
         shard.onNodes(List.of(new ClusterNode(A, ""), new ClusterNode(added, "")));
@@ -155,7 +155,7 @@ class ShardEventsTest extends ShardFixture {
 
     /** An idle group costs nothing. */
     @Test
-    void aReplicaWithNothingUnderWayIsNotWokenByOthers() {
+    void aReplicaWithNothingInFlightIsNotWokenByOthers() {
         shard.start(Map.of(), 0);
         shard.host(replica(A));
         while (shard.status(0).getFirst().committedLsn() == 0) { // It is its only member.
@@ -176,7 +176,7 @@ class ShardEventsTest extends ShardFixture {
 
     /** Else a member that has a late message of it would wait for it as long as it hears A. */
     @Test
-    void whoTakesANodeWithoutAReplicaForTheLeaderIsToldOtherwise() {
+    void aSenderThatTakesANodeWithoutAReplicaForTheLeaderIsCorrected() {
         shard.start(Map.of(), 0);
         Ballot ledByA = new Ballot(1, A);
         deliver(B, said(new GroupMessage.Accepted(ledByA, 1, 1, 1, 0)));

@@ -43,12 +43,12 @@ class SpoolHistoryTest {
 
     @ParameterizedTest(name = "-Dstator.seed={0} -Dstator.seeds=1")
     @MethodSource("seeds")
-    void basesAndMarksClaimOnlyWhatTheLogConfirms(long seed) {
+    void fullCopiesAndWatermarksClaimOnlyWhatTheLogConfirms(long seed) {
         History history = new History(seed);
         history.live();
         history.checkEntries();
-        assertThat(history.spools().stream().mapToInt(history::checkBases).sum()).isPositive();
-        assertThat(history.spools().stream().mapToInt(history::checkMarks).sum()).isPositive();
+        assertThat(history.spools().stream().mapToInt(history::checkFullCopies).sum()).isPositive();
+        assertThat(history.spools().stream().mapToInt(history::checkWatermarks).sum()).isPositive();
     }
 
     private static final class History {
@@ -103,7 +103,9 @@ class SpoolHistoryTest {
             group.whenSent =
                     envelope -> {
                         if (random.nextInt(8) == 0) {
-                            mark(group.nodes.get(ModelGroup.NODES.indexOf(envelope.from().node())));
+                            collectWatermarks(
+                                    group.nodes.get(
+                                            ModelGroup.NODES.indexOf(envelope.from().node())));
                         }
                     };
             for (int step = 0; step < STEPS; step++) {
@@ -111,7 +113,7 @@ class SpoolHistoryTest {
                 group.runFor(random.nextInt(random.nextBoolean() ? 3 : 400));
             }
             group.whenCommitted = _ -> {};
-            group.heal();
+            group.endFaults();
             spools().forEach(ModelSpool::flush);
         }
 
@@ -124,7 +126,7 @@ class SpoolHistoryTest {
                     var order = new ArchiveOrders.FullCopyOrder(ModelGroup.ID, ++orders);
                     node.after(0, shard -> shard.orderFullCopies(List.of(order), (_, _) -> {}));
                 }
-                case 12 -> spool.hasRoom = random.nextInt(4) != 0;
+                case 12 -> spool.hasSpace = random.nextInt(4) != 0;
                 case 13 -> spool.losesNextRecord = true;
                 case 14 -> node.flushesByItself = random.nextInt(4) != 0;
                 case 15 -> {
@@ -132,7 +134,7 @@ class SpoolHistoryTest {
                     group.runFor(random.nextInt(3));
                     group.disturb();
                 }
-                default -> group.nodes.forEach(this::mark);
+                default -> group.nodes.forEach(this::collectWatermarks);
             }
         }
 
@@ -144,7 +146,7 @@ class SpoolHistoryTest {
         }
 
         /** The mark has no lag, so that a write under way or a lapsed lease decides it. */
-        private void mark(ModelNode node) {
+        private void collectWatermarks(ModelNode node) {
             node.after(
                     0,
                     shard ->
@@ -163,7 +165,7 @@ class SpoolHistoryTest {
             assertThat(lacking).as("entries that no spool has").isEmpty();
         }
 
-        int checkBases(ModelSpool spool) {
+        int checkFullCopies(ModelSpool spool) {
             List<FullCopyEnd> ends = spool.all(FullCopyEnd.class);
             for (FullCopyEnd end : ends) {
                 List<FullCopyPage> pages =
@@ -202,18 +204,18 @@ class SpoolHistoryTest {
                     .isEqualTo(expected);
         }
 
-        int checkMarks(ModelSpool spool) {
-            List<Watermark> marks = spool.all(Watermark.class);
-            for (Watermark mark : marks) {
+        int checkWatermarks(ModelSpool spool) {
+            List<Watermark> watermarks = spool.all(Watermark.class);
+            for (Watermark collectWatermarks : watermarks) {
                 assertThat(
-                                changes.tailMap(mark.lsn(), false).values().stream()
+                                changes.tailMap(collectWatermarks.lsn(), false).values().stream()
                                         .mapToLong(Change::latestMicros)
                                         .min()
                                         .orElse(Long.MAX_VALUE))
-                        .as("the earliest change after %s", mark)
-                        .isGreaterThan(mark.closedMicros());
+                        .as("the earliest change after %s", collectWatermarks)
+                        .isGreaterThan(collectWatermarks.closedMicros());
             }
-            return marks.size();
+            return watermarks.size();
         }
     }
 }

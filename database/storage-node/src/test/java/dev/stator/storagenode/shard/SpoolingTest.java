@@ -129,7 +129,7 @@ class SpoolingTest {
     }
 
     @Test
-    void aDeletedTableLeavesItsEntriesAndALastMarkWithoutLag() {
+    void aDeletedTableLeavesItsEntriesAndALastWatermarkWithoutLag() {
         ModelNode leader = leader();
         group.nodes.forEach(node -> node.flushesByItself = false);
         group.writeFor(200);
@@ -146,25 +146,25 @@ class SpoolingTest {
                 .containsExactly(lsn, nowMicros, Watermark.LAST);
     }
 
-    private List<Watermark> markAll(TableId... tables) {
+    private List<Watermark> emitWatermarks(TableId... tables) {
         Watermarks.Order order = new Watermarks.Order(77, 5, List.of(tables));
-        List<Watermark> marks = new ArrayList<>();
+        List<Watermark> watermarks = new ArrayList<>();
         group.nodes.forEach(
                 node -> node.after(0, shard -> shard.emitWatermarks(order, group.nowNanos)));
         group.runFor(1);
         for (ModelNode node : group.nodes) {
             spool(node).flush();
-            marks.addAll(spool(node).all(Watermark.class));
+            watermarks.addAll(spool(node).all(Watermark.class));
             spool(node).records.clear();
         }
-        return marks;
+        return watermarks;
     }
 
     @Test
-    void onlyALeaderMarksAndItWritesNoEntry() {
+    void onlyALeaderGivesWatermarksAndItWritesNoEntry() {
         group.runFor(100);
         long lsn = group.committedLsn();
-        assertThat(markAll())
+        assertThat(emitWatermarks())
                 .singleElement()
                 .extracting(
                         Watermark::lsn,
@@ -177,12 +177,14 @@ class SpoolingTest {
     }
 
     @Test
-    void aDemandMarksOnlyItsTables() {
+    void anUploadRequestGetsWatermarksOnlyOfItsTables() {
         group.runFor(100);
-        TableId table = markAll().getFirst().table();
+        TableId table = emitWatermarks().getFirst().table();
         TableId other = new TableId(table.value() + 1);
-        assertThat(markAll(other)).isEmpty();
-        assertThat(markAll(table, other)).extracting(Watermark::table).containsExactly(table);
+        assertThat(emitWatermarks(other)).isEmpty();
+        assertThat(emitWatermarks(table, other))
+                .extracting(Watermark::table)
+                .containsExactly(table);
     }
 
     @Test
@@ -194,16 +196,18 @@ class SpoolingTest {
             spool(node).entries.clear();
         }
         group.writeFor(100);
-        assertThat(markAll()).isEmpty();
+        assertThat(emitWatermarks()).isEmpty();
         assertThat(group.nodes).allMatch(node -> spool(node).entries.isEmpty());
     }
 
     private void order(ModelNode node, List<ArchiveOrders.FullCopyOrder> orders) {
-        node.after(0, shard -> shard.orderFullCopies(orders, (_, isWhole) -> ended.add(isWhole)));
+        node.after(
+                0,
+                shard -> shard.orderFullCopies(orders, (_, isComplete) -> ended.add(isComplete)));
     }
 
     @Test
-    void aBaseHasTheItemsOfOneLsnWhileWritesGoOn() {
+    void aFullCopyHasTheItemsOfOneLsnWhileWritesGoOn() {
         ModelNode node = follower();
         group.writeFor(300);
         order(node, List.of(ORDER));
@@ -236,7 +240,7 @@ class SpoolingTest {
     enum Obstacle {
         WITHDRAWN,
         LOSS,
-        NO_ROOM,
+        NO_SPACE,
         HIDDEN_DAMAGE,
         MALFORMED_ITEM,
         NOT_ARCHIVED
@@ -244,9 +248,9 @@ class SpoolingTest {
 
     @ParameterizedTest
     @EnumSource
-    void aBaseIsGivenUpWithoutAnEnd(Obstacle obstacle) {
+    void aFullCopyIsGivenUpWithoutAnEnd(Obstacle obstacle) {
         ModelNode node = follower();
-        spool(node).hasRoom = false;
+        spool(node).hasSpace = false;
         spool(node).spools = obstacle != Obstacle.NOT_ARCHIVED;
         if (obstacle == Obstacle.HIDDEN_DAMAGE) {
             node.hidesDamage = true;
@@ -260,8 +264,8 @@ class SpoolingTest {
             order(node, List.of());
         }
         spool(node).lostBytes = obstacle == Obstacle.LOSS ? 1 : 0;
-        spool(node).hasRoom = obstacle != Obstacle.NO_ROOM;
-        if (obstacle == Obstacle.NO_ROOM) {
+        spool(node).hasSpace = obstacle != Obstacle.NO_SPACE;
+        if (obstacle == Obstacle.NO_SPACE) {
             group.nodes.forEach(each -> each.flushesByItself = false);
             group.runFor(299_000);
             assertThat(ended).isEmpty();
@@ -274,7 +278,7 @@ class SpoolingTest {
     }
 
     @Test
-    void aMarkStaysBeforeAWriteThatIsNotCommittedAndIsThenNotTheLast() {
+    void aWatermarkStaysBeforeAWriteThatIsNotCommittedAndIsThenNotTheLast() {
         ModelNode leader = leader();
         group.runFor(100);
         long lsn = group.committedLsn();
@@ -286,11 +290,11 @@ class SpoolingTest {
 
         assertThat(spool(leader).all(Watermark.class))
                 .singleElement()
-                .satisfies(mark -> {
-                    assertThat(mark.lsn()).isEqualTo(lsn);
-                    assertThat(mark.closedMicros())
+                .satisfies(watermark -> {
+                    assertThat(watermark.lsn()).isEqualTo(lsn);
+                    assertThat(watermark.closedMicros())
                             .isBetween(writtenMicros - 1, writtenMicros + 5_000);
-                    assertThat(mark.uploadRequest()).isZero();
+                    assertThat(watermark.uploadRequest()).isZero();
                 });
     }
 }

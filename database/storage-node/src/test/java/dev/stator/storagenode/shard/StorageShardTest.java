@@ -188,7 +188,7 @@ class StorageShardTest extends ShardFixture {
                 .anyMatch(envelope ->
                         envelope.message()
                                 instanceof
-                                Message.Replication(GroupId group, GroupMessage.PreVote inquiry));
+                                Message.Replication(GroupId group, GroupMessage.PreVote preVote));
     }
 
     // ---- Entries
@@ -285,7 +285,7 @@ class StorageShardTest extends ShardFixture {
     }
 
     @Test
-    void aSnapshotOfAnotherSenderWithTheSameNumberBeginsAnew() {
+    void aSnapshotOfAnotherSenderWithTheSameNumberBeginsAgain() {
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
         deliver(B, chunk(0, 10, false));
@@ -305,7 +305,7 @@ class StorageShardTest extends ShardFixture {
     }
 
     @Test
-    void aPieceThatComesAgainIsOnlyConfirmedAgain() {
+    void aChunkThatComesAgainIsOnlyConfirmedAgain() {
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
         deliver(B, chunk(0, 10, false));
@@ -322,7 +322,7 @@ class StorageShardTest extends ShardFixture {
 
     /** What the one before it holds would be missing. */
     @Test
-    void aPieceThatOvertookTheOneBeforeItIsNotTaken() {
+    void aChunkThatOvertookTheOneBeforeItIsNotTaken() {
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
         deliver(B, chunk(0, 10, false));
@@ -342,7 +342,7 @@ class StorageShardTest extends ShardFixture {
     }
 
     @Test
-    void theLastPieceIsConfirmedOnceItIsOnDisk() {
+    void theLastChunkIsConfirmedOnceItIsOnDisk() {
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
         deliver(B, chunk(0, 10, false));
@@ -405,20 +405,20 @@ class StorageShardTest extends ShardFixture {
         effects.diskIsFull = false;
         assertThat(write("b")).isInstanceOf(PartitionResponse.Written.class);
 
-        long patienceNanos = Timing.DEFAULT.stallNanos();
-        effects.storeBehindNanos = patienceNanos - 1;
-        shard.onTick(patienceNanos);
+        long timeoutNanos = Timing.DEFAULT.stallNanos();
+        effects.storeBehindNanos = timeoutNanos - 1;
+        shard.onTick(timeoutNanos);
         assertThat(shard.status(0).getFirst().leads()).isTrue();
         effects.storeBehindNanos++;
-        shard.onTick(patienceNanos);
+        shard.onTick(timeoutNanos);
         assertThat(shard.status(0).getFirst().leads()).as("another node may do better").isFalse();
 
-        shard.onTick(2 * patienceNanos);
-        shard.onLogSynced(effects.records, 2 * patienceNanos);
+        shard.onTick(2 * timeoutNanos);
+        shard.onLogSynced(effects.records, 2 * timeoutNanos);
         assertThat(shard.status(0).getFirst().leads()).as("it could serve nothing").isFalse();
 
         effects.storeBehindNanos = 0;
-        long now = leadAgain(2 * patienceNanos);
+        long now = leadAgain(2 * timeoutNanos);
         effects.mayLead = false;
         shard.onTick(now);
         for (int i = 0; i < 100; i++) {
@@ -645,7 +645,7 @@ class StorageShardTest extends ShardFixture {
 
     /** The node may have ended between the two. */
     @Test
-    void theTombstoneIsWrittenAnewWhereTheLogWantsToLetItsSegmentGo() {
+    void theTombstoneIsWrittenAgainWhereTheLogWantsToLetItsSegmentGo() {
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
         deliver(B, new Message.DropReplica(1, GROUP));
@@ -656,7 +656,7 @@ class StorageShardTest extends ShardFixture {
 
     /** See {@code Checkpoints}. */
     @Test
-    void aLongLogIsWrittenAnewLaterThanItIsAskedFor() {
+    void aLongLogIsWrittenAgainLaterThanItIsAskedFor() {
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
         deliver(B, accept(GROUP, new byte[1 << 20]));

@@ -87,7 +87,7 @@ public final class ToolsCommand {
                         .registerConverter(
                                 Path.class,
                                 text -> UserInput.path(text, TypeConversionException::new))
-                        .setParameterExceptionHandler(this::wrongUsage)
+                        .setParameterExceptionHandler(this::onUsageError)
                         .setExecutionStrategy(this::run)
                         .setExecutionExceptionHandler(this::failed);
         CommandHelp.install(commandLine);
@@ -129,7 +129,7 @@ public final class ToolsCommand {
         return new CommandLine.RunLast().execute(parsed);
     }
 
-    private int wrongUsage(ParameterException e, String[] arguments) {
+    private int onUsageError(ParameterException e, String[] arguments) {
         String command = e.getCommandLine().getCommandSpec().qualifiedName();
         String problem = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
         err.println("stator: " + problem + suggestion(e) + "; see '" + command + " --help'");

@@ -20,7 +20,7 @@ public final class FuzzRun {
     private static final int FINDINGS_MAX = 20;
 
     private final FuzzPlan plan;
-    private final CaseListener progress;
+    private final CaseListener listener;
     private final ConcurrentLinkedQueue<FuzzFinding> findings = new ConcurrentLinkedQueue<>();
     private final Set<String> deleted = ConcurrentHashMap.newKeySet();
     private final AtomicLong done = new AtomicLong();
@@ -31,9 +31,9 @@ public final class FuzzRun {
         void done(long cases);
     }
 
-    public FuzzRun(FuzzPlan plan, CaseListener progress) {
+    public FuzzRun(FuzzPlan plan, CaseListener listener) {
         this.plan = plan;
-        this.progress = progress;
+        this.listener = listener;
     }
 
     /**
@@ -70,7 +70,7 @@ public final class FuzzRun {
                     sender.run(number);
                     long count = done.incrementAndGet();
                     if (count % 1_000 == 0) {
-                        progress.done(count);
+                        listener.done(count);
                     }
                 }
             }

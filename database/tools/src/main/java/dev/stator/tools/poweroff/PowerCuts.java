@@ -23,7 +23,7 @@ final class PowerCuts {
     private static final List<Integer> CUT_SIZES = List.of(1, 1, 2, ALL);
 
     private final LoadedCluster cluster;
-    private final AckCounter progress;
+    private final AckCounter ackCounter;
     private final SplittableRandom random;
     private final Consumer<String> log;
     private final List<Integer> upcoming = new ArrayList<>();
@@ -32,11 +32,11 @@ final class PowerCuts {
 
     PowerCuts(
             LoadedCluster cluster,
-            AckCounter progress,
+            AckCounter ackCounter,
             SplittableRandom random,
             Consumer<String> log) {
         this.cluster = cluster;
-        this.progress = progress;
+        this.ackCounter = ackCounter;
         this.random = random;
         this.log = log;
     }
@@ -54,12 +54,12 @@ final class PowerCuts {
         int count = Math.min(nextCutSize(), cluster.nodes().members().size());
         if (cluster.nodes().membersOn().size() < count) {
             cluster.local().clearFaults();
-            progress.awaitMore(random.nextInt(100), random.nextInt(10_000));
+            ackCounter.awaitMore(random.nextInt(100), random.nextInt(10_000));
         }
         List<LocalNode> on = new ArrayList<>(cluster.nodes().membersOn());
         if (random.nextInt(3) == 0) {
             pauseOrDisconnect(on.get(random.nextInt(on.size())));
-            progress.awaitMore(random.nextInt(200), random.nextInt(3_000));
+            ackCounter.awaitMore(random.nextInt(200), random.nextInt(3_000));
         }
         Collections.shuffle(on, new Random(random.nextLong()));
         List<LocalNode> chosen = on.subList(0, count);
@@ -74,7 +74,7 @@ final class PowerCuts {
                                 .sorted(Comparator.comparingInt(LocalNode::number))
                                 .map(LocalNode::name)
                                 .collect(Collectors.joining(", ")));
-        progress.awaitMore(random.nextInt(200), random.nextInt(2_000));
+        ackCounter.awaitMore(random.nextInt(200), random.nextInt(2_000));
     }
 
     private int nextCutSize() {

@@ -29,7 +29,7 @@ public final class PowerOffRun {
     private final Consumer<String> log;
     private final SplittableRandom random;
     private final Checkers checkers = new Checkers();
-    private final AckCounter progress =
+    private final AckCounter ackCounter =
             new AckCounter(LoadedCluster.INITIAL_NODES.size() + LoadedCluster.SPARE_NAMES.size());
     private final Traffic traffic;
     private final LoadedCluster cluster;
@@ -43,9 +43,9 @@ public final class PowerOffRun {
         this.plan = plan;
         this.log = log;
         random = new SplittableRandom(plan.seed());
-        traffic = new Traffic(loop, checkers, progress, random.split());
+        traffic = new Traffic(loop, checkers, ackCounter, random.split());
         cluster = new LoadedCluster(local, loop, traffic);
-        power = new PowerCuts(cluster, progress, random.split(), log);
+        power = new PowerCuts(cluster, ackCounter, random.split(), log);
         changes = new MemberChanges(cluster, random.split(), log);
         splits = new Splits(cluster, plan.cuts(), log);
     }
@@ -130,12 +130,12 @@ public final class PowerOffRun {
             throws ViolationException, IOException, InterruptedException {
         LocalNode changed = changes.begin();
         traffic.start(cluster.nodes().members(), reader);
-        progress.awaitMoreOf(changed.number(), 1, random.nextInt(HEAD_START_MILLIS_MAX));
+        ackCounter.awaitMoreOf(changed.number(), 1, random.nextInt(HEAD_START_MILLIS_MAX));
         List<LocalNode> others =
                 cluster.nodes().members().stream().filter(node -> !node.equals(changed)).toList();
         awaitWrites(others);
         splits.begin(power.cuts(), others.getFirst());
-        progress.awaitMore(random.nextInt(100), random.nextInt(1_000));
+        ackCounter.awaitMore(random.nextInt(100), random.nextInt(1_000));
         for (int i = 0; i < cuts; i++) {
             power.cut();
         }
@@ -164,14 +164,15 @@ public final class PowerOffRun {
     private void awaitWrites(List<LocalNode> nodes)
             throws ViolationException, IOException, InterruptedException {
         Map<LocalNode, Long> targets = new LinkedHashMap<>();
-        nodes.forEach(node -> targets.put(node, progress.of(node.number()) + WRITES_OF_READY_NODE));
+        nodes.forEach(
+                node -> targets.put(node, ackCounter.of(node.number()) + WRITES_OF_READY_NODE));
         for (Map.Entry<LocalNode, Long> target : targets.entrySet()) {
             LocalNode node = target.getKey();
             cluster.await(
                     node.name() + " acknowledges no writes",
                     node,
                     client -> {
-                        if (progress.of(node.number()) >= target.getValue()) {
+                        if (ackCounter.of(node.number()) >= target.getValue()) {
                             return Optional.empty();
                         }
                         new AdminApi(client).checkReplicasExist();

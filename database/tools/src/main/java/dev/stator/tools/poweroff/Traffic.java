@@ -19,17 +19,17 @@ final class Traffic {
 
     private final ClientLoop loop;
     private final Checkers checkers;
-    private final AckCounter progress;
+    private final AckCounter ackCounter;
     private final SplittableRandom seeds;
     private final List<Thread> threads = new ArrayList<>();
     private final List<BlockingClient> connections = new ArrayList<>();
     private volatile boolean stopped;
     private volatile @Nullable ViolationException violation;
 
-    Traffic(ClientLoop loop, Checkers checkers, AckCounter progress, SplittableRandom seeds) {
+    Traffic(ClientLoop loop, Checkers checkers, AckCounter ackCounter, SplittableRandom seeds) {
         this.loop = loop;
         this.checkers = checkers;
-        this.progress = progress;
+        this.ackCounter = ackCounter;
         this.seeds = seeds;
     }
 
@@ -42,7 +42,7 @@ final class Traffic {
                                 connect(node),
                                 checkers,
                                 seeds.split(),
-                                () -> progress.acknowledge(node.number())));
+                                () -> ackCounter.acknowledge(node.number())));
             }
             start(new TransferClient(connect(node), checkers, seeds.split()));
         }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ResponseParserTest {
     private static final String BODY = "{\"Item\":{\"pk\":{\"S\":\"user000000000007\"}}}";
 
-    private final ResponseParser answer = new ResponseParser();
+    private final ResponseParser parser = new ResponseParser();
 
     private static String ofLength(String head, String body) {
         return "HTTP/1.1 " + head + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
@@ -19,8 +19,8 @@ class ResponseParserTest {
 
     private boolean feed(String part) throws MalformedAnswerException {
         byte[] bytes = part.getBytes(UTF_8);
-        System.arraycopy(bytes, 0, answer.reserve(bytes.length), answer.writeIndex(), bytes.length);
-        return answer.advance(bytes.length);
+        System.arraycopy(bytes, 0, parser.reserve(bytes.length), parser.writeIndex(), bytes.length);
+        return parser.advance(bytes.length);
     }
 
     private static long crc(String body) {
@@ -30,19 +30,19 @@ class ResponseParserTest {
     }
 
     private boolean holds(String text) {
-        return answer.contains(text.getBytes(US_ASCII), text.length());
+        return parser.contains(text.getBytes(US_ASCII), text.length());
     }
 
     @Test
     void isReadWhereverItIsCut() throws MalformedAnswerException {
         String whole = ofLength("200 OK\r\nx-amz-crc32: " + crc(BODY), BODY);
         for (int cut = 1; cut < whole.length(); cut++) {
-            answer.clear();
+            parser.clear();
             assertThat(feed(whole.substring(0, cut))).as("cut at %d", cut).isFalse();
             assertThat(feed(whole.substring(cut))).as("cut at %d", cut).isTrue();
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.text()).isEqualTo(BODY);
-            assertThat(answer.hasIntactBody()).isTrue();
+            assertThat(parser.status()).isEqualTo(200);
+            assertThat(parser.text()).isEqualTo(BODY);
+            assertThat(parser.hasIntactBody()).isTrue();
         }
     }
 
@@ -57,32 +57,32 @@ class ResponseParserTest {
         String whole = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n" + chunks;
         assertThat(BODY.length() - 5).isEqualTo(0x23);
         for (int cut = 1; cut < whole.length(); cut++) {
-            answer.clear();
+            parser.clear();
             assertThat(feed(whole.substring(0, cut))).as("cut at %d", cut).isFalse();
             assertThat(feed(whole.substring(cut))).as("cut at %d", cut).isTrue();
-            assertThat(answer.text()).isEqualTo(BODY);
+            assertThat(parser.text()).isEqualTo(BODY);
         }
     }
 
     @Test
     void anAnswerLargerThanTheOnesBeforeIsRead() throws MalformedAnswerException {
         assertThat(feed(ofLength("200 OK", BODY))).isTrue();
-        answer.clear();
+        parser.clear();
         String large = "x".repeat(100_000);
         assertThat(feed(ofLength("200 OK", large))).isTrue();
-        assertThat(answer.text()).isEqualTo(large);
+        assertThat(parser.text()).isEqualTo(large);
     }
 
     @Test
     void aBodyThatIsNotWhatTheChecksumSaysIsUnsound() throws MalformedAnswerException {
         feed(ofLength("200 OK\r\nX-Amz-Crc32: " + crc("other"), BODY));
-        assertThat(answer.hasIntactBody()).isFalse();
+        assertThat(parser.hasIntactBody()).isFalse();
     }
 
     @Test
-    void aBodyWithoutAChecksumIsSound() throws MalformedAnswerException {
+    void aBodyWithoutAChecksumIsIntact() throws MalformedAnswerException {
         feed(ofLength("200 OK", BODY));
-        assertThat(answer.hasIntactBody()).isTrue();
+        assertThat(parser.hasIntactBody()).isTrue();
     }
 
     @Test
@@ -101,33 +101,33 @@ class ResponseParserTest {
                 ofLength(
                         "400 Bad Request",
                         "{\"__type\":\"com.amazonaws.dynamodb.v20120810#ValidationException\",\"message\":\"m\"}"));
-        assertThat(answer.status()).isEqualTo(400);
-        assertThat(answer.errorType()).contains("ValidationException");
+        assertThat(parser.status()).isEqualTo(400);
+        assertThat(parser.errorType()).contains("ValidationException");
     }
 
     @Test
     void tellsNoTypeWhereThereIsNone() throws MalformedAnswerException {
         feed(ofLength("500 Oops", "<html>"));
-        assertThat(answer.errorType()).isEmpty();
+        assertThat(parser.errorType()).isEmpty();
     }
 
     @Test
     void tellsWhetherTheConnectionEnds() throws MalformedAnswerException {
         feed(ofLength("200 OK\r\nConnection: keep-alive", BODY));
-        assertThat(answer.isLastOfConnection()).isFalse();
-        answer.clear();
+        assertThat(parser.isLastOfConnection()).isFalse();
+        parser.clear();
         feed(ofLength("200 OK\r\nConnection: close", BODY));
-        assertThat(answer.isLastOfConnection()).isTrue();
+        assertThat(parser.isLastOfConnection()).isTrue();
     }
 
     @Test
     void refusesWhatIsNoAnswer() {
         assertThatThrownBy(() -> feed("SSH-2.0-OpenSSH_9.2\r\n\r\n"))
                 .isInstanceOf(MalformedAnswerException.class);
-        answer.clear();
+        parser.clear();
         assertThatThrownBy(() -> feed("HTTP/1.1 200 OK\r\n\r\n"))
                 .isInstanceOf(MalformedAnswerException.class);
-        answer.clear();
+        parser.clear();
         assertThatThrownBy(() -> feed(ofLength("200 OK", BODY) + "HTTP"))
                 .isInstanceOf(MalformedAnswerException.class);
     }

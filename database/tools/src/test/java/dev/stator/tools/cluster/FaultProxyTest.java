@@ -11,11 +11,11 @@ import java.net.SocketTimeoutException;
 import org.junit.jupiter.api.Test;
 
 class FaultProxyTest {
-    private static final int SILENCE_MILLIS = 200;
+    private static final int READ_TIMEOUT_MILLIS = 200;
     private static final int ANSWER_MILLIS_MAX = 30_000;
 
-    private static void isSilent(Socket socket) throws IOException {
-        socket.setSoTimeout(SILENCE_MILLIS);
+    private static void receivesNothing(Socket socket) throws IOException {
+        socket.setSoTimeout(READ_TIMEOUT_MILLIS);
         assertThatThrownBy(() -> socket.getInputStream().read())
                 .isInstanceOf(SocketTimeoutException.class);
         socket.setSoTimeout(ANSWER_MILLIS_MAX);
@@ -53,14 +53,14 @@ class FaultProxyTest {
             try (Socket accepted = server.accept()) {
                 network.cut(0, 1);
                 client.getOutputStream().write('a');
-                isSilent(accepted);
+                receivesNothing(accepted);
                 accepted.getOutputStream().write('b');
                 client.setSoTimeout(ANSWER_MILLIS_MAX);
                 assertThat(client.getInputStream().read()).isEqualTo('b');
 
                 network.isolate(0);
                 accepted.getOutputStream().write('c');
-                isSilent(client);
+                receivesNothing(client);
 
                 network.reconnectAll();
                 assertThat(accepted.getInputStream().read()).isEqualTo('a');

@@ -13,9 +13,9 @@ class PauseMonitorTest {
     @Test
     void seesThatItsProcessorWasTakenAway() throws InterruptedException {
         int watches = 2 * Runtime.getRuntime().availableProcessors() + 1;
-        PauseMonitor[] watching = new PauseMonitor[watches];
+        PauseMonitor[] monitors = new PauseMonitor[watches];
         for (int i = 0; i < watches; i++) {
-            watching[i] = PauseMonitor.start();
+            monitors[i] = PauseMonitor.start();
         }
         long seen = 0;
         try {
@@ -24,8 +24,8 @@ class PauseMonitorTest {
                 Thread.onSpinWait();
             }
         } finally {
-            for (PauseMonitor watch : watching) {
-                Histogram standstills = watch.end();
+            for (PauseMonitor monitor : monitors) {
+                Histogram standstills = monitor.end();
                 seen += standstills.getTotalCount();
                 assertThat(standstills.getMinNonZeroValue()).isGreaterThanOrEqualTo(1_000);
             }

@@ -32,7 +32,7 @@ class VerdictTest {
     private OptionalLong wholeMillis = OptionalLong.of(REPAIR_MILLIS + 60_000);
     private Optional<WriteCounts> writes = Optional.of(new WriteCounts(500, 0));
     private Optional<String> finding = Optional.empty();
-    private FaultResults further = FaultResults.NONE;
+    private FaultResults faultResults = FaultResults.NONE;
 
     VerdictTest() {
         calls.add(new ClientCall(3_000, 8_000, false, 3));
@@ -49,7 +49,7 @@ class VerdictTest {
     }
 
     private ScenarioResult result() {
-        Milestones course =
+        Milestones milestones =
                 new Milestones(
                         OptionalLong.of(FAULT_MILLIS),
                         evidence,
@@ -59,10 +59,10 @@ class VerdictTest {
                         finding);
         return new ScenarioResult(
                 Scenario.ZONE_LOST,
-                course,
+                milestones,
                 new CallHistory(calls),
                 writes,
-                further,
+                faultResults,
                 detection.stream().toList());
     }
 
@@ -125,7 +125,7 @@ class VerdictTest {
 
     @Test
     void aCheckOfTheFaultCounts() {
-        further =
+        faultResults =
                 new FaultResults(
                         List.of(new ObjectiveCheck("gaps", "none", "1", false)), List.of());
 
@@ -188,7 +188,7 @@ class VerdictTest {
         detection = Optional.of(entry(3_000, HOSTILE));
         evidence = Optional.of(HOSTILE);
         finding = Optional.of(HOSTILE);
-        further =
+        faultResults =
                 new FaultResults(
                         List.of(new ObjectiveCheck(HOSTILE, HOSTILE, HOSTILE, true)),
                         List.of(

@@ -121,29 +121,30 @@ class DriverTest {
     }
 
     private static RequestStats run(
-            Driver driver, RequestSource source, Pacing pace, long durationNanos) throws Exception {
-        return driver.run(new Driver.Slice(source, pace, durationNanos, new AtomicLong()))
+            Driver driver, RequestSource source, Pacing pacing, long durationNanos)
+            throws Exception {
+        return driver.run(new Driver.Slice(source, pacing, durationNanos, new AtomicLong()))
                 .get(30, TimeUnit.SECONDS);
     }
 
     @Test
     void aClosedLoopRunsToTheEndOfItsSource() throws Exception {
         Driver driver = driver(request -> OK, 10_000);
-        RequestStats tally = run(driver, batches(100), new Pacing.ClosedLoop(), NO_END);
-        assertThat(tally.successes()).isEqualTo(100);
-        assertThat(tally.errors()).isEmpty();
-        assertThat(tally.latencyMicros().getTotalCount()).isEqualTo(100);
+        RequestStats stats = run(driver, batches(100), new Pacing.ClosedLoop(), NO_END);
+        assertThat(stats.successes()).isEqualTo(100);
+        assertThat(stats.errors()).isEmpty();
+        assertThat(stats.latencyMicros().getTotalCount()).isEqualTo(100);
         assertThat(requests).hasValue(100);
     }
 
     @Test
     void errorsAreCountedByType() throws Exception {
         Driver driver = driver(request -> request % 4 == 0 ? ERROR : OK, 10_000);
-        RequestStats tally = run(driver, batches(100), new Pacing.ClosedLoop(), NO_END);
-        assertThat(tally.successes()).isEqualTo(75);
-        assertThat(tally.errors()).containsOnlyKeys("ThrottlingException");
-        assertThat(tally.errorCount()).isEqualTo(25);
-        assertThat(tally.latencyMicros().getTotalCount()).isEqualTo(75);
+        RequestStats stats = run(driver, batches(100), new Pacing.ClosedLoop(), NO_END);
+        assertThat(stats.successes()).isEqualTo(75);
+        assertThat(stats.errors()).containsOnlyKeys("ThrottlingException");
+        assertThat(stats.errorCount()).isEqualTo(25);
+        assertThat(stats.latencyMicros().getTotalCount()).isEqualTo(75);
     }
 
     @Test
@@ -170,18 +171,18 @@ class DriverTest {
                         new TableSpec("t", 900, ValueText.WORDS),
                         new RequestSource.KeySpace(10, KeyChooser.Distribution.UNIFORM),
                         new SplittableRandom(1));
-        RequestStats tally =
+        RequestStats stats =
                 run(driver, gets, new Pacing.ClosedLoop(), TimeUnit.MILLISECONDS.toNanos(50));
-        assertThat(tally.successes()).isZero();
-        assertThat(tally.errors()).containsOnlyKeys("ItemMissing");
+        assertThat(stats.successes()).isZero();
+        assertThat(stats.errors()).containsOnlyKeys("ItemMissing");
     }
 
     @Test
     void aLostConnectionIsOpenedAgain() throws Exception {
         Driver driver = driver(request -> request == 3 ? "" : OK, 10_000);
-        RequestStats tally = run(driver, batches(10), new Pacing.ClosedLoop(), NO_END);
-        assertThat(tally.successes()).isEqualTo(9);
-        assertThat(tally.errors()).containsOnlyKeys("ConnectionClosed");
+        RequestStats stats = run(driver, batches(10), new Pacing.ClosedLoop(), NO_END);
+        assertThat(stats.successes()).isEqualTo(9);
+        assertThat(stats.errors()).containsOnlyKeys("ConnectionClosed");
     }
 
     @Test
@@ -195,10 +196,10 @@ class DriverTest {
                             return OK;
                         },
                         50);
-        RequestStats tally = run(driver, batches(2), new Pacing.ClosedLoop(), NO_END);
-        assertThat(tally.errors()).containsEntry("TimeOut", 1L);
-        assertThat(tally.successes()).isEqualTo(1);
-        assertThat(tally.latencyMicros().getMaxValue()).isGreaterThanOrEqualTo(50_000);
+        RequestStats stats = run(driver, batches(2), new Pacing.ClosedLoop(), NO_END);
+        assertThat(stats.errors()).containsEntry("TimeOut", 1L);
+        assertThat(stats.successes()).isEqualTo(1);
+        assertThat(stats.latencyMicros().getMaxValue()).isGreaterThanOrEqualTo(50_000);
     }
 
     /**
@@ -217,12 +218,12 @@ class DriverTest {
                             return OK;
                         },
                         10_000);
-        RequestStats tally = run(driver, batches(300), new Pacing.OpenLoop(1000), NO_END);
-        assertThat(tally.successes()).isEqualTo(300);
-        assertThat(tally.latencyMicros().getMaxValue()).isGreaterThanOrEqualTo(200_000);
-        assertThat(tally.latencyMicros().getCountBetweenValues(100_000, Long.MAX_VALUE / 2))
+        RequestStats stats = run(driver, batches(300), new Pacing.OpenLoop(1000), NO_END);
+        assertThat(stats.successes()).isEqualTo(300);
+        assertThat(stats.latencyMicros().getMaxValue()).isGreaterThanOrEqualTo(200_000);
+        assertThat(stats.latencyMicros().getCountBetweenValues(100_000, Long.MAX_VALUE / 2))
                 .isGreaterThanOrEqualTo(90);
-        assertThat(tally.elapsedNanos()).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(299));
+        assertThat(stats.elapsedNanos()).isGreaterThanOrEqualTo(TimeUnit.MILLISECONDS.toNanos(299));
     }
 
     private static void stallUntil(long nanos) {
@@ -241,9 +242,9 @@ class DriverTest {
                         },
                         10_000);
         long duration = TimeUnit.MILLISECONDS.toNanos(100);
-        RequestStats tally = run(driver, batches(10_000), new Pacing.OpenLoop(1000), duration);
-        assertThat(tally.successes()).isEqualTo(1);
-        assertThat(tally.errors()).containsEntry("NotSentInTime", 99L);
-        assertThat(tally.latencyMicros().getTotalCount()).isEqualTo(100);
+        RequestStats stats = run(driver, batches(10_000), new Pacing.OpenLoop(1000), duration);
+        assertThat(stats.successes()).isEqualTo(1);
+        assertThat(stats.errors()).containsEntry("NotSentInTime", 99L);
+        assertThat(stats.latencyMicros().getTotalCount()).isEqualTo(100);
     }
 }

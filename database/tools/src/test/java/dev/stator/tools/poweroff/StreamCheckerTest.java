@@ -57,7 +57,7 @@ class StreamCheckerTest {
     }
 
     @Test
-    void aLastDeleteThatIsNotToldIsFound() throws ViolationException {
+    void aLastDeleteThatIsNotReportedIsFound() throws ViolationException {
         take(0, 1);
         assertThat(checker.check(Items.table()).orElseThrow()).contains("absent at the leader");
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** Reads the answers of tests. In their texts, ' stands for ". */
 final class Answers {
-    private static final String SOUND_ARCHIVE =
+    private static final String HEALTHY_ARCHIVE =
             """
             {'State':'OPEN','Manifest':1,'Layers':0,'StoredBytes':0,'WantedBases':0,'Checking':false,
              'Tables':[],'Nodes':[],'Findings':[],'LostBackups':0,'LostWindows':0,'ShortBackups':0,'Losses':[]}
@@ -42,7 +42,7 @@ final class Answers {
     static Archive archive(String text) {
         Json.Obj given = parse(text);
         List<Json.Member> members = new ArrayList<>(given.members());
-        parse(SOUND_ARCHIVE).members().stream()
+        parse(HEALTHY_ARCHIVE).members().stream()
                 .filter(member -> !given.member(member.name()).isPresent())
                 .forEach(members::add);
         return OperatorCallJson.readAnswer(new DescribeArchive(false), new Json.Obj(members));

@@ -86,7 +86,7 @@ class ArchiveTableTest {
     }
 
     @Test
-    void aClusterWithoutAnArchiveIsToldTheKey() {
+    void aClusterWithoutAnArchiveIsShownTheKey() {
         assertThat(ArchiveTable.of(Answers.archive("{\"State\":\"NONE\"}")))
                 .contains("lacks the key 'archive'");
     }

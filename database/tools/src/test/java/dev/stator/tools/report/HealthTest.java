@@ -218,7 +218,7 @@ class HealthTest {
     }
 
     @Test
-    void aClusterWithoutAnArchiveIsHealthyAndToldSo() {
+    void aClusterWithoutAnArchiveIsHealthyAndGetsANotice() {
         Health health = health(group(2, "a", "OK", "OK", "OK"));
         health.addArchive(Answers.archive("{'State':'NONE'}"));
         assertThat(health.asText()).startsWith("healthy").contains("no archive");
@@ -294,7 +294,7 @@ class HealthTest {
     }
 
     @Test
-    void aReportedLagCountsOnlyIfWritesUnderWayCannotExplainIt() {
+    void aReportedLagCountsOnlyIfWritesInFlightCannotExplainIt() {
         for (String state : List.of("", "UNKNOWN")) {
             String group = group(2, "a", state, state, state);
             assertThat(health(group.replace("Entries':0", "Entries':1000")).isUnhealthy())

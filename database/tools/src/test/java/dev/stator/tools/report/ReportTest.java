@@ -11,8 +11,8 @@ import dev.stator.tools.load.BenchResult.SliceResult;
 import dev.stator.tools.load.KeyChooser.Distribution;
 import dev.stator.tools.load.Pacing;
 import dev.stator.tools.load.RequestSource.KeySpace;
+import dev.stator.tools.load.SampleStats;
 import dev.stator.tools.load.TableSpec;
-import dev.stator.tools.load.Tallies;
 import dev.stator.tools.load.ValueText;
 import dev.stator.tools.load.Workload;
 import java.net.URI;
@@ -49,12 +49,12 @@ class ReportTest {
                         10,
                         List.of(
                                 new SliceResult(
-                                        Tallies.ofSecond(300, 0),
+                                        SampleStats.ofSecond(300, 0),
                                         30_000_000,
                                         Optional.of(60_000_000L),
                                         Optional.of(4_000_000L)),
                                 new SliceResult(
-                                        Tallies.ofSecond(100, 5),
+                                        SampleStats.ofSecond(100, 5),
                                         10_000_000,
                                         Optional.of(20_000_000L),
                                         Optional.of(800_000L))));
@@ -65,12 +65,12 @@ class ReportTest {
                         10,
                         List.of(
                                 new SliceResult(
-                                        Tallies.ofSecond(100, 0),
+                                        SampleStats.ofSecond(100, 0),
                                         10_000_000,
                                         Optional.empty(),
                                         Optional.empty()),
                                 new SliceResult(
-                                        Tallies.ofSecond(100, 0),
+                                        SampleStats.ofSecond(100, 0),
                                         10_000_000,
                                         Optional.of(0L),
                                         Optional.empty())));

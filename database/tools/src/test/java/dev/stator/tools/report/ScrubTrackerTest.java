@@ -31,7 +31,7 @@ class ScrubTrackerTest {
 
     private void take(String archive) throws IOException {
         ScrubTable listing = new ScrubTable(new RowBuffer(false), Optional.of("t"));
-        ScrubTracker.GroupCounts tally = new ScrubTracker.GroupCounts();
+        ScrubTracker.GroupCounts counts = new ScrubTracker.GroupCounts();
         wanted.count(
                 listing.add(
                         Answers.scrubs(
@@ -42,9 +42,9 @@ class ScrubTrackerTest {
                                   "Indexes":0,"MissedIndexes":0,"Archive":"COMPARED"}}]}
                                 """
                                         .formatted(++pass))),
-                tally);
+                counts);
         listing.addArchive(Answers.archive("{'Now':%s,%s}".formatted(NOW, archive)));
-        wanted.update(listing, tally);
+        wanted.update(listing, counts);
     }
 
     private static String finding(String kind, String found, boolean isOpen, int group) {
@@ -67,7 +67,7 @@ class ScrubTrackerTest {
     }
 
     @Test
-    void anArchiveThatIsAwayIsNotVerified() throws IOException {
+    void anArchiveThatIsUnavailableIsNotVerified() throws IOException {
         for (int i = 0; i < ArchiveCheckTracker.FAILURES_MAX; i++) {
             assertThat(wanted.isDone()).isFalse();
             take("\"Checking\":true,\"Error\":\"refused\"");

@@ -64,7 +64,7 @@ class ExportTest {
                             Double.POSITIVE_INFINITY,
                             false,
                             source);
-            new Export(plan, out, new Silence()).run();
+            new Export(plan, out, new IgnoredProgress()).run();
             assertThat(out.toString(UTF_8)).isEqualTo("{\"id\":{\"S\":\"a\"}}\n");
             assertThat(scans).singleElement().asString().contains("\"Limit\":5000");
         } finally {
@@ -72,7 +72,7 @@ class ExportTest {
         }
     }
 
-    private static final class Silence implements ImportExportProgress {
+    private static final class IgnoredProgress implements ImportExportProgress {
         @Override
         public void bad(BadRow row) {}
 

@@ -158,7 +158,7 @@ class ServiceBehaviourTest implements ImportExportProgress {
     }
 
     @Test
-    void aProxyIsToldTheWholeUrlAndIsNotUsedForThisMachine() throws Exception {
+    void aProxyIsSentTheWholeUrlAndIsNotUsedForThisMachine() throws Exception {
         Map<String, String> environment =
                 Map.of(
                         "HTTP_PROXY",
@@ -190,16 +190,16 @@ class ServiceBehaviourTest implements ImportExportProgress {
     @Test
     void aConnectionWaitsWhileOthersSucceedOrAPageIsBeingPaidFor() {
         AtomicLong nanos = new AtomicLong();
-        RetryTimeout patience = new RetryTimeout(nanos::get);
-        patience.answered();
+        RetryTimeout timeout = new RetryTimeout(nanos::get);
+        timeout.answered();
         nanos.set(TimeUnit.SECONDS.toNanos(170));
-        patience.succeeded();
-        patience.charged(128);
+        timeout.succeeded();
+        timeout.charged(128);
         nanos.set(TimeUnit.SECONDS.toNanos(340));
-        assertThat(patience.hasExpired(0, false)).isFalse();
+        assertThat(timeout.hasExpired(0, false)).isFalse();
         nanos.set(TimeUnit.SECONDS.toNanos(400));
-        assertThat(patience.hasExpired(0, false)).isTrue();
-        assertThat(patience.hasExpired(0, true)).isFalse();
+        assertThat(timeout.hasExpired(0, false)).isTrue();
+        assertThat(timeout.hasExpired(0, true)).isFalse();
     }
 
     @Override

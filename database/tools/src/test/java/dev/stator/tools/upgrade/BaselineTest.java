@@ -23,41 +23,41 @@ class BaselineTest {
     private static final Instant NOW = Instant.parse("2026-12-24T18:00:00Z");
     private static final String NODE = "reads at node a";
 
-    private static StatsSample reading(
+    private static StatsSample sample(
             String subject, long calls, long failed, double p50, double p99) {
-        StatsSample reading = new StatsSample();
-        reading.stats().put(subject, new CallStats(calls, failed, p50, p99));
-        return reading;
+        StatsSample sample = new StatsSample();
+        sample.stats().put(subject, new CallStats(calls, failed, p50, p99));
+        return sample;
     }
 
     private static Baseline after(long calls, long failed, double p50, double p99) {
-        return Baseline.none().with(reading(NODE, calls, failed, p50, p99), NOW);
+        return Baseline.none().with(sample(NODE, calls, failed, p50, p99), NOW);
     }
 
     @Test
     void errorsRiseBeyondTwiceTheEarlierShare() {
         Baseline baseline = after(10_000, 10, 1, 5);
-        assertThat(baseline.regressions(reading(NODE, 10_000, 20, 1, 5), 2)).isEmpty();
-        assertThat(baseline.regressions(reading(NODE, 10_000, 30, 1, 5), 2))
+        assertThat(baseline.regressions(sample(NODE, 10_000, 20, 1, 5), 2)).isEmpty();
+        assertThat(baseline.regressions(sample(NODE, 10_000, 30, 1, 5), 2))
                 .containsExactly(NODE + ": 30 of 10000 have failed; 10 of 10000 at the last check");
     }
 
     @Test
     void withoutEarlierFiguresOnlyErrorsCount() {
-        assertThat(Baseline.none().regressions(reading(NODE, 500, 2, 900, 900), 2)).isEmpty();
-        assertThat(Baseline.none().regressions(reading(NODE, 500, 3, 1, 1), 2))
+        assertThat(Baseline.none().regressions(sample(NODE, 500, 2, 900, 900), 2)).isEmpty();
+        assertThat(Baseline.none().regressions(sample(NODE, 500, 3, 1, 1), 2))
                 .containsExactly(NODE + ": 3 of 500 have failed");
     }
 
     @Test
     void latencyRisesBeyondTheFactorAndTheSlack() {
         Baseline baseline = after(1_000, 0, 10, 50);
-        assertThat(baseline.regressions(reading(NODE, 1_000, 0, 25, 300), 2)).isEmpty();
-        assertThat(baseline.regressions(reading(NODE, 99, 0, 500, 900), 2)).isEmpty();
-        assertThat(baseline.regressions(reading(NODE, 1_000, 0, 26, 50), 3)).isEmpty();
-        assertThat(baseline.regressions(reading(NODE, 1_000, 0, 26, 50), 2))
+        assertThat(baseline.regressions(sample(NODE, 1_000, 0, 25, 300), 2)).isEmpty();
+        assertThat(baseline.regressions(sample(NODE, 99, 0, 500, 900), 2)).isEmpty();
+        assertThat(baseline.regressions(sample(NODE, 1_000, 0, 26, 50), 3)).isEmpty();
+        assertThat(baseline.regressions(sample(NODE, 1_000, 0, 26, 50), 2))
                 .containsExactly(NODE + ": the median is 26.0 ms; 10.0 ms at the last check");
-        assertThat(baseline.regressions(reading(NODE, 1_000, 0, 10, 301), 2))
+        assertThat(baseline.regressions(sample(NODE, 1_000, 0, 10, 301), 2))
                 .singleElement()
                 .asString()
                 .contains("99th percentile");
@@ -65,34 +65,33 @@ class BaselineTest {
 
     @Test
     void smallRisesDoNotAddUp() {
-        Baseline baseline = after(1_000, 0, 10, 50).with(reading(NODE, 1_000, 0, 20, 50), NOW);
-        assertThat(baseline.regressions(reading(NODE, 1_000, 0, 40, 50), 2))
+        Baseline baseline = after(1_000, 0, 10, 50).with(sample(NODE, 1_000, 0, 20, 50), NOW);
+        assertThat(baseline.regressions(sample(NODE, 1_000, 0, 40, 50), 2))
                 .containsExactly(NODE + ": the median is 40.0 ms; 10.0 ms at the first check");
     }
 
     @Test
     void anotherEndpointStandsInForOneThatWasNotChecked() {
         Baseline baseline =
-                Baseline.none().with(reading("reads of the canary at http://a", 200, 0, 2, 9), NOW);
+                Baseline.none().with(sample("reads of the canary at http://a", 200, 0, 2, 9), NOW);
         assertThat(
                         baseline.regressions(
-                                reading("reads of the canary at http://b", 200, 0, 50, 60), 2))
+                                sample("reads of the canary at http://b", 200, 0, 50, 60), 2))
                 .hasSize(1);
         assertThat(
                         baseline.regressions(
-                                reading("writes of the canary at http://b", 200, 0, 50, 60), 2))
+                                sample("writes of the canary at http://b", 200, 0, 50, 60), 2))
                 .isEmpty();
     }
 
     @Test
     void nodesThatDidNotAnswerHaveNoFigures() {
-        StatsSample reading = new StatsSample();
+        StatsSample sample = new StatsSample();
         Tally none = new Tally(0, 0, 0, Optional.empty());
         Tally some = new Tally(200, 4, 0, Optional.of(new Quality(0.98, 1.5, 8)));
-        reading.addNodes(
-                List.of(node("a", "ANSWERED", some, none), node("b", "OLDER", none, none)));
-        assertThat(reading.stats()).containsEntry(NODE, new CallStats(200, 4, 1.5, 8));
-        assertThat(reading.hasNode("b")).isFalse();
+        sample.addNodes(List.of(node("a", "ANSWERED", some, none), node("b", "OLDER", none, none)));
+        assertThat(sample.stats()).containsEntry(NODE, new CallStats(200, 4, 1.5, 8));
+        assertThat(sample.hasNode("b")).isFalse();
     }
 
     private static MeasuredNode node(String name, String answer, Tally reads, Tally writes) {

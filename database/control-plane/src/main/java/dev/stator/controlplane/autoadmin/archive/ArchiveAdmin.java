@@ -136,7 +136,7 @@ public final class ArchiveAdmin {
                     && (window(table).isPresent() || !isReading(0));
         }
         boolean isRecordRead =
-                record.exists() || control.filter(ArchiveControl::isSettled).isPresent();
+                record.exists() || control.filter(ArchiveControl::isLoaded).isPresent();
         return isRecordRead && !record.hasManifest() && record.cause().isEmpty();
     }
 

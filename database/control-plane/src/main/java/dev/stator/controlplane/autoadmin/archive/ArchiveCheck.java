@@ -76,7 +76,7 @@ final class ArchiveCheck {
         }
         CheckFindings reasons = new CheckFindings();
         compareNodes(location, reasons);
-        if (!control.isSettled()) {
+        if (!control.isLoaded()) {
             reasons.unknown.add("the archive is not read yet");
         } else if (context.records().epoch().exists() || !control.tables().isEmpty()) {
             checkArchive(location, reasons);

@@ -248,7 +248,7 @@ final class ArchiveControl {
      * earlier term left stalled.
      */
     private void trackCheck() {
-        if (!epoch.isSettled()) {
+        if (!epoch.isLoaded()) {
             return;
         }
         if (checkRequest == 0 && isCheckStalled()) {
@@ -496,8 +496,8 @@ final class ArchiveControl {
     }
 
     /** Returns whether the records of the epoch and of the backups are read. */
-    boolean isSettled() {
-        return epoch.isSettled();
+    boolean isLoaded() {
+        return epoch.isLoaded();
     }
 
     List<ClusterNode> storageNodes() {

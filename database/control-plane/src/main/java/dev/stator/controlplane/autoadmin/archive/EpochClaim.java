@@ -147,7 +147,7 @@ final class EpochClaim {
     }
 
     /** Returns whether the record is read, and no token is being committed. */
-    boolean isSettled() {
+    boolean isLoaded() {
         return phase != ClaimPhase.UNREAD && phase != ClaimPhase.BUSY;
     }
 

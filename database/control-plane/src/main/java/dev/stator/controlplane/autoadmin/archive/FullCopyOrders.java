@@ -124,7 +124,7 @@ final class FullCopyOrders {
         Optional<SpoolPoll.SpoolAnswer> answer =
                 poll.answerOf(order.node)
                         .filter(known -> known.askedNanos() - order.orderedNanos > 0);
-        if (answer.isEmpty() || answer.get().report().fullCopiesUnderWay().contains(group)) {
+        if (answer.isEmpty() || answer.get().report().fullCopiesInProgress().contains(group)) {
             order.uploadsWhenIdle = null;
             return false;
         }

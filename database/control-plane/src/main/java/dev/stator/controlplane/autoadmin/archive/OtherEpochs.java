@@ -104,7 +104,7 @@ final class OtherEpochs {
      * @param status the status of the current epoch, once that is confirmed
      */
     void tick(Optional<ArchiveStatus> status, long checkRequest) {
-        if (!claim.isSettled()) {
+        if (!claim.isLoaded()) {
             return;
         }
         status.ifPresent(reported ->

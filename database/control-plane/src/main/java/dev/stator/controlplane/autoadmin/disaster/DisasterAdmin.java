@@ -205,14 +205,14 @@ public final class DisasterAdmin {
      * only the list of jobs shows the failure.
      */
     private Optional<Entry> failureOf(Entry entry, Summary summary) {
-        Job.Definition subject =
+        Job.Definition definition =
                 new Job.Restoring(
                         entry.accountId(),
                         entry.tableName(),
                         entry.tableName(),
                         summary.atMillis());
         return context.records().jobs().jobs().reversed().stream()
-                .filter(job -> job.definition().equals(subject))
+                .filter(job -> job.definition().equals(definition))
                 .findFirst()
                 .filter(job -> entry.state() == State.READY && job.state() != Job.State.DONE)
                 .map(job ->

@@ -43,8 +43,8 @@ final class Exports implements JobKind {
     }
 
     @Override
-    public boolean owns(Job.Definition subject) {
-        return subject instanceof Job.ImportingExporting importExport
+    public boolean owns(Job.Definition definition) {
+        return definition instanceof Job.ImportingExporting importExport
                 && importExport.kind() == ImportExportSpec.Kind.EXPORT;
     }
 

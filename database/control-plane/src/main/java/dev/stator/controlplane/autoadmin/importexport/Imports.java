@@ -49,8 +49,8 @@ final class Imports extends TableLoadJobs {
     }
 
     @Override
-    public boolean owns(Job.Definition subject) {
-        return subject instanceof Job.ImportingExporting importExport
+    public boolean owns(Job.Definition definition) {
+        return definition instanceof Job.ImportingExporting importExport
                 && importExport.kind() == ImportExportSpec.Kind.IMPORT;
     }
 
@@ -72,7 +72,7 @@ final class Imports extends TableLoadJobs {
     }
 
     @Override
-    protected Job.Definition subject(TableRecord target) {
+    protected Job.Definition jobDefinition(TableRecord target) {
         String bucket =
                 records.find(target.id().value())
                         .map(importExport -> importExport.spec().path().bucket())

@@ -13,7 +13,7 @@ import java.util.Optional;
  * passes a kind only those that it owns.
  */
 public interface JobKind {
-    boolean owns(Job.Definition subject);
+    boolean owns(Job.Definition definition);
 
     /** Returns whether no job of this kind is wanted. */
     boolean isEmpty();

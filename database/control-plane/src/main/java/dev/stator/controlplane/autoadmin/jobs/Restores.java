@@ -22,8 +22,8 @@ public final class Restores extends TableLoadJobs {
     }
 
     @Override
-    public boolean owns(Job.Definition subject) {
-        return subject instanceof Job.Restoring;
+    public boolean owns(Job.Definition definition) {
+        return definition instanceof Job.Restoring;
     }
 
     @Override
@@ -32,7 +32,7 @@ public final class Restores extends TableLoadJobs {
     }
 
     @Override
-    protected Job.Definition subject(TableRecord target) {
+    protected Job.Definition jobDefinition(TableRecord target) {
         TableIdentity identity = target.table().identity();
         Restore restore = restoreOf(target);
         return new Job.Restoring(

@@ -39,7 +39,7 @@ public abstract class TableLoadJobs implements JobKind {
     /** Returns whether tables with such a restore belong to this kind. */
     protected abstract boolean handles(Restore restore);
 
-    protected abstract Job.Definition subject(TableRecord target);
+    protected abstract Job.Definition jobDefinition(TableRecord target);
 
     /** Returns why the loading target cannot be given to the worker. */
     protected abstract Optional<String> obstacle(Job job, TableRecord target);
@@ -80,7 +80,7 @@ public abstract class TableLoadJobs implements JobKind {
                 .map(target ->
                         Job.started(
                                 target.id().value(),
-                                subject(target),
+                                jobDefinition(target),
                                 target.table().identity().createdAtMillis()))
                 .toList();
     }

@@ -79,7 +79,7 @@ final class Rebalancer {
     record ClusterView(
             SuccessorSelector.NodeStates nodes,
             FreeCapacity freeCapacity,
-            ReplicaCounts load,
+            ReplicaCounts replicaCounts,
             Function<NodeId, Stream<SizedGroup>> groupsOn) {}
 
     /** Returns the next moves, which may run together. It counts them into the view's load. */
@@ -101,7 +101,8 @@ final class Rebalancer {
         List<String> degradedZones =
                 storing.stream()
                         .filter(node ->
-                                view.nodes().isDown(node.node()) && view.load().of(node.node()) > 0)
+                                view.nodes().isDown(node.node())
+                                        && view.replicaCounts().of(node.node()) > 0)
                         .map(ClusterNode::zone)
                         .toList();
         return storing.stream()
@@ -109,7 +110,7 @@ final class Rebalancer {
                 .filter(node ->
                         view.nodes().mayHost(node.node())
                                 && view.freeCapacity().isKnown(node.node()))
-                .sorted(view.load().fewestFirst(storing))
+                .sorted(view.replicaCounts().fewestFirst(storing))
                 .toList();
     }
 
@@ -120,7 +121,7 @@ final class Rebalancer {
                 .filter(pair ->
                         !shedAtNanos.containsKey(pair.from())
                                 || nowNanos - shedAtNanos.get(pair.from()) >= SHED_INTERVAL_NANOS)
-                .filter(pair -> view.load().of(pair.from()) > 0)
+                .filter(pair -> view.replicaCounts().of(pair.from()) > 0)
                 .sorted(Comparator.comparing(pair -> view.freeCapacity().pressure(pair.to())))
                 .limit(PAIRS_MAX)
                 .flatMap(pair -> largest(view, pair).stream())
@@ -139,17 +140,19 @@ final class Rebalancer {
 
     private List<ReplicaMove> evenOut(ClusterView view, List<ClusterNode> eligible) {
         Map<String, Integer> fewest = new HashMap<>();
-        eligible.forEach(node -> fewest.putIfAbsent(node.zone(), view.load().of(node.node())));
+        eligible.forEach(
+                node -> fewest.putIfAbsent(node.zone(), view.replicaCounts().of(node.node())));
         List<NodePair> widest =
                 pairs(
                                 eligible,
                                 from ->
-                                        view.load().of(from.node())
+                                        view.replicaCounts().of(from.node())
                                                 > fewest.getOrDefault(from.zone(), 0) + 1)
                         .filter(pair ->
-                                pair.isUneven(view.load()) && !shedAtNanos.containsKey(pair.to()))
+                                pair.isUneven(view.replicaCounts())
+                                        && !shedAtNanos.containsKey(pair.to()))
                         .filter(pair -> view.freeCapacity().mayRelieve(pair.to(), pair.from(), 0))
-                        .sorted(Comparator.comparingInt(pair -> -pair.gap(view.load())))
+                        .sorted(Comparator.comparingInt(pair -> -pair.gap(view.replicaCounts())))
                         .limit(PAIRS_MAX)
                         .toList();
         for (NodePair pair : widest) {
@@ -166,14 +169,14 @@ final class Rebalancer {
         long bytes = 0;
         Iterator<SizedGroup> groups = view.groupsOn().apply(pair.from()).iterator();
         while (moves.size() < ReplicaMover.MOVES_MAX
-                && pair.isUneven(view.load())
+                && pair.isUneven(view.replicaCounts())
                 && groups.hasNext()) {
             SizedGroup group = groups.next();
             if (group.mayMove(pair.from(), pair.to())
                     && view.freeCapacity()
                             .mayRelieve(pair.to(), pair.from(), bytes + group.sizeBytes())) {
                 moves.add(new ReplicaMove(group, pair.from(), pair.to(), false));
-                view.load().move(pair.from(), pair.to());
+                view.replicaCounts().move(pair.from(), pair.to());
                 bytes += group.sizeBytes();
             }
         }
@@ -182,13 +185,13 @@ final class Rebalancer {
 
     /** Two nodes of one zone. */
     private record NodePair(NodeId from, NodeId to) {
-        int gap(ReplicaCounts load) {
-            return load.of(from) - load.of(to);
+        int gap(ReplicaCounts replicaCounts) {
+            return replicaCounts.of(from) - replicaCounts.of(to);
         }
 
         /** Returns whether moving one replica would make the two counts more even. */
-        boolean isUneven(ReplicaCounts load) {
-            return gap(load) > 1;
+        boolean isUneven(ReplicaCounts replicaCounts) {
+            return gap(replicaCounts) > 1;
         }
     }
 

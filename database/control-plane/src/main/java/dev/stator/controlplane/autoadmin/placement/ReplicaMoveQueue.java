@@ -54,7 +54,7 @@ final class ReplicaMoveQueue {
      * Makes groups due after any node has changed its state. That node may be the successor for
      * which the groups of another node wait.
      */
-    void updateNodes(SuccessorSelector.NodeStates nodes) {
+    void updateNodeStates(SuccessorSelector.NodeStates nodes) {
         Map<NodeId, NodeState> before = states;
         states = new LinkedHashMap<>();
         for (ClusterNode each : nodes.all()) {

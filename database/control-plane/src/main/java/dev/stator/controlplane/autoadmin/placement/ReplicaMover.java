@@ -231,7 +231,7 @@ public final class ReplicaMover {
     }
 
     private void checkGroups() {
-        queue.updateNodes(liveness);
+        queue.updateNodeStates(liveness);
         PlanningPass pass = new PlanningPass();
         pass.examine(GroupId.SYSTEM);
         List.copyOf(moves.keySet()).forEach(pass::examine);
@@ -240,19 +240,19 @@ public final class ReplicaMover {
         if (moves.isEmpty() && !isBehind) {
             rebalance(
                     new Rebalancer.ClusterView(
-                            liveness, pass.freeCapacity, pass.load, this::coldestFirst));
+                            liveness, pass.freeCapacity, pass.replicaCounts, this::coldestFirst));
         }
     }
 
     /** The decisions of one tick. It examines no group twice. */
     private final class PlanningPass {
-        final ReplicaCounts load = load();
+        final ReplicaCounts replicaCounts = countReplicas();
         final FreeCapacity freeCapacity = context.usage().freeCapacity();
         private final SuccessorSelector successors =
                 new SuccessorSelector(
                         liveness,
                         context.records().level() >= FeatureLevel.NODES_JOIN,
-                        load,
+                        replicaCounts,
                         freeCapacity);
         private final Set<GroupId> examined = new HashSet<>();
 
@@ -293,18 +293,19 @@ public final class ReplicaMover {
     /**
      * Counts replicas by the planned moves and the leaders' reports, since the records lag behind.
      */
-    private ReplicaCounts load() {
-        ReplicaCounts load = new ReplicaCounts();
+    private ReplicaCounts countReplicas() {
+        ReplicaCounts counts = new ReplicaCounts();
         liveness.all()
-                .forEach(node -> load.add(node.node(), context.replicas().on(node.node()).size()));
+                .forEach(
+                        node -> counts.add(node.node(), context.replicas().on(node.node()).size()));
         moves.forEach((id, wanted) ->
                 context.replicas()
                         .find(id)
                         .ifPresent(group -> {
-                            group.members().forEach(member -> load.add(member.node(), -1));
-                            wanted.forEach(member -> load.add(member.node()));
+                            group.members().forEach(member -> counts.add(member.node(), -1));
+                            wanted.forEach(member -> counts.add(member.node()));
                         }));
-        return load;
+        return counts;
     }
 
     private void rebalance(Rebalancer.ClusterView view) {
@@ -397,7 +398,7 @@ public final class ReplicaMover {
             return;
         }
         // If a planned member has failed and no other is needed, the move is cancelled.
-        Optional<SuccessorSelector.MemberChange> step =
+        Optional<SuccessorSelector.MemberChange> change =
                 successors
                         .next(current)
                         .or(() ->
@@ -406,21 +407,21 @@ public final class ReplicaMover {
                                                 new SuccessorSelector.MemberChange(
                                                         current,
                                                         "no replica is moved: the node chosen for it is down, drained or full")));
-        if (step.isEmpty()) {
+        if (change.isEmpty()) {
             current.stream().filter(Member::votes).map(Member::node).forEach(this::logUnreplaced);
         }
         if (known != null
-                && step.isPresent()
-                && isEquivalent(known, step.get().members(), current)) {
+                && change.isPresent()
+                && isEquivalent(known, change.get().members(), current)) {
             return; // Another target would only restart the copy.
         }
-        boolean needsCopy = step.isPresent() && needsCopy(step.get().members(), current);
-        if (step.isPresent() && (known != null || mayStartMove(needsCopy))) {
+        boolean needsCopy = change.isPresent() && needsCopy(change.get().members(), current);
+        if (change.isPresent() && (known != null || mayStartMove(needsCopy))) {
             copies += needsCopy ? 1 : 0;
-            moves.put(group, step.get().members());
+            moves.put(group, change.get().members());
             rebalancingMoves.remove(group);
-            ask(group, step.get().members());
-            context.eventLog().logGroup(group, step.get().reason());
+            ask(group, change.get().members());
+            context.eventLog().logGroup(group, change.get().reason());
         } else if (needsCopy) {
             awaitingCopy.add(group);
         }

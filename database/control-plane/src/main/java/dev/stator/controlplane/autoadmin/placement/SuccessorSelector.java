@@ -38,7 +38,7 @@ import java.util.Optional;
 final class SuccessorSelector {
     private final NodeStates nodes;
     private final boolean allowsLogReplicas;
-    private final ReplicaCounts load;
+    private final ReplicaCounts replicaCounts;
     private final FreeCapacity freeCapacity;
 
     /** The map is never iterated. */
@@ -91,11 +91,11 @@ final class SuccessorSelector {
     SuccessorSelector(
             NodeStates nodes,
             boolean allowsLogReplicas,
-            ReplicaCounts load,
+            ReplicaCounts replicaCounts,
             FreeCapacity freeCapacity) {
         this.nodes = nodes;
         this.allowsLogReplicas = allowsLogReplicas;
-        this.load = load;
+        this.replicaCounts = replicaCounts;
         this.freeCapacity = freeCapacity;
         nodes.all().forEach(node -> byId.put(node.node(), node));
         candidates = nodes.all().stream().filter(node -> nodes.mayHost(node.node())).toList();
@@ -121,7 +121,7 @@ final class SuccessorSelector {
         }
         List<Member> wanted = new ArrayList<>(current);
         Optional<Member> unreplaced =
-                downMembers(current).stream()
+                absentMembers(current).stream()
                         .filter(down ->
                                 logReplicaFor(down, current)
                                         .filter(member -> zone(member).equals(zone(down)))
@@ -144,7 +144,7 @@ final class SuccessorSelector {
 
     /** Restores an ABSENT member that has returned, or removes one that is dead or drained. */
     private Optional<MemberChange> endFailover(List<Member> current) {
-        for (Member down : downMembers(current)) {
+        for (Member down : absentMembers(current)) {
             boolean isBack = nodes.mayHost(down.node());
             if (isBack || nodes.isDeadOrDrained(down.node())) {
                 Optional<Member> logReplica = logReplicaFor(down, current);
@@ -234,7 +234,7 @@ final class SuccessorSelector {
 
     /** Turns a log replica into a storage replica, although the ABSENT member may still return. */
     private Optional<MemberChange> promoteLogReplica(List<Member> current) {
-        for (Member down : downMembers(current)) {
+        for (Member down : absentMembers(current)) {
             Optional<Member> logReplica = logReplicaFor(down, current);
             Optional<NodeId> next =
                     logReplica
@@ -251,7 +251,7 @@ final class SuccessorSelector {
         return Optional.empty();
     }
 
-    private static List<Member> downMembers(List<Member> current) {
+    private static List<Member> absentMembers(List<Member> current) {
         return current.stream().filter(member -> member.role() == Role.ABSENT).toList();
     }
 
@@ -280,7 +280,7 @@ final class SuccessorSelector {
                 .or(() ->
                         logReplicas.stream()
                                 .filter(member ->
-                                        downMembers(current).stream()
+                                        absentMembers(current).stream()
                                                 .noneMatch(
                                                         other -> zone(other).equals(zone(member))))
                                 .findFirst());
@@ -342,7 +342,7 @@ final class SuccessorSelector {
         Optional<NodeId> successor =
                 (forLogs.isEmpty() ? NodeList.with(NodeRole.STORAGE, free) : forLogs)
                         .stream().min(fittestFirst(gone)).map(ClusterNode::node);
-        successor.ifPresent(load::add);
+        successor.ifPresent(replicaCounts::add);
         return successor;
     }
 
@@ -353,6 +353,6 @@ final class SuccessorSelector {
                         node -> !freeCapacity.hasFreeSpace(node.node(), 0))
                 .thenComparing(node -> failed.filter(node::sharesRackWith).isPresent())
                 .thenComparing(node -> freeCapacity.pressure(node.node()))
-                .thenComparing(load.fewestFirst(nodes.all()));
+                .thenComparing(replicaCounts.fewestFirst(nodes.all()));
     }
 }

@@ -12,7 +12,7 @@ public final class ImportExportRecords extends SystemCollection<Long, ImportExpo
             new CollectionFormat<>(
                     "transfer",
                     "Transfer",
-                    StoredFormat.TRANSFER,
+                    StoredFormat.IMPORT_EXPORT,
                     ImportExport::id,
                     id -> HexFormat.of().toHexDigits(id));
 

@@ -28,7 +28,7 @@ record StoredFormat<V>(
         String noun, BiConsumer<BinaryWriter, V> write, Function<BinaryReader, V> read) {
     static final StoredFormat<Backup> BACKUP =
             new StoredFormat<>("backup", DerivedCodec::writeBackup, DerivedCodec::readBackup);
-    static final StoredFormat<ImportExport> TRANSFER =
+    static final StoredFormat<ImportExport> IMPORT_EXPORT =
             new StoredFormat<>(
                     "transfer", DerivedCodec::writeImportExport, DerivedCodec::readImportExport);
     static final StoredFormat<Job> JOB =

@@ -187,14 +187,14 @@ final class StreamItems {
                 bounds.add(StreamShardSequence.NONE);
                 continue;
             }
-            boolean isAsItBegan = entry.get(LATER) == null;
+            boolean hasOnlyFirstShard = entry.get(LATER) == null;
             List<StreamShardSequence.Opening> openings = new ArrayList<>();
             openings.add(
-                    isAsItBegan
+                    hasOnlyFirstShard
                             ? new StreamShardSequence.Opening(
                                     SystemItems.number(entry, SINCE), createdAtMillis)
                             : opening(entry));
-            if (!isAsItBegan) {
+            if (!hasOnlyFirstShard) {
                 SystemItems.list(entry, LATER)
                         .forEach(later -> openings.add(opening(entry(later))));
             }

@@ -144,15 +144,15 @@ class ArchiveAdminTest {
     }
 
     @Test
-    void aNodeIsToldHowFarTheManifestHasTheGroupsThatItHolds() {
+    void aNodeLearnsHowFarTheManifestHasTheGroupsThatItHolds() {
         world.offeredLevel = FeatureLevel.HELD_COPIES - 1;
         begin();
-        GroupId unfolded = new GroupId(create(wanted("new")).partitions().getFirst().groupId());
+        GroupId uncompacted = new GroupId(create(wanted("new")).partitions().getFirst().groupId());
         store.reachedLsns = Map.of(GroupId.SYSTEM, 7L, new GroupId(999), 8L);
         assertThat(port(NODE_B).orders.compacted()).isEmpty();
 
         world.offeredLevel = FeatureLevel.HELD_COPIES;
-        port(NODE_B).heldGroups = List.of(GroupId.SYSTEM, unfolded, new GroupId(998));
+        port(NODE_B).heldGroups = List.of(GroupId.SYSTEM, uncompacted, new GroupId(998));
         world.run(5_000);
 
         assertThat(port(NODE_B).orders.compacted().orElseThrow().groups())
@@ -160,7 +160,7 @@ class ArchiveAdminTest {
     }
 
     @Test
-    void aNodeIsToldOfAHoleThatItsCopiesMayFill() {
+    void aNodeLearnsOfAHoleThatItsCopiesMayFill() {
         world.offeredLevel = FeatureLevel.HELD_COPIES;
         begin();
         port(NODE_B).heldGroups = List.of(GroupId.SYSTEM);
@@ -241,7 +241,7 @@ class ArchiveAdminTest {
         begin();
         Claim first = claim();
         port(NODE_C).uploads = upTo(5);
-        store.folded = List.of(new CompactedUploads(NODE_C, upTo(5)));
+        store.compacted = List.of(new CompactedUploads(NODE_C, upTo(5)));
         world.isLost =
                 sent ->
                         sent.message() instanceof Message.AboutSpool
@@ -267,7 +267,7 @@ class ArchiveAdminTest {
     }
 
     @Test
-    void aNodeThatIsAwayDoesNotHoldTheArchiveUp() {
+    void aNodeThatIsDownDoesNotHoldTheArchiveUp() {
         begin();
         world.crash(NODE_C);
         world.lead(NODE_B);
@@ -282,7 +282,7 @@ class ArchiveAdminTest {
         begin();
         port(NODE_C).uploads = upTo(4);
         world.crash(NODE_A);
-        store.folded = List.of(new CompactedUploads(NODE_C, upTo(5)));
+        store.compacted = List.of(new CompactedUploads(NODE_C, upTo(5)));
         world.restart(NODE_A);
         world.lead(NODE_B);
         world.run(2_000);
@@ -304,7 +304,7 @@ class ArchiveAdminTest {
                     if (sent.from().node().equals(NODE_C)
                             && sent.message() instanceof Message.SpoolReported) {
                         port(NODE_C).uploads = upTo(5);
-                        store.folded = List.of(new CompactedUploads(NODE_C, upTo(5)));
+                        store.compacted = List.of(new CompactedUploads(NODE_C, upTo(5)));
                     }
                     return false;
                 };
@@ -406,10 +406,10 @@ class ArchiveAdminTest {
 
         delta.spool = new ArchiveReport.Spool(1, 1, 0, "");
         world.run(1_200);
-        long demand = delta.orders.uploadRequest();
+        long uploadRequest = delta.orders.uploadRequest();
         assertThat(world.ask(new ForwardedWrite(new RemoveNode("delta"))))
                 .isInstanceOf(AdminResponse.Nodes.class);
-        assertThat(delta.orders.uploadRequest()).isNotEqualTo(demand);
+        assertThat(delta.orders.uploadRequest()).isNotEqualTo(uploadRequest);
     }
 
     @Test
@@ -427,14 +427,14 @@ class ArchiveAdminTest {
         assertThat(port(NODE_C).orders.spoolsAll()).isTrue();
     }
 
-    private GroupId wantBase() {
+    private GroupId wantFullCopy() {
         GroupId group = new GroupId(create(wanted("music")).partitions().getFirst().groupId());
-        store.wantedBases = List.of(group);
+        store.wantedFullCopies = List.of(group);
         world.run(200);
         return group;
     }
 
-    private NodeId nodeWithBase() {
+    private NodeId nodeWithFullCopy() {
         List<NodeId> nodes =
                 world.up().stream()
                         .filter(node -> !port(node).orders.fullCopies().isEmpty())
@@ -444,60 +444,60 @@ class ArchiveAdminTest {
     }
 
     @Test
-    void aBaseIsOrderedAgainOnlyWhenItsObjectsWereFoldedInVain() {
+    void aFullCopyIsOrderedAgainOnlyWhenItsObjectsWereCompactedWithoutResult() {
         begin();
-        GroupId group = wantBase();
-        NodeId node = nodeWithBase();
+        GroupId group = wantFullCopy();
+        NodeId node = nodeWithFullCopy();
         List<ArchiveOrders.FullCopyOrder> first = port(node).orders.fullCopies();
-        port(node).basesUnderWay = List.of(group);
+        port(node).fullCopiesInProgress = List.of(group);
         world.run(10_000);
         assertThat(port(node).orders.fullCopies()).as("under way").isEqualTo(first);
 
-        port(node).basesUnderWay = List.of();
+        port(node).fullCopiesInProgress = List.of();
         port(node).uploads = upTo(1);
         world.run(10_000);
         assertThat(port(node).orders.fullCopies()).as("not folded").isEqualTo(first);
 
-        store.folded = List.of(new CompactedUploads(node, upTo(1)));
+        store.compacted = List.of(new CompactedUploads(node, upTo(1)));
         world.run(200);
         assertThat(port(node).orders.fullCopies()).hasSize(1).isNotEqualTo(first);
 
-        store.wantedBases = List.of();
+        store.wantedFullCopies = List.of();
         world.run(1_200);
         assertThat(port(node).orders.fullCopies()).isEmpty();
     }
 
     @Test
-    void theBaseOfANodeThatDiesGoesToTheNextLeader() {
+    void theFullCopyOfANodeThatDiesGoesToTheNextLeader() {
         begin();
-        GroupId group = wantBase();
-        NodeId first = nodeWithBase();
-        port(first).basesUnderWay = List.of(group);
+        GroupId group = wantFullCopy();
+        NodeId first = nodeWithFullCopy();
+        port(first).fullCopiesInProgress = List.of(group);
         world.lead(first.equals(NODE_C) ? NODE_B : NODE_C);
         world.run(2_000);
         world.crash(first);
         world.run(10_000);
 
-        assertThat(nodeWithBase()).isNotEqualTo(first);
+        assertThat(nodeWithFullCopy()).isNotEqualTo(first);
     }
 
     @Test
-    void wishesDuringADemandShareTheNextOne() {
+    void flushesDuringAnUploadRequestShareTheNextOne() {
         begin();
         port(NODE_B).uploads = upTo(1);
-        port(NODE_B).doubts = new ArchiveReport.ScrubRequests(1, List.of());
+        port(NODE_B).scrubRequests = new ArchiveReport.ScrubRequests(1, List.of());
         world.run(1_200);
         long first = port(NODE_C).orders.uploadRequest();
         assertThat(first).isNotZero();
         assertThat(port(NODE_C).orders.requestedTables()).as("all, since they are few").isEmpty();
         assertThat(assignment().requestedTables()).containsExactly(TableId.NONE);
 
-        port(NODE_B).doubts = new ArchiveReport.ScrubRequests(2, List.of());
-        port(NODE_C).doubts = new ArchiveReport.ScrubRequests(1, List.of());
+        port(NODE_B).scrubRequests = new ArchiveReport.ScrubRequests(2, List.of());
+        port(NODE_C).scrubRequests = new ArchiveReport.ScrubRequests(1, List.of());
         world.run(1_000);
         assertThat(port(NODE_C).orders.uploadRequest()).as("not folded yet").isEqualTo(first);
 
-        store.folded = List.of(new CompactedUploads(NODE_B, upTo(1)));
+        store.compacted = List.of(new CompactedUploads(NODE_B, upTo(1)));
         world.run(200);
         long second = port(NODE_C).orders.uploadRequest();
         long sent = ordersSent();

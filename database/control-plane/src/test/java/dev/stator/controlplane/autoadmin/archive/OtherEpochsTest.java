@@ -62,12 +62,12 @@ class OtherEpochsTest implements OldArchivePort {
     }
 
     @Override
-    public Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long demand) {
+    public Map<EpochCheck.Id, EpochCheck> check(List<EpochCheck.Order> orders, long uploadRequest) {
         ordered = orders;
         if (servesChecks) {
-            store.checkServed = demand;
+            store.checkServed = uploadRequest;
             checks.replaceAll(
-                    (_, check) -> new EpochCheck(check.contents(), check.error(), demand));
+                    (_, check) -> new EpochCheck(check.contents(), check.error(), uploadRequest));
         }
         return orders.stream()
                 .map(EpochCheck.Order::id)
@@ -135,7 +135,7 @@ class OtherEpochsTest implements OldArchivePort {
         world.run(2_000);
     }
 
-    private void find(long epoch, boolean isChecked, Uploaded... folded) {
+    private void find(long epoch, boolean isChecked, Uploaded... compacted) {
         tell(
                 epoch,
                 new EpochCheck.Found(
@@ -146,7 +146,7 @@ class OtherEpochsTest implements OldArchivePort {
                                 endMillis,
                                 0,
                                 0,
-                                List.of(new CompactedUploads(NODE_A, List.of(folded)))),
+                                List.of(new CompactedUploads(NODE_A, List.of(compacted)))),
                         Map.of(table, new Window(table, 0, endMillis * 1000, List.of())),
                         List.of(),
                         Map.of(),
@@ -160,8 +160,8 @@ class OtherEpochsTest implements OldArchivePort {
 
     private ArchiveCall.Losses losses() {
         world.run(2_500);
-        AdminResponse told = world.ask(new AdminRequest.ForwardedRead(new ListLosses(10)));
-        return ((LossListing) ((AdminResponse.Answered) told).answer()).losses();
+        AdminResponse response = world.ask(new AdminRequest.ForwardedRead(new ListLosses(10)));
+        return ((LossListing) ((AdminResponse.Answered) response).answer()).losses();
     }
 
     private static AdminRequest accepting(String id) {
@@ -343,7 +343,7 @@ class OtherEpochsTest implements OldArchivePort {
     }
 
     @Test
-    void aLossAndItsAcceptanceOutlastTheTenure() {
+    void aLossAndItsAcceptanceOutlastTheTerm() {
         long first = begin();
         moveTo("other", 0);
         tell(first, new EpochCheck.Missing("the folder is gone"));
@@ -401,7 +401,7 @@ class OtherEpochsTest implements OldArchivePort {
     }
 
     @Test
-    void aLossIsToldWhileTheNextTenureCannotReadTheArchive() {
+    void aLossIsReportedWhileTheNextTermCannotReadTheArchive() {
         long first = begin();
         moveTo("other", 0);
         tell(first, new EpochCheck.Missing("the folder is gone"));
@@ -424,7 +424,7 @@ class OtherEpochsTest implements OldArchivePort {
     }
 
     @Test
-    void aNewEpochIsToldTheTimeOfRetention() {
+    void aNewEpochIsSentTheRetentionTime() {
         store.retentionMillis = SmallWorld.WALL_MILLIS;
         begin();
         moveTo("other", 0);

@@ -28,8 +28,8 @@ final class ScriptedArchive implements ArchivePort {
         /** The epoch that the state and the folded objects belong to; all others are empty. */
         long epoch;
 
-        List<CompactedUploads> folded = List.of();
-        List<GroupId> wantedBases = List.of();
+        List<CompactedUploads> compacted = List.of();
+        List<GroupId> wantedFullCopies = List.of();
         List<ArchiveStatus.Window> windows = List.of();
         List<ArchiveStatus.Finding> findings = List.of();
         String error = "";
@@ -48,10 +48,10 @@ final class ScriptedArchive implements ArchivePort {
     @Nullable String ownPlace;
     ArchiveOrders orders = ArchiveOrders.NONE;
     List<Uploaded> uploads = List.of();
-    List<GroupId> basesUnderWay = List.of();
+    List<GroupId> fullCopiesInProgress = List.of();
     List<GroupId> heldGroups = List.of();
     ArchiveReport.Spool spool = ArchiveReport.Spool.EMPTY;
-    ArchiveReport.ScrubRequests doubts = ArchiveReport.ScrubRequests.NONE;
+    ArchiveReport.ScrubRequests scrubRequests = ArchiveReport.ScrubRequests.NONE;
 
     ScriptedArchive(Store store) {
         this.store = store;
@@ -85,7 +85,12 @@ final class ScriptedArchive implements ArchivePort {
     @Override
     public ArchiveReport report() {
         return new ArchiveReport(
-                uploads, orders.uploadRequest(), basesUnderWay, spool, doubts, heldGroups);
+                uploads,
+                orders.uploadRequest(),
+                fullCopiesInProgress,
+                spool,
+                scrubRequests,
+                heldGroups);
     }
 
     @Override
@@ -120,10 +125,10 @@ final class ScriptedArchive implements ArchivePort {
                 store.state,
                 store.error,
                 new ArchiveStatus.Manifest(
-                        store.manifest, store.publishedMillis, 1, 1, store.folded),
+                        store.manifest, store.publishedMillis, 1, 1, store.compacted),
                 store.windows,
                 store.findings,
-                store.wantedBases,
+                store.wantedFullCopies,
                 new ArchiveStatus.Check(0, store.checkServed),
                 new RestorableSpans(
                         Set.of(),

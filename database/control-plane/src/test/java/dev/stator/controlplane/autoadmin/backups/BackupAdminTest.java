@@ -30,10 +30,10 @@ import org.junit.jupiter.api.Test;
 /** Tests how auto-admin takes backups through their states, with a scripted archive. */
 class BackupAdminTest extends BackupFixture {
     @Test
-    void aBackupDemandsOnlyTheMarksOfItsTableAndOfTheSystemGroup() {
+    void aBackupRequestsOnlyTheWatermarksOfItsTableAndOfTheSystemGroup() {
         var _ = create();
         reach(source, 0);
-        assertThat(leader().demanded).containsExactly(TableId.NONE, source);
+        assertThat(leader().requestedTables).containsExactly(TableId.NONE, source);
     }
 
     @Test
@@ -49,16 +49,16 @@ class BackupAdminTest extends BackupFixture {
     }
 
     @Test
-    void aBackupGivesUpTheMomentOfAClockThatWasAhead() {
+    void aBackupGivesUpThePointInTimeOfAClockThatWasAhead() {
         world.wallAheadMillis = TimeUnit.DAYS.toMillis(365);
         Backup backup = create();
         reach(source, 0);
         world.wallAheadMillis = 0;
-        assertThat(momentOf(complete(backup))).isLessThan(world.wallMillis() * MICROS);
+        assertThat(timeOf(complete(backup))).isLessThan(world.wallMillis() * MICROS);
     }
 
     @Test
-    void aBackupWaitsForADemandAfterItsCallAndTakesTheHighestTimestamp() {
+    void aBackupWaitsForAnUploadRequestAfterItsCallAndTakesTheHighestTimestamp() {
         create();
         reach(source, 0);
         Backup backup = create();
@@ -67,14 +67,14 @@ class BackupAdminTest extends BackupFixture {
         assertThat(now(backup).restorePoint()).isEmpty();
 
         reach(source, aheadMicros);
-        assertThat(momentOf(now(backup))).isEqualTo(aheadMicros + MICROS - 1);
+        assertThat(timeOf(now(backup))).isEqualTo(aheadMicros + MICROS - 1);
         reach(TableId.NONE, 0);
         assertThat(now(backup).isCreating()).isTrue();
         assertThat(refused(restore(backup, "early"))).isInstanceOf(ApiError.BackupInUse.class);
         assertThat(refused(new AdminRequest.DeleteBackup(backup.key())))
                 .isInstanceOf(ApiError.BackupInUse.class);
 
-        assertThat(momentOf(complete(backup))).isEqualTo(aheadMicros + MICROS - 1);
+        assertThat(timeOf(complete(backup))).isEqualTo(aheadMicros + MICROS - 1);
     }
 
     @Test
@@ -89,7 +89,7 @@ class BackupAdminTest extends BackupFixture {
     }
 
     @Test
-    void aBackupIsAvailableOnlyAfterACheckOfItsObjectsInThePresentTenure() {
+    void aBackupIsAvailableOnlyAfterACheckOfItsObjectsInThePresentTerm() {
         checksObjects = false;
         Backup backup = create();
         reach(source, 0);
@@ -107,10 +107,10 @@ class BackupAdminTest extends BackupFixture {
     }
 
     @Test
-    void aMomentInAGapGivesWayToALaterOne() {
+    void aPointInTimeInAGapGivesWayToALaterOne() {
         Backup backup = create();
         reach(source, 0);
-        long first = momentOf(now(backup));
+        long first = timeOf(now(backup));
 
         windows =
                 List.of(
@@ -131,7 +131,7 @@ class BackupAdminTest extends BackupFixture {
         assertThat(world.store.table(ACCOUNT, SOURCE)).isPresent();
         assertThat(refused(creation())).isInstanceOf(ApiError.TableInUse.class);
 
-        Pin pin = new Pin(source, momentOf(complete(backup)));
+        Pin pin = new Pin(source, timeOf(complete(backup)));
         world.run(5_000);
         world.lead(NODE_A);
         leader().assignments.clear();
@@ -252,14 +252,13 @@ class BackupAdminTest extends BackupFixture {
         configureArchive(true);
         assertThat(isKeptFor(5)).isFalse();
         assertThat(now(backup)).isEqualTo(backup);
-        waitOutLastMarks();
+        waitOutLastWatermarks();
         assertThat(complete(systemBackups().getFirst()).isShort()).isTrue();
     }
 
     @Test
     void aWindowIsGivenUpOnlyOnceTheArchiveSaysSo() {
-        lostMoments =
-                List.of(new RestorableSpans.Loss(source, 0, world.wallMillis() * MICROS, CAUSE));
+        losses = List.of(new RestorableSpans.Loss(source, 0, world.wallMillis() * MICROS, CAUSE));
         ArchiveCall.Loss loss = losses().losses().getFirst();
         assertThat(loss.detail()).contains(SOURCE, CAUSE);
 
@@ -270,7 +269,7 @@ class BackupAdminTest extends BackupFixture {
 
         long stored = world.begin(accepting(loss.id()));
         world.run(500);
-        lostMoments = List.of();
+        losses = List.of();
         world.run(3_000);
         assertThat(world.answer(stored)).isEqualTo(new AdminResponse.Answered(LossListing.NONE));
     }

@@ -52,7 +52,7 @@ abstract class BackupFixture {
     boolean isStoreDown;
     boolean checksObjects = true;
     Map<Pin, String> lostPins = Map.of();
-    List<RestorableSpans.Loss> lostMoments = List.of();
+    List<RestorableSpans.Loss> losses = List.of();
     TableId source = TableId.NONE;
 
     @BeforeEach
@@ -63,14 +63,14 @@ abstract class BackupFixture {
         world.hosts.forEach((id, host) -> {
             ScriptedNode node =
                     new ScriptedNode(world, () -> Optional.of(windows).filter(_ -> !isStoreDown));
-            node.moments =
+            node.spans =
                     () ->
                             new RestorableSpans(
                                     wholePins,
                                     reaches::get,
                                     Set.of(),
                                     isFull,
-                                    lostMoments,
+                                    losses,
                                     lostPins,
                                     retentionMicros,
                                     Map.of(),
@@ -140,11 +140,11 @@ abstract class BackupFixture {
 
     /** Lets the archive have a table up to a demand that begins after this call. */
     void reach(TableId table, long highestMicros) {
-        long before = leader().demand;
-        for (int i = 0; i < 100 && leader().demand == before; i++) {
+        long before = leader().uploadRequest;
+        for (int i = 0; i < 100 && leader().uploadRequest == before; i++) {
             world.run(500);
         }
-        reaches.put(table, new TableProgress(leader().demand, highestMicros));
+        reaches.put(table, new TableProgress(leader().uploadRequest, highestMicros));
         world.run(300);
     }
 
@@ -156,13 +156,13 @@ abstract class BackupFixture {
         return now(backup);
     }
 
-    static long momentOf(Backup backup) {
+    static long timeOf(Backup backup) {
         return backup.restorePoint().orElseThrow().atMicros();
     }
 
     ArchiveCall.Losses losses() {
-        AdminResponse told = world.ask(new AdminRequest.ForwardedRead(new ListLosses(10)));
-        return ((LossListing) ((AdminResponse.Answered) told).answer()).losses();
+        AdminResponse response = world.ask(new AdminRequest.ForwardedRead(new ListLosses(10)));
+        return ((LossListing) ((AdminResponse.Answered) response).answer()).losses();
     }
 
     static AdminRequest accepting(String id) {
@@ -171,7 +171,7 @@ abstract class BackupFixture {
 
     void lose(Backup backup) {
         wholePins = Set.of();
-        lostPins = Map.of(new Pin(source, momentOf(backup)), CAUSE);
+        lostPins = Map.of(new Pin(source, timeOf(backup)), CAUSE);
         world.run(2_000);
     }
 
@@ -197,7 +197,7 @@ abstract class BackupFixture {
         return world.store.table(ACCOUNT, SOURCE).isPresent();
     }
 
-    void waitOutLastMarks() {
+    void waitOutLastWatermarks() {
         world.run((int) TimeUnit.NANOSECONDS.toMillis(BackupCreation.LAST_WATERMARKS_NANOS));
     }
 }

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class BackupHistoryTest {
     private static final int STEPS = 500;
-    private static final int CALM_STEPS_MAX = 4_000;
+    private static final int RECOVERY_STEPS_MAX = 4_000;
     private static final int CREATING_MAX = 3;
     private static final long MICROS = 1_000;
 
@@ -48,7 +48,7 @@ class BackupHistoryTest {
             history.disturb(step > STEPS * 3 / 4);
             history.step();
         }
-        history.calmDown();
+        history.stopFaults();
         history.checkOutcomes();
         assertThat(history.available).isNotEmpty();
     }
@@ -91,7 +91,7 @@ class BackupHistoryTest {
                 case 7, 8 -> archive.stalled.add(work);
                 case 9, 10, 11, 12, 13 -> archive.stalled.remove(work);
                 case 14 -> archive.hasHole = true;
-                case 15 -> cluster.isStoreAway = random.nextInt(5) == 0;
+                case 15 -> cluster.isStoreDown = random.nextInt(5) == 0;
                 case 16 ->
                         cluster.send(
                                 new AdminRequest.ChangeRecovery(
@@ -186,7 +186,7 @@ class BackupHistoryTest {
                                     && kept.restorePoint().equals(backup.restorePoint()));
         }
 
-        void calmDown() {
+        void stopFaults() {
             cluster.endFaults();
             archive.stalled.clear();
             for (int step = 0; step < 40; step++) {
@@ -196,7 +196,7 @@ class BackupHistoryTest {
             for (int step = 0, quiet = 0; quiet < 20; step++) {
                 assertThat(step)
                         .as("steps until all backups are available")
-                        .isLessThan(CALM_STEPS_MAX);
+                        .isLessThan(RECOVERY_STEPS_MAX);
                 step();
                 boolean isQuiet =
                         cluster.backups.stream().noneMatch(Backup::isCreating)
@@ -210,11 +210,11 @@ class BackupHistoryTest {
             assertThat(available.values()).containsAll(left);
             assertThat(left).extracting(Backup::name).doesNotHaveDuplicates();
             for (long call : creations) {
-                if (world.answers.get(call) instanceof AdminResponse.Backups told
-                        && !deleted.contains(told.backups().getFirst().key())) {
+                if (world.answers.get(call) instanceof AdminResponse.Backups response
+                        && !deleted.contains(response.backups().getFirst().key())) {
                     assertThat(left)
                             .extracting(Backup::key)
-                            .contains(told.backups().getFirst().key());
+                            .contains(response.backups().getFirst().key());
                 }
             }
             assertThat(left.stream().filter(backup -> backup.type() == Backup.Type.SYSTEM).toList())

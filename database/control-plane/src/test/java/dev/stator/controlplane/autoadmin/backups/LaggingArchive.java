@@ -35,12 +35,12 @@ final class LaggingArchive {
         CHECKS
     }
 
-    private record TableMark(TableProgress reach, long settledMicros) {}
+    private record TableWatermark(TableProgress progress, long closedMicros) {}
 
-    private record SystemMark(long demand, List<Backup> backups) {}
+    private record SystemWatermark(long uploadRequest, List<Backup> backups) {}
 
     /** A check of the objects that the pins had when it began. */
-    private record Check(long token, long demand, Set<Pin> pins) {}
+    private record Check(long token, long uploadRequest, Set<Pin> pins) {}
 
     final Set<Work> stalled = EnumSet.noneOf(Work.class);
 
@@ -59,20 +59,20 @@ final class LaggingArchive {
     private final ArchivedCluster cluster;
     private final SmallWorld world;
     private final TableId table;
-    private final Queue<TableMark> tableMarks = new ArrayDeque<>();
-    private final Queue<SystemMark> systemMarks = new ArrayDeque<>();
+    private final Queue<TableWatermark> tableWatermarks = new ArrayDeque<>();
+    private final Queue<SystemWatermark> systemWatermarks = new ArrayDeque<>();
     private final Map<TableId, TableProgress> reaches = new TreeMap<>();
     private final Map<Long, Long> checkedByToken = new TreeMap<>();
     private Optional<Check> running = Optional.empty();
-    private long lastDemand;
-    private boolean hasLastMark;
+    private long lastUploadRequest;
+    private boolean hasLastWatermark;
 
     LaggingArchive(ArchivedCluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world;
         this.table = cluster.source.id();
         cluster.windows = List.of(new Window(table, 0, nowMicros(), List.of()));
-        cluster.nodes.values().forEach(node -> node.moments = () -> momentsAt(node));
+        cluster.nodes.values().forEach(node -> node.spans = () -> spansAt(node));
     }
 
     private long nowMicros() {
@@ -89,7 +89,7 @@ final class LaggingArchive {
                 .collect(Collectors.toSet());
     }
 
-    private RestorableSpans momentsAt(ScriptedNode node) {
+    private RestorableSpans spansAt(ScriptedNode node) {
         ArchiveAssignment assignment = Objects.requireNonNull(node.assignment);
         return RestorableSpans.NONE
                 .withIntactPins(wholePins(assignment))
@@ -98,19 +98,20 @@ final class LaggingArchive {
     }
 
     void step() {
-        cluster.nodes.values().forEach(this::mark);
-        if (!hasLastMark && world.store.tables().isEmpty()) {
-            hasLastMark = true;
+        cluster.nodes.values().forEach(this::watermark);
+        if (!hasLastWatermark && world.store.tables().isEmpty()) {
+            hasLastWatermark = true;
             TableProgress last = new TableProgress(ArchiveRecord.Watermark.LAST, highestMicros);
-            tableMarks.add(new TableMark(last, Math.max(nowMicros(), highestMicros + MICROS)));
+            tableWatermarks.add(
+                    new TableWatermark(last, Math.max(nowMicros(), highestMicros + MICROS)));
         }
-        while (goesOn(Work.TABLE_UPLOADS) && !tableMarks.isEmpty()) {
-            upload(tableMarks.remove());
+        while (goesOn(Work.TABLE_UPLOADS) && !tableWatermarks.isEmpty()) {
+            upload(tableWatermarks.remove());
         }
-        while (goesOn(Work.SYSTEM_UPLOADS) && !systemMarks.isEmpty()) {
-            SystemMark mark = systemMarks.remove();
-            reaches.put(TableId.NONE, new TableProgress(mark.demand(), 0));
-            records = mark.backups();
+        while (goesOn(Work.SYSTEM_UPLOADS) && !systemWatermarks.isEmpty()) {
+            SystemWatermark watermark = systemWatermarks.remove();
+            reaches.put(TableId.NONE, new TableProgress(watermark.uploadRequest(), 0));
+            records = watermark.backups();
         }
         if (goesOn(Work.CHECKS)) {
             check();
@@ -121,33 +122,35 @@ final class LaggingArchive {
         return !stalled.contains(work) && cluster.random.nextInt(3) != 0;
     }
 
-    private void mark(ScriptedNode node) {
-        if (node.demand <= lastDemand) {
+    private void watermark(ScriptedNode node) {
+        if (node.uploadRequest <= lastUploadRequest) {
             return;
         }
-        lastDemand = node.demand;
-        systemMarks.add(new SystemMark(lastDemand, cluster.backups));
-        if (!hasLastMark && (node.demanded.isEmpty() || node.demanded.contains(table))) {
-            tableMarks.add(
-                    new TableMark(new TableProgress(lastDemand, highestMicros), nowMicros()));
+        lastUploadRequest = node.uploadRequest;
+        systemWatermarks.add(new SystemWatermark(lastUploadRequest, cluster.backups));
+        if (!hasLastWatermark
+                && (node.requestedTables.isEmpty() || node.requestedTables.contains(table))) {
+            tableWatermarks.add(
+                    new TableWatermark(
+                            new TableProgress(lastUploadRequest, highestMicros), nowMicros()));
         }
     }
 
-    private void upload(TableMark mark) {
+    private void upload(TableWatermark watermark) {
         List<Gap> gaps = new ArrayList<>(window().gaps());
-        long settledMicros = mark.settledMicros();
-        if (hasHole && settledMicros > window().latestMicros() + 10 * MICROS) {
-            gaps.add(new Gap(window().latestMicros() + 1, settledMicros - 5 * MICROS));
+        long closedMicros = watermark.closedMicros();
+        if (hasHole && closedMicros > window().latestMicros() + 10 * MICROS) {
+            gaps.add(new Gap(window().latestMicros() + 1, closedMicros - 5 * MICROS));
         }
         hasHole = false;
-        reaches.put(table, mark.reach());
-        cluster.windows = List.of(new Window(table, 0, settledMicros, gaps));
+        reaches.put(table, watermark.progress());
+        cluster.windows = List.of(new Window(table, 0, closedMicros, gaps));
     }
 
     private void check() {
         running.ifPresent(check -> {
             checked.addAll(check.pins());
-            checkedByToken.put(check.token(), check.demand());
+            checkedByToken.put(check.token(), check.uploadRequest());
         });
         running =
                 Optional.ofNullable(cluster.leader().assignment)

@@ -32,45 +32,45 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SystemBackupTest extends BackupFixture {
     private long deleteWithRecovery() {
         world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
-        long settledMicros = world.wallMillis() * MICROS;
-        windows = List.of(new Window(source, 0, settledMicros, List.of()));
+        long closedMicros = world.wallMillis() * MICROS;
+        windows = List.of(new Window(source, 0, closedMicros, List.of()));
         world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
         world.run(5_000);
         assertThat(world.store.table(ACCOUNT, SOURCE)).isEmpty();
-        return settledMicros;
+        return closedMicros;
     }
 
     @Test
-    void aSystemBackupTakesTheEndOfTheWindowAfterTheLastMarks() {
-        long settledMicros = deleteWithRecovery();
+    void aSystemBackupTakesTheEndOfTheWindowAfterTheLastWatermarks() {
+        long closedMicros = deleteWithRecovery();
         Backup backup = systemBackups().getFirst();
         assertThat(backup.name()).isEqualTo("orders$DeletedTableBackup");
         assertThat(backup.id()).endsWith("-00000000");
         assertThat(backup.restorePoint()).isEmpty();
 
-        windows = List.of(new Window(source, 0, settledMicros + 7_500, List.of()));
+        windows = List.of(new Window(source, 0, closedMicros + 7_500, List.of()));
         reaches.put(source, new TableProgress(ArchiveRecord.Watermark.LAST, 0));
         world.run(300);
 
-        assertThat(momentOf(now(backup))).isEqualTo(settledMicros + 6_999);
+        assertThat(timeOf(now(backup))).isEqualTo(closedMicros + 6_999);
         assertThat(now(backup).isShort()).as("although its leader's clock is behind").isFalse();
         assertThat(refused(new AdminRequest.DeleteBackup(backup.key())))
                 .isInstanceOf(ApiError.Validation.class);
     }
 
     @Test
-    void aSystemBackupWithoutLastMarksTakesWhatThereIsAndExpires() {
-        long settledMicros = deleteWithRecovery();
-        waitOutLastMarks();
+    void aSystemBackupWithoutLastWatermarksTakesWhatThereIsAndExpires() {
+        long closedMicros = deleteWithRecovery();
+        waitOutLastWatermarks();
         Backup backup = complete(systemBackups().getFirst());
-        assertThat(momentOf(backup)).isEqualTo(settledMicros - 1);
-        assertThat(backup.reachedMillis()).isEqualTo(settledMicros / MICROS - 1);
+        assertThat(timeOf(backup)).isEqualTo(closedMicros - 1);
+        assertThat(backup.reachedMillis()).isEqualTo(closedMicros / MICROS - 1);
         assertThat(losses().shortBackups()).isOne();
         assertThat(world.ask(new ForwardedRead(new ListEvents())).toString())
                 .contains("it is short");
 
         world.wallAheadMillis = TimeUnit.DAYS.toMillis(35);
-        retentionMicros = settledMicros;
+        retentionMicros = closedMicros;
         world.run(11_000);
         assertThat(systemBackups())
                 .as("while the wall clock alone has reached the expiry")
@@ -83,18 +83,18 @@ class SystemBackupTest extends BackupFixture {
     }
 
     @Test
-    void aSystemBackupWithoutLastMarksIsShortWhateverTheClocksSay() {
+    void aSystemBackupWithoutLastWatermarksIsShortWhateverTheClocksSay() {
         windows = List.of(new Window(source, 0, deleteWithRecovery() + 9_000_000, List.of()));
-        waitOutLastMarks();
+        waitOutLastWatermarks();
 
         assertThat(systemBackups().getFirst().isShort()).isTrue();
     }
 
     @Test
-    void aSystemBackupWithoutAnyMomentIsLost() {
+    void aSystemBackupWithoutAnyPointInTimeIsLost() {
         deleteWithRecovery();
         windows = List.of();
-        waitOutLastMarks();
+        waitOutLastWatermarks();
 
         assertThat(losses().losses())
                 .singleElement()
@@ -102,16 +102,16 @@ class SystemBackupTest extends BackupFixture {
     }
 
     @Test
-    void aSystemBackupKeepsADamagedLastMomentAndNoEarlierOne() {
-        long settledMicros = deleteWithRecovery();
-        lostMoments =
+    void aSystemBackupKeepsADamagedLastPointInTimeAndNoEarlierOne() {
+        long closedMicros = deleteWithRecovery();
+        losses =
                 List.of(
                         new RestorableSpans.Loss(
-                                source, settledMicros + 1, settledMicros + 7_999, CAUSE));
-        reaches.put(source, new TableProgress(ArchiveRecord.Watermark.LAST, settledMicros + 5_000));
+                                source, closedMicros + 1, closedMicros + 7_999, CAUSE));
+        reaches.put(source, new TableProgress(ArchiveRecord.Watermark.LAST, closedMicros + 5_000));
         world.run(300);
         Backup backup = systemBackups().getFirst();
-        assertThat(momentOf(backup)).isEqualTo(settledMicros + 7_999);
+        assertThat(timeOf(backup)).isEqualTo(closedMicros + 7_999);
 
         lose(backup);
         assertThat(now(backup).isLost()).isTrue();
@@ -120,7 +120,7 @@ class SystemBackupTest extends BackupFixture {
     }
 
     /** The archive wants bases of so many of the table's groups, and of so many others. */
-    private void wantBases(int own, int others) {
+    private void wantFullCopies(int own, int others) {
         var table = world.store.table(ACCOUNT, SOURCE).orElseThrow().table();
         List<GroupId> groups =
                 LongStream.concat(
@@ -130,25 +130,25 @@ class SystemBackupTest extends BackupFixture {
                         .sorted()
                         .mapToObj(GroupId::new)
                         .toList();
-        nodes.values().forEach(node -> node.wantedBases = groups);
+        nodes.values().forEach(node -> node.wantedFullCopies = groups);
     }
 
     /** The archive has an early moment of the table, and needs bases for later ones. */
-    private void deleteBeforeItsBase(int others) {
+    private void deleteBeforeItsFullCopy(int others) {
         windows = List.of(new Window(source, 0, 1, List.of()));
-        deleteWantingBases(others);
+        deleteWantingFullCopies(others);
     }
 
-    private void deleteWantingBases(int others) {
+    private void deleteWantingFullCopies(int others) {
         world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
-        wantBases(2, others);
+        wantFullCopies(2, others);
         world.ask(new AdminRequest.DeleteTable(ACCOUNT, SOURCE));
         assertThat(isKeptFor(10)).isTrue();
     }
 
     @Test
-    void aDeletedTableKeepsItsReplicasForABaseWhileTheStoreWorks() {
-        deleteBeforeItsBase(0);
+    void aDeletedTableKeepsItsReplicasForAFullCopyWhileTheStoreWorks() {
+        deleteBeforeItsFullCopy(0);
         leader().error = "connection refused";
         assertThat(isKeptFor(25)).isTrue();
         leader().error = "";
@@ -160,32 +160,32 @@ class SystemBackupTest extends BackupFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {-11, 11})
-    void aJumpOfTheClockEndsNoWaitForABase(int minutes) {
-        deleteBeforeItsBase(0);
+    void aJumpOfTheClockEndsNoWaitForAFullCopy(int minutes) {
+        deleteBeforeItsFullCopy(0);
         world.wallAheadMillis = TimeUnit.MINUTES.toMillis(minutes);
         assertThat(isKeptFor(10)).isTrue();
-        leader().wantedBases = List.of();
+        leader().wantedFullCopies = List.of();
         assertThat(isKeptFor(5)).isFalse();
     }
 
     @Test
     void aNewLeaderWaitsUntilTheArchiveHasTheTable() {
-        deleteWantingBases(0);
+        deleteWantingFullCopies(0);
         isStoreDown = true;
         changeLeader();
         assertThat(isKeptFor(10)).isTrue();
         isStoreDown = false;
-        leader().wantedBases = List.of();
+        leader().wantedFullCopies = List.of();
         assertThat(isKeptFor(10)).as("before the archive knows what it wants").isTrue();
-        reaches.put(source, new TableProgress(leader().demand, 0));
+        reaches.put(source, new TableProgress(leader().uploadRequest, 0));
         assertThat(isKeptFor(5)).as("before it has a moment").isTrue();
         windows = List.of(new Window(source, 0, 1, List.of()));
         assertThat(isKeptFor(5)).isFalse();
     }
 
     @Test
-    void aTableWithoutAnyMomentOutlastsAnOutageAndSaysWhy() {
-        deleteWantingBases(0);
+    void aTableWithoutAnyPointInTimeOutlastsAnOutageAndSaysWhy() {
+        deleteWantingFullCopies(0);
         assertThat(losses().losses()).isEmpty();
         nodes.values().forEach(node -> node.error = "connection refused");
         assertThat(isKeptFor(60)).isTrue();
@@ -207,7 +207,7 @@ class SystemBackupTest extends BackupFixture {
     void theWindowOfAnEarlierPeriodIsNoCopyInTheDefaultArchive() {
         nodes.values().forEach(node -> node.archivesAll = false);
         changeLeader();
-        deleteBeforeItsBase(0);
+        deleteBeforeItsFullCopy(0);
         nodes.values().forEach(node -> node.error = "connection refused");
         assertThat(isKeptFor(60)).isTrue();
         assertThat(losses().losses())
@@ -223,7 +223,7 @@ class SystemBackupTest extends BackupFixture {
 
     @Test
     void anOperatorCanGiveUpTheBackupForWhichADeletionWaits() {
-        deleteWantingBases(0);
+        deleteWantingFullCopies(0);
         assertThat(isKeptFor(30)).isTrue();
         AdminRequest acceptance = accepting(losses().losses().getFirst().id());
 
@@ -236,8 +236,8 @@ class SystemBackupTest extends BackupFixture {
     }
 
     @Test
-    void aDeletionCannotBeGivenUpOnceTheArchiveHasAMoment() {
-        deleteWantingBases(0);
+    void aDeletionCannotBeGivenUpOnceTheArchiveHasAPointInTime() {
+        deleteWantingFullCopies(0);
         assertThat(isKeptFor(30)).isTrue();
         AdminRequest acceptance = accepting(losses().losses().getFirst().id());
 
@@ -247,7 +247,7 @@ class SystemBackupTest extends BackupFixture {
     }
 
     @Test
-    void aNewLeaderThatCannotReadTheArchiveKnowsWhichTablesHaveAMoment() {
+    void aNewLeaderThatCannotReadTheArchiveKnowsWhichTablesHaveAPointInTime() {
         world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1));
         windows = List.of(new Window(source, 0, 1, List.of()));
         world.run(3_000);
@@ -321,41 +321,43 @@ class SystemBackupTest extends BackupFixture {
     }
 
     @Test
-    void theWaitForABaseEndsTenMinutesAfterTheQueueWasShortest() {
-        deleteBeforeItsBase(2);
+    void theWaitForAFullCopyEndsTenMinutesAfterTheQueueWasShortest() {
+        deleteBeforeItsFullCopy(2);
         assertThat(isKeptFor(60)).isTrue();
-        wantBases(2, 1);
+        wantFullCopies(2, 1);
         assertThat(isKeptFor(60)).isTrue();
-        wantBases(3, 3);
+        wantFullCopies(3, 3);
         assertThat(isKeptFor(60)).isTrue();
-        wantBases(2, 2);
+        wantFullCopies(2, 2);
         assertThat(isKeptFor(470)).isTrue();
         assertThat(isKeptFor(20)).isFalse();
     }
 
     @Test
-    void aBaseOfTheDeletedTableIsProgressWhileTheQueueGrows() {
-        deleteBeforeItsBase(0);
+    void aFullCopyOfTheDeletedTableIsProgressWhileTheQueueGrows() {
+        deleteBeforeItsFullCopy(0);
         assertThat(isKeptFor(60)).isTrue();
-        wantBases(1, 5);
+        wantFullCopies(1, 5);
         assertThat(isKeptFor(590)).isTrue();
         assertThat(isKeptFor(20)).isFalse();
     }
 
     @Test
-    void aBaseThatIsUnderWayHasAnHour() {
-        deleteBeforeItsBase(0);
-        nodes.values().forEach(node -> node.basesUnderWay = node.wantedBases);
+    void aFullCopyThatIsInFlightHasAnHour() {
+        deleteBeforeItsFullCopy(0);
+        nodes.values().forEach(node -> node.fullCopiesInProgress = node.wantedFullCopies);
         assertThat(isKeptFor(3_580)).isTrue();
         assertThat(isKeptFor(20)).isFalse();
     }
 
     @Test
-    void aLongBaseThatComesRenewsTheWait() {
-        deleteBeforeItsBase(0);
-        nodes.values().forEach(node -> node.basesUnderWay = List.of(node.wantedBases.getLast()));
+    void aLongFullCopyThatComesRenewsTheWait() {
+        deleteBeforeItsFullCopy(0);
+        nodes.values()
+                .forEach(node ->
+                        node.fullCopiesInProgress = List.of(node.wantedFullCopies.getLast()));
         assertThat(isKeptFor(660)).isTrue();
-        wantBases(1, 0);
+        wantFullCopies(1, 0);
         assertThat(isKeptFor(60)).isTrue();
     }
 
@@ -374,7 +376,7 @@ class SystemBackupTest extends BackupFixture {
     @Test
     void aSystemBackupExpiresAfterThirtyFiveDaysButNotWhileARestoreReadsIt() {
         deleteWithRecovery();
-        waitOutLastMarks();
+        waitOutLastWatermarks();
         Backup backup = complete(systemBackups().getFirst());
         long expiryMicros = (backup.createdMillis() + 35 * 86_400_000L) * MICROS;
         world.wallAheadMillis = TimeUnit.DAYS.toMillis(36);
@@ -385,7 +387,7 @@ class SystemBackupTest extends BackupFixture {
         retentionMicros = expiryMicros;
         changeLeader();
         world.run(11_000);
-        assertThat(pins()).contains(new Pin(source, momentOf(backup)));
+        assertThat(pins()).contains(new Pin(source, timeOf(backup)));
 
         leader().report(JobWorker.State.DONE, JobProgress.NONE, "");
         world.run(15_000);

@@ -20,7 +20,7 @@ class JobQuotaTest {
     }
 
     @Test
-    void greedyAccountsLeaveRoomForOthersAndForTheOperator() {
+    void greedyAccountsLeaveCapacityForOthersAndForTheOperator() {
         List<Integer> begun = new ArrayList<>();
         for (int account = 0; account < 40; account++) {
             begun.add(beginAll(Optional.of("" + account), FeatureLevel.JOB_BOUNDS));

@@ -135,19 +135,19 @@ class ImportExportAdminTest {
         return ((AdminResponse.Failed) response).error();
     }
 
-    private AdminResponse find(ImportExport transfer) {
+    private AdminResponse find(ImportExport importExport) {
         return world.ask(
                 new AdminRequest.ListImportExports(
                         ACCOUNT,
-                        transfer.spec().kind(),
+                        importExport.spec().kind(),
                         Optional.empty(),
-                        Optional.of(transfer.name()),
+                        Optional.of(importExport.name()),
                         Long.MAX_VALUE,
                         1));
     }
 
-    private ImportExport.Outcome outcomeOf(ImportExport transfer) {
-        return only(find(transfer)).outcome();
+    private ImportExport.Outcome outcomeOf(ImportExport importExport) {
+        return only(find(importExport)).outcome();
     }
 
     private void failOver() {
@@ -157,7 +157,7 @@ class ImportExportAdminTest {
     }
 
     @Test
-    void anExportWaitsForItsMomentAndPinsItUnderEveryLeader() {
+    void anExportWaitsForItsPointInTimeAndPinsItUnderEveryLeader() {
         ImportExport export = only(export(Optional.empty()));
         world.run(1_000);
         assertThat(node(NODE_A).orders).isEmpty();
@@ -197,7 +197,7 @@ class ImportExportAdminTest {
     }
 
     @Test
-    void aMomentOutsideTheWindowIsRefused() {
+    void aPointInTimeOutsideTheWindowIsRefused() {
         long nowMillis = world.wallMillis();
         ArchiveStatus.Gap gap = new ArchiveStatus.Gap((nowMillis - 100) * 1_000, nowMillis * 1_000);
         windows =
@@ -268,7 +268,7 @@ class ImportExportAdminTest {
     }
 
     @Test
-    void theSecondOfTheEarliestMomentStandsForIt() {
+    void theSecondOfTheEarliestPointInTimeStandsForIt() {
         long second = SmallWorld.WALL_MILLIS + 2_000;
         windows =
                 List.of(
@@ -303,7 +303,7 @@ class ImportExportAdminTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 999})
-    void anIncrementFromTheSecondOfEnablingBeginsAfterThatMoment(int millis) {
+    void anIncrementFromTheSecondOfEnablingBeginsAfterThatPointInTime(int millis) {
         long since = 0;
         for (int attempt = 0; attempt < 200 && since % 1_000 != millis; attempt++) {
             world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 0));

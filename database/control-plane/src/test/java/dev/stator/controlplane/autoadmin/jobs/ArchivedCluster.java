@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /** A cluster of {@link ScriptedNode}s with one table, whose leader a seed changes. */
 public final class ArchivedCluster {
     public static final String SOURCE = "orders";
-    private static final int TENURE_MILLIS_MIN = 1_000;
+    private static final int TERM_MILLIS_MIN = 1_000;
 
     public final SmallWorld world;
     public final SplittableRandom random;
@@ -32,7 +32,7 @@ public final class ArchivedCluster {
     public final TableDescriptor source;
 
     public List<Window> windows = List.of();
-    public boolean isStoreAway;
+    public boolean isStoreDown;
 
     /** The stored records, as of the last tick. */
     public List<Backup> backups = List.of();
@@ -47,7 +47,7 @@ public final class ArchivedCluster {
         random = new SplittableRandom(seed);
         world.hosts.forEach((id, host) -> {
             ScriptedNode node =
-                    new ScriptedNode(world, () -> Optional.of(windows).filter(_ -> !isStoreAway));
+                    new ScriptedNode(world, () -> Optional.of(windows).filter(_ -> !isStoreDown));
             nodes.put(id, node);
             host.archive = Optional.of(node);
             host.worker = node;
@@ -82,7 +82,7 @@ public final class ArchivedCluster {
      * as if it led until it notices.
      */
     public void changeLeader() {
-        if (world.nowMillis - ledMillis < TENURE_MILLIS_MIN) {
+        if (world.nowMillis - ledMillis < TERM_MILLIS_MIN) {
             return;
         }
         ledMillis = world.nowMillis;
@@ -112,7 +112,7 @@ public final class ArchivedCluster {
 
     public void endFaults() {
         world.faults = noFaults;
-        isStoreAway = false;
+        isStoreDown = false;
     }
 
     /** Lets one tick pass, and returns whether the system group was written. */

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class JobHistoryTest {
     private static final int STEPS = 600;
-    private static final int CALM_STEPS_MAX = 2_000;
+    private static final int RECOVERY_STEPS_MAX = 2_000;
     private static final int RUNNING_MAX = 3;
     private static final long ITEMS = 6;
     private static final long MICROS = 1_000;
@@ -68,7 +68,7 @@ class JobHistoryTest {
             history.disturb();
             history.step();
         }
-        history.calmDown();
+        history.stopFaults();
         history.checkOutcomes();
         history.checkAnswers();
         assertThat(history.jobs).isNotEmpty();
@@ -95,7 +95,7 @@ class JobHistoryTest {
         private final Map<Long, Long> cancellations = new TreeMap<>();
         private final List<Long> listings = new ArrayList<>();
         private boolean archiveStalls;
-        private boolean isCalm;
+        private boolean haveFaultsStopped;
 
         History(long seed) {
             cluster = new ArchivedCluster(seed);
@@ -111,7 +111,7 @@ class JobHistoryTest {
 
         /** Lets a client's call arrive while auto-admin waits for the system group. */
         private void raceWith(Message sent) {
-            if (isCalm || !(sent instanceof Message.PartitionCall call)) {
+            if (haveFaultsStopped || !(sent instanceof Message.PartitionCall call)) {
                 return;
             }
             if (call.request() instanceof PartitionRequest.Write && random.nextInt(4) == 0) {
@@ -132,7 +132,7 @@ class JobHistoryTest {
                 case 1, 2, 3, 5 -> start();
                 case 4 -> cancelOneWith(random.nextLong(2 * ITEMS));
                 case 6 -> archiveStalls = random.nextBoolean();
-                case 7 -> cluster.isStoreAway = random.nextInt(5) == 0;
+                case 7 -> cluster.isStoreDown = random.nextInt(5) == 0;
                 case 8, 9 -> world.isBackfilled = random.nextBoolean();
                 default -> {}
             }
@@ -163,7 +163,7 @@ class JobHistoryTest {
                                 RestoredTables.copyOf(source, target, 0),
                                 atMillis);
                 case 1 ->
-                        transfer(
+                        importExport(
                                 source.header(),
                                 new ImportExportSpec.Export(
                                         path,
@@ -174,7 +174,7 @@ class JobHistoryTest {
                                         ImportExportSpec.Sse.NONE,
                                         ExportFilter.NONE));
                 default ->
-                        transfer(
+                        importExport(
                                 wanted(target),
                                 new ImportExportSpec.Import(
                                         path,
@@ -186,7 +186,7 @@ class JobHistoryTest {
             };
         }
 
-        private static AdminRequest transfer(TableDescriptor table, ImportExportSpec spec) {
+        private static AdminRequest importExport(TableDescriptor table, ImportExportSpec spec) {
             return new AdminRequest.StartImportExport(table, "local", Optional.empty(), spec);
         }
 
@@ -213,7 +213,7 @@ class JobHistoryTest {
             }
             world.store.jobs().forEach(this::checkJob);
             world.store.tables().forEach(record -> checkTable(record.table(), record.status()));
-            cluster.transfers.forEach(this::checkTransfer);
+            cluster.transfers.forEach(this::checkImportExport);
         }
 
         // ---- The workers
@@ -242,7 +242,7 @@ class JobHistoryTest {
             } else if (isDoomed(id) && items == ITEMS / 2) {
                 return new Report(id, State.FAILED, last.progress(), CAUSE);
             }
-            momentsOf(order).forEach(this::checkReadable);
+            restorePointsOf(order).forEach(this::checkReadable);
             items = Math.min(ITEMS, items + 1);
             moved.merge(id, items, Math::max);
             PlacementKey after = PlacementKey.of(new AttributeValue.S("k" + items));
@@ -262,7 +262,7 @@ class JobHistoryTest {
             return new Report(order.id(), State.RUNNING, order.from(), "");
         }
 
-        private static List<RestorePoint> momentsOf(JobOrder order) {
+        private static List<RestorePoint> restorePointsOf(JobOrder order) {
             return switch (order.task()) {
                 case JobOrder.Load load -> List.of(load.source());
                 case JobOrder.Export export -> export.sources();
@@ -270,8 +270,8 @@ class JobHistoryTest {
             };
         }
 
-        private void checkReadable(RestorePoint moment) {
-            assertThat(moment.atMicros())
+        private void checkReadable(RestorePoint restorePoint) {
+            assertThat(restorePoint.atMicros())
                     .isLessThanOrEqualTo(cluster.windows.getFirst().latestMicros());
         }
 
@@ -308,12 +308,13 @@ class JobHistoryTest {
             }
         }
 
-        private void checkTransfer(ImportExport transfer) {
-            if (transfer.outcome().status() == ImportExport.Status.COMPLETED) {
-                assertThat(transfer.outcome().counts().items()).isEqualTo(ITEMS);
-                assertThat(moved).containsEntry(transfer.id(), ITEMS);
-            } else if (!transfer.hasEnded() && transfer.spec() instanceof ImportExportSpec.Export) {
-                checkPinned(transfer.id(), transfer.atMicros());
+        private void checkImportExport(ImportExport importExport) {
+            if (importExport.outcome().status() == ImportExport.Status.COMPLETED) {
+                assertThat(importExport.outcome().counts().items()).isEqualTo(ITEMS);
+                assertThat(moved).containsEntry(importExport.id(), ITEMS);
+            } else if (!importExport.hasEnded()
+                    && importExport.spec() instanceof ImportExportSpec.Export) {
+                checkPinned(importExport.id(), importExport.atMicros());
             }
         }
 
@@ -328,15 +329,15 @@ class JobHistoryTest {
             }
         }
 
-        void calmDown() {
+        void stopFaults() {
             cluster.endFaults();
-            isCalm = true;
+            haveFaultsStopped = true;
             archiveStalls = false;
             world.isBackfilled = true;
             for (int step = 0, quiet = 0; quiet < 20; step++) {
                 assertThat(step)
                         .as("steps until all of %s have ended", jobs)
-                        .isLessThan(CALM_STEPS_MAX);
+                        .isLessThan(RECOVERY_STEPS_MAX);
                 step();
                 quiet = isQuiet() ? quiet + 1 : 0;
             }
@@ -362,17 +363,17 @@ class JobHistoryTest {
                                     .filter(job -> job.state() == Job.State.DONE && !isExport(job))
                                     .map(Job::id)
                                     .toList());
-            for (ImportExport transfer : cluster.transfers) {
-                assertThat(transfer.outcome().status() == ImportExport.Status.COMPLETED)
-                        .as("%s follows its job", transfer.outcome())
-                        .isEqualTo(stateOf(transfer.id()) == Job.State.DONE);
+            for (ImportExport importExport : cluster.transfers) {
+                assertThat(importExport.outcome().status() == ImportExport.Status.COMPLETED)
+                        .as("%s follows its job", importExport.outcome())
+                        .isEqualTo(stateOf(importExport.id()) == Job.State.DONE);
             }
         }
 
         void checkAnswers() {
             for (long call : listings) {
-                if (world.answers.get(call) instanceof AdminResponse.Jobs told) {
-                    assertThat(told.jobs())
+                if (world.answers.get(call) instanceof AdminResponse.Jobs response) {
+                    assertThat(response.jobs())
                             .as("listed jobs, of which those that are done stay so")
                             .allMatch(job ->
                                     job.state() != Job.State.DONE
@@ -386,10 +387,10 @@ class JobHistoryTest {
             });
             for (long call : starts) {
                 switch (world.answers.get(call)) {
-                    case AdminResponse.Table told ->
-                            assertThat(jobs).containsKey(told.table().id().value());
-                    case AdminResponse.ImportExports told ->
-                            assertThat(jobs).containsKey(told.importExports().getFirst().id());
+                    case AdminResponse.Table response ->
+                            assertThat(jobs).containsKey(response.table().id().value());
+                    case AdminResponse.ImportExports response ->
+                            assertThat(jobs).containsKey(response.importExports().getFirst().id());
                     case null, default -> {}
                 }
             }

@@ -76,13 +76,13 @@ class RestoreJobTest {
     private final Map<NodeId, ScriptedNode> nodes = new TreeMap<>();
     private List<Window> windows = List.of();
     private long enabledMillis;
-    private boolean isStoreAway;
+    private boolean isStoreDown;
 
     @BeforeEach
     void createSource() {
         world.hosts.forEach((id, host) -> {
             ScriptedNode node =
-                    new ScriptedNode(world, () -> Optional.of(windows).filter(_ -> !isStoreAway));
+                    new ScriptedNode(world, () -> Optional.of(windows).filter(_ -> !isStoreDown));
             nodes.put(id, node);
             host.archive = Optional.of(node);
             host.worker = node;
@@ -97,10 +97,10 @@ class RestoreJobTest {
                                 world.ask(new AdminRequest.ChangeRecovery(ACCOUNT, SOURCE, 1)))
                         .earliestMillis();
         world.run(10_000);
-        settleUpTo(enabledMillis + 9_000);
+        archiveUpTo(enabledMillis + 9_000);
     }
 
-    private void settleUpTo(long millis, Gap... gaps) {
+    private void archiveUpTo(long millis, Gap... gaps) {
         windows =
                 List.of(
                         new Window(
@@ -196,7 +196,7 @@ class RestoreJobTest {
     }
 
     @Test
-    void theNextTenureResumesAtTheCheckpointThoughTheSourceIsDeleted() {
+    void theNextTermResumesAtTheCheckpointThoughTheSourceIsDeleted() {
         begin();
         TableId source = record(SOURCE).id();
         node(NODE_A).report(JobWorker.State.RUNNING, HALF, "");
@@ -244,16 +244,16 @@ class RestoreJobTest {
     }
 
     @Test
-    void aRestoreFailsOnceTheArchiveHasGivenUpItsMomentInTheFuture() {
+    void aRestoreFailsOnceTheArchiveHasGivenUpItsPointInTimeInTheFuture() {
         world.wallAheadMillis = TimeUnit.HOURS.toMillis(10);
         world.run(1_000);
-        settleUpTo(world.wallMillis());
+        archiveUpTo(world.wallMillis());
         world.ask(restore(TARGET, world.wallMillis() - 100));
         world.wallAheadMillis = 0;
         world.run(1_000);
         assertThat(job().state()).isEqualTo(Job.State.RUNNING);
 
-        settleUpTo(world.wallMillis());
+        archiveUpTo(world.wallMillis());
         world.run(6_000);
 
         assertThat(job().state()).isEqualTo(Job.State.FAILED);
@@ -281,22 +281,22 @@ class RestoreJobTest {
     }
 
     @Test
-    void aRestoreToTheMomentOfEnablingWaitsForTheArchive() {
-        settleUpTo(enabledMillis - 1_000);
+    void aRestoreToTheTimeOfEnablingWaitsForTheArchive() {
+        archiveUpTo(enabledMillis - 1_000);
         assertThat(world.ask(new AdminRequest.DescribeRecovery(ACCOUNT, SOURCE)))
                 .isEqualTo(new AdminResponse.Recovery(1, enabledMillis, enabledMillis));
         world.ask(restore(TARGET, enabledMillis));
         assertThat(job().state()).isEqualTo(Job.State.WAITING);
         assertThat(node(NODE_A).orders).isEmpty();
 
-        settleUpTo(enabledMillis + 1);
+        archiveUpTo(enabledMillis + 1);
         world.run(200);
         assertThat(node(NODE_A).orders).hasSize(1);
     }
 
     @Test
-    void momentsOutsideTheWindowAndInGapsAreRefused() {
-        settleUpTo(
+    void pointsInTimeOutsideTheWindowAndInGapsAreRefused() {
+        archiveUpTo(
                 enabledMillis + 9_000,
                 new Gap((enabledMillis + 2_000) * MICROS, (enabledMillis + 3_000) * MICROS),
                 new Gap((enabledMillis + 8_000) * MICROS, Gap.OPEN));
@@ -314,8 +314,8 @@ class RestoreJobTest {
     }
 
     @Test
-    void aTenureThatKnowsNoWindowsRestoresNoOlderMomentAsTheLatest() {
-        isStoreAway = true;
+    void aTermThatKnowsNoWindowsRestoresNoOlderPointInTimeAsTheLatest() {
+        isStoreDown = true;
         world.lead(NODE_B);
         world.run(1_000);
         TableDescriptor source = record(SOURCE).table();
@@ -326,14 +326,14 @@ class RestoreJobTest {
                         Optional.empty());
         assertThat(refused(latest)).isInstanceOf(ApiError.ServiceUnavailable.class);
 
-        isStoreAway = false;
+        isStoreDown = false;
         world.ask(latest);
         assertThat(job().definition())
                 .isEqualTo(new Job.Restoring(ACCOUNT, SOURCE, TARGET, enabledMillis + 8_999));
     }
 
     @Test
-    void questionsThatWaitWhenATenureEndsAreSentElsewhere() {
+    void queriesThatWaitWhenATermEndsAreSentElsewhere() {
         world.deposeSilently(NODE_B);
         List<Long> calls =
                 List.of(
@@ -357,7 +357,7 @@ class RestoreJobTest {
         AdminRequest describe = new AdminRequest.DescribeRecovery(ACCOUNT, SOURCE);
         world.run(1_000);
         AdminResponse before = world.ask(describe);
-        isStoreAway = true;
+        isStoreDown = true;
         world.lead(NODE_B);
         world.run(1_000);
 
@@ -372,14 +372,14 @@ class RestoreJobTest {
 
         long waiting = world.begin(describe);
         world.run(2_000);
-        isStoreAway = false;
+        isStoreDown = false;
         world.run(1_000);
         assertThat(world.answer(waiting)).isEqualTo(before);
     }
 
     @Test
     void recoveryHasALatestTimeWhileTheStoreHasNeverAnswered() {
-        isStoreAway = true;
+        isStoreDown = true;
         world.lead(NODE_B);
         world.run(1_000);
         assertThat(world.ask(new AdminRequest.DescribeRecovery(ACCOUNT, SOURCE)))
@@ -387,21 +387,21 @@ class RestoreJobTest {
     }
 
     @Test
-    void aWindowThatIsAheadOfTheClockGivesNoMoment() {
-        settleUpTo(world.wallMillis() + 3_600_000);
+    void aWindowThatIsAheadOfTheClockGivesNoPointInTime() {
+        archiveUpTo(world.wallMillis() + 3_600_000);
         world.run(1_000);
         assertThat(refused(restore(TARGET, world.wallMillis())).message())
                 .contains("a wall clock was ahead");
     }
 
     @Test
-    void aJumpAheadLeavesTheEarliestMoment() {
+    void aJumpAheadLeavesTheEarliestPointInTime() {
         world.wallAheadMillis = TimeUnit.DAYS.toMillis(365);
         begin();
     }
 
     @Test
-    void anOperatorCannotRestoreAMomentAtWhichTheSourceWasBeingRestored() {
+    void anOperatorCannotRestoreAPointInTimeAtWhichTheSourceWasBeingRestored() {
         begin();
         long loadingMillis = world.wallMillis();
         node(NODE_A).report(JobWorker.State.DONE, ALL, "");
@@ -479,7 +479,7 @@ class RestoreJobTest {
 
                             @Override
                             public Map<EpochCheck.Id, EpochCheck> check(
-                                    List<EpochCheck.Order> orders, long demand) {
+                                    List<EpochCheck.Order> orders, long uploadRequest) {
                                 return Map.of();
                             }
                         });
@@ -553,7 +553,7 @@ class RestoreJobTest {
         return ((ClusterRestore.Page) plan.answer()).entries().getFirst().state();
     }
 
-    private ScriptedNode nextTenure(int number) {
+    private ScriptedNode nextTerm(int number) {
         NodeId leader = number % 2 == 0 ? NODE_B : NODE_A;
         world.lead(leader);
         world.run(2_000);
@@ -561,16 +561,15 @@ class RestoreJobTest {
     }
 
     @Test
-    void aJobThatEndsEachTenureFailsAndTheOneBesideItDoesNot() {
+    void aJobThatEndsEachTermFailsAndTheOneBesideItDoesNot() {
         begin();
         long fatal = job().id();
         world.ask(restore("beside", enabledMillis));
         int begun = 1;
-        for (int tenure = 0; tenure < 2 * JobAttempts.MAX; tenure++) {
-            ScriptedNode leader = nextTenure(tenure);
+        for (int term = 0; term < 2 * JobAttempts.MAX; term++) {
+            ScriptedNode leader = nextTerm(term);
             if (leader.orders.stream().noneMatch(order -> order.id() == fatal)) {
-                leader.report(
-                        JobWorker.State.RUNNING, new JobProgress(HALF.after(), tenure, 0), "");
+                leader.report(JobWorker.State.RUNNING, new JobProgress(HALF.after(), term, 0), "");
                 world.run(500);
             }
             begun += leader.orders.stream().anyMatch(order -> order.id() == fatal) ? 1 : 0;
@@ -583,10 +582,10 @@ class RestoreJobTest {
     }
 
     @Test
-    void tenuresInWhichAJobWaitsDoNotCount() {
+    void termsInWhichAJobWaitsDoNotCount() {
         begin();
-        for (int tenure = 0; tenure < 2 * JobAttempts.MAX; tenure++) {
-            ScriptedNode leader = nextTenure(tenure);
+        for (int term = 0; term < 2 * JobAttempts.MAX; term++) {
+            ScriptedNode leader = nextTerm(term);
             leader.report(JobWorker.State.WAITING, JobProgress.NONE, "the store is away");
             world.run(500);
             assertThat(leader.orders).extracting(JobOrder::isCounted).containsExactly(false);
@@ -651,7 +650,7 @@ class RestoreJobTest {
 
     @ParameterizedTest
     @ValueSource(longs = {3_600_000, -3_600_000})
-    void anOperatorGetsTheTableOfTheMomentWhateverDateItsSuccessorHas(long offMillis) {
+    void anOperatorGetsTheTableOfThePointInTimeWhateverDateItsSuccessorHas(long offMillis) {
         TableId first = record(SOURCE).id();
         node(NODE_A).found =
                 Optional.of(
@@ -671,7 +670,7 @@ class RestoreJobTest {
                 List.of(
                         windows.getFirst(),
                         new Window(TableId.NONE, 0, world.wallMillis() * MICROS, gaps));
-        node(NODE_A).moments =
+        node(NODE_A).spans =
                 () ->
                         new RestorableSpans(
                                 Set.of(),
@@ -712,8 +711,9 @@ class RestoreJobTest {
         windows =
                 List.of(new Window(record(TARGET).id(), 0, world.wallMillis() * MICROS, List.of()));
 
-        var told = (AdminResponse.Archive) world.ask(new ForwardedRead(new DescribeArchive(false)));
+        var response =
+                (AdminResponse.Archive) world.ask(new ForwardedRead(new DescribeArchive(false)));
 
-        assertThat(told.archive().tables().getLast().window()).isPresent();
+        assertThat(response.archive().tables().getLast().window()).isPresent();
     }
 }

@@ -29,17 +29,17 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public @Nullable ArchiveAssignment assignment;
     public final List<ArchiveAssignment> assignments = new ArrayList<>();
     public List<JobOrder> orders = List.of();
-    public Supplier<RestorableSpans> moments = () -> RestorableSpans.NONE;
+    public Supplier<RestorableSpans> spans = () -> RestorableSpans.NONE;
     public String error = "";
     public String location = "scripted";
     public long checked;
     public boolean archivesAll = true;
-    public List<GroupId> wantedBases = List.of();
-    public List<GroupId> basesUnderWay = List.of();
+    public List<GroupId> wantedFullCopies = List.of();
+    public List<GroupId> fullCopiesInProgress = List.of();
     public final List<List<TableId>> spooled = new ArrayList<>();
-    public long demand;
+    public long uploadRequest;
     public ArchiveStatus.Manifest manifest = ArchiveStatus.Manifest.NONE;
-    public List<TableId> demanded = List.of();
+    public List<TableId> requestedTables = List.of();
     Optional<JobWorker.Found> found = Optional.empty();
     List<JobWorker.Report> reports = List.of();
 
@@ -60,7 +60,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
         return new ArchiveReport(
                 List.of(),
                 0,
-                basesUnderWay,
+                fullCopiesInProgress,
                 ArchiveReport.Spool.EMPTY,
                 ArchiveReport.ScrubRequests.NONE);
     }
@@ -88,8 +88,8 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     @Override
     public void apply(ArchiveOrders given) {
         spooled.add(given.tables());
-        demand = given.uploadRequest();
-        demanded = given.requestedTables();
+        uploadRequest = given.uploadRequest();
+        requestedTables = given.requestedTables();
     }
 
     @Override
@@ -129,9 +129,9 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
                                         .sorted(Comparator.comparing(ArchiveStatus.Window::table))
                                         .toList(),
                                 List.of(),
-                                wantedBases,
+                                wantedFullCopies,
                                 new ArchiveStatus.Check(0, checked),
-                                moments.get()));
+                                spans.get()));
     }
 
     @Override
@@ -140,7 +140,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     }
 
     @Override
-    public Supplier<Optional<JobWorker.Found>> find(RestorePoint moment, PlacementKey key) {
+    public Supplier<Optional<JobWorker.Found>> find(RestorePoint restorePoint, PlacementKey key) {
         return () -> found;
     }
 }

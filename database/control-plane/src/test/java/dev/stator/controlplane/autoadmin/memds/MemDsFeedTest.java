@@ -56,7 +56,7 @@ class MemDsFeedTest {
 
     private static final long ROUND_TRIP_NANOS = 200_000_000;
 
-    private final TaskQueue agenda = new TaskQueue();
+    private final TaskQueue taskQueue = new TaskQueue();
     private final Deque<Envelope> network = new ArrayDeque<>();
     private final List<Envelope> sent = new ArrayList<>();
     private final Map<NodeId, MemDs> nodes = new TreeMap<>();
@@ -67,8 +67,8 @@ class MemDsFeedTest {
 
     MemDsFeedTest() {
         NODES.forEach(node -> start(node.node()));
-        agenda.begin(nowNanos);
-        MemDsFeed.Sender voice =
+        taskQueue.begin(nowNanos);
+        MemDsFeed.Sender sender =
                 new MemDsFeed.Sender(
                         Address.admin(NODE_A),
                         1,
@@ -78,7 +78,11 @@ class MemDsFeedTest {
                         ROUND_TRIP_NANOS);
         feed =
                 new MemDsFeed(
-                        voice, agenda, new FailureDetector(agenda), KnownReports.ofRoutes(), NODES);
+                        sender,
+                        taskQueue,
+                        new FailureDetector(taskQueue),
+                        KnownReports.ofRoutes(),
+                        NODES);
         feed.start();
     }
 
@@ -99,8 +103,8 @@ class MemDsFeedTest {
 
     private void publish(TableDescriptor table) {
         feed.publish(TableRecord.created(table, null));
-        agenda.finish();
-        agenda.begin(nowNanos);
+        taskQueue.finish();
+        taskQueue.begin(nowNanos);
     }
 
     private void deliver(int messagesMax) {
@@ -121,7 +125,7 @@ class MemDsFeedTest {
 
     private void pass(long nanos) {
         nowNanos += nanos;
-        agenda.begin(nowNanos);
+        taskQueue.begin(nowNanos);
         feed.beginReadIndex();
         feed.readIndexConfirmed();
         feed.tick();
@@ -178,7 +182,7 @@ class MemDsFeedTest {
     }
 
     @Test
-    void whatChangesWhileATableIsBeingToldIsToldAsWell() {
+    void whatChangesWhileATableIsBeingPushedIsPushedAsWell() {
         TableDescriptor table = LARGE;
         for (int i = 0; i < 20; i++) {
             table =
@@ -204,7 +208,7 @@ class MemDsFeedTest {
     }
 
     @Test
-    void aNodeThatStartsBetweenTwoPiecesIsReadyOnlyWithAllOfThem() {
+    void aNodeThatStartsBetweenTwoChunksIsReadyOnlyWithAllOfThem() {
         publish(LARGE);
         deliver(4 * NODES.size());
         start(NODE_B);
@@ -287,10 +291,10 @@ class MemDsFeedTest {
 
         node(NODE_B).receive(routes(route(101_500, NODE_C, 4)), nowNanos);
         node(NODE_C).receive(routes(route(200_007, NODE_B, 5)), nowNanos);
-        PartitionSelector spot =
+        PartitionSelector selector =
                 new PartitionSelector.At(LARGE.partitions().get(1_500).range().from());
         compare();
-        assertThat(node(NODE_A).find(LARGE.id(), spot).orElseThrow().leader()).contains(NODE_C);
+        assertThat(node(NODE_A).find(LARGE.id(), selector).orElseThrow().leader()).contains(NODE_C);
         assertThat(nodes.values()).extracting(MemDs::digest).containsOnly(node(NODE_A).digest());
         assertThat(sent)
                 .as("a few blocks of some 35")

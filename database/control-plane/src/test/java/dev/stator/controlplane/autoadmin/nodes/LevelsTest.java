@@ -56,8 +56,8 @@ class LevelsTest {
 
     private void begin(int level) {
         world.offeredLevel = level;
-        world.founders = new ArrayList<>(SampleTables.NODES);
-        world.founders.add(new ClusterNode(NODE_D, "a", "delta", "", false));
+        world.initialNodes = new ArrayList<>(SampleTables.NODES);
+        world.initialNodes.add(new ClusterNode(NODE_D, "a", "delta", "", false));
         for (NodeId node : world.up()) {
             world.crash(node);
             world.restart(node);

@@ -111,7 +111,7 @@ class NodeRemovalTest {
     }
 
     @Test
-    void itGoesAtOnceWhenItIsAway() {
+    void itGoesAtOnceWhenItIsDown() {
         createTableWithStream();
         world.changesKeptUntilMillis = world.wallMillis() + 600_000;
         world.crash(NODE_D);
@@ -141,7 +141,7 @@ class NodeRemovalTest {
     }
 
     @Test
-    void itsMemDsIsToldTheTablesAgainIfTheRemovalFails() {
+    void itsMemDsIsSentTheTablesAgainIfTheRemovalFails() {
         world.ask(new CreateTable(wanted("orders")));
         world.run(1_000);
         world.isLost = this::refuseIfCall;
@@ -203,7 +203,7 @@ class NodeRemovalTest {
         world.restart(NODE_B);
         PushRoutes system =
                 new PushRoutes(List.of(new GroupRoute(GroupId.SYSTEM, NODE_B, MEMBERS, 2)));
-        world.isLost = sent -> sent.message() instanceof PushRoutes told && !told.equals(system);
+        world.isLost = sent -> sent.message() instanceof PushRoutes push && !push.equals(system);
         world.transmit(new Envelope(Address.storage(NODE_B), Address.admin(NODE_B), system));
         world.lead(NODE_B);
         world.run(500);

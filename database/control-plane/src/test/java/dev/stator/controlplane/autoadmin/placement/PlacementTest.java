@@ -27,7 +27,7 @@ class PlacementTest {
                     node(6, "c", ""));
 
     private final Map<NodeId, NodeUsage> usages = new HashMap<>();
-    private final Set<NodeId> away = new HashSet<>();
+    private final Set<NodeId> down = new HashSet<>();
 
     private static NodeId id(long number) {
         return new NodeId(0, number);
@@ -40,7 +40,7 @@ class PlacementTest {
     /** The members of twelve groups in zone a; each has one in both other zones. */
     private List<Long> chosen() {
         Placement placement =
-                Placement.among(NODES, away::contains, new FreeCapacity(usages, true));
+                Placement.among(NODES, down::contains, new FreeCapacity(usages, true));
         List<Long> chosen = new ArrayList<>();
         for (int turn = 12; turn < 24; turn++) {
             List<Long> members =
@@ -64,7 +64,7 @@ class PlacementTest {
         for (int count = 3; count <= 18; count += 3) {
             List<ClusterNode> nodes =
                     IntStream.range(0, count).mapToObj(i -> node(i, "zone-" + i % 3, "")).toList();
-            Placement placement = Placement.among(nodes, away::contains, FreeCapacity.NOT_POLLED);
+            Placement placement = Placement.among(nodes, down::contains, FreeCapacity.NOT_POLLED);
             assertThat(
                             IntStream.range(0, count)
                                     .mapToObj(turn -> placement.members(turn).getFirst()))
@@ -73,20 +73,20 @@ class PlacementTest {
     }
 
     @Test
-    void nodesThatAreAwayNearlyFullOrBusyAreLeftOut() {
-        away.add(id(1));
+    void nodesThatAreDownNearlyFullOrBusyAreLeftOut() {
+        down.add(id(1));
         usages.put(id(2), new NodeUsage(14, 100, 0));
         usages.put(id(3), new NodeUsage(50, 100, 70));
         usages.put(id(4), new NodeUsage(15, 100, 69));
         assertThat(chosen()).containsOnly(4L);
 
-        away.add(id(4));
+        down.add(id(4));
         assertThat(chosen()).as("busy rather than full").containsOnly(3L);
     }
 
     @Test
     void theOnlyNodeOfAZoneIsAMemberInAnyCase() {
-        away.add(id(5));
+        down.add(id(5));
         usages.put(id(6), new NodeUsage(0, 100, 100));
         assertThat(chosen()).hasSize(12);
     }

@@ -29,8 +29,8 @@ class RebalancerTest {
     private final List<SizedGroup> groups = new ArrayList<>();
     private final Map<NodeId, Long> foreignBytes = new HashMap<>();
     private final Map<NodeId, Integer> loads = new HashMap<>();
-    private final Set<NodeId> away = new HashSet<>();
-    private final Rebalancer balancing = new Rebalancer();
+    private final Set<NodeId> down = new HashSet<>();
+    private final Rebalancer rebalancer = new Rebalancer();
     private long nowNanos;
 
     private NodeId node(String rack, long foreign, int replicas, long sizeBytes) {
@@ -57,7 +57,7 @@ class RebalancerTest {
                 .toList();
     }
 
-    private FreeCapacity headroom() {
+    private FreeCapacity freeCapacity() {
         Map<NodeId, NodeUsage> usages = new HashMap<>();
         foreignBytes.forEach((node, foreign) ->
                 usages.put(
@@ -84,7 +84,7 @@ class RebalancerTest {
 
         @Override
         public boolean isDown(NodeId node) {
-            return away.contains(node);
+            return down.contains(node);
         }
 
         @Override
@@ -100,12 +100,12 @@ class RebalancerTest {
 
     /** Makes the moves of one look, and lets time pass. */
     private List<ReplicaMove> look(long thenNanos) {
-        ReplicaCounts load = new ReplicaCounts();
-        groups.forEach(group -> load.add(group.members().getFirst().node()));
+        ReplicaCounts counts = new ReplicaCounts();
+        groups.forEach(group -> counts.add(group.members().getFirst().node()));
         List<ReplicaMove> moves =
-                balancing.plan(
+                rebalancer.plan(
                         new Rebalancer.ClusterView(
-                                new Nodes(), headroom(), load, _ -> groups.stream()),
+                                new Nodes(), freeCapacity(), counts, _ -> groups.stream()),
                         nowNanos);
         for (ReplicaMove move : moves) {
             groups.set(
@@ -125,7 +125,7 @@ class RebalancerTest {
     }
 
     @Test
-    void aFullDiskGivesItsLargestReplicaAwayOnceAMinute() {
+    void aFullDiskShedsItsLargestReplicaOnceAMinute() {
         NodeId full = node("", 900, 3, 10);
         host(full, 20);
         node("", 0, 9, 10);
@@ -177,10 +177,10 @@ class RebalancerTest {
     }
 
     @Test
-    void aZoneRestsWhileOneOfItsNodesIsAway() {
+    void aZoneRestsWhileOneOfItsNodesIsDown() {
         node("", 0, 6, 1);
         node("", 0, 0, 0);
-        away.add(node("", 0, 1, 1));
+        down.add(node("", 0, 1, 1));
         assertThat(look(0)).isEmpty();
     }
 

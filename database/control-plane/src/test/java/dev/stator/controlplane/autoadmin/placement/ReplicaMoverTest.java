@@ -193,7 +193,7 @@ class ReplicaMoverTest {
     }
 
     @Test
-    void nothingMovesByWhatANodeHasToldLongAgo() {
+    void nothingMovesByWhatANodeHasReportedLongAgo() {
         begin();
         setFreePercent(NODE_D, 14);
         join();
@@ -368,7 +368,7 @@ class ReplicaMoverTest {
 
     /** The successor may have a replaced disk, which waits for the dead node until then. */
     @Test
-    void aDeadNodeIsDrainedWhileItsSuccessorIsAway() {
+    void aDeadNodeIsDrainedWhileItsSuccessorIsDown() {
         begin();
         join();
         world.crash(NODE_A);
@@ -399,7 +399,7 @@ class ReplicaMoverTest {
     }
 
     @Test
-    void aNodeThatDiesWhileItIsDrainedGetsStandIns() {
+    void aNodeThatDiesWhileItIsDrainedGetsLogReplicas() {
         begin();
         world.changesMembers = false;
         join();
@@ -446,7 +446,7 @@ class ReplicaMoverTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void itIsSaidOnceThatNobodyStandsIn(boolean hasGrown) {
+    void theLackOfANodeForALogReplicaIsReportedOnce(boolean hasGrown) {
         begin();
         if (hasGrown) {
             join();
@@ -460,7 +460,7 @@ class ReplicaMoverTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 300, 600})
-    void aStandInIsAskedForAsSoonAsItIsDue(int laterMillis) {
+    void aLogReplicaIsAskedForAsSoonAsItIsDue(int laterMillis) {
         begin();
         join();
         world.run(10_000 + laterMillis);
@@ -470,7 +470,7 @@ class ReplicaMoverTest {
             world.run(10);
         }
         long askedAtMillis = world.wallMillis();
-        ListedEvent away =
+        ListedEvent down =
                 ((ControlCall.Events)
                                 ((AdminResponse.Answered)
                                                 world.ask(new ForwardedRead(new ListEvents())))
@@ -480,7 +480,7 @@ class ReplicaMoverTest {
                                         event.event().equals("node '%s' is down".formatted(ALPHA)))
                                 .findFirst()
                                 .orElseThrow();
-        assertThat(askedAtMillis - away.atMillis()).isBetween(30_000L, 30_060L);
+        assertThat(askedAtMillis - down.atMillis()).isBetween(30_000L, 30_060L);
     }
 
     @Test

@@ -48,8 +48,8 @@ class SuccessorSelectorTest {
 
     private List<ClusterNode> nodes = NODES;
     private final Map<NodeId, NodeUsage> usages = new HashMap<>();
-    private final Set<NodeId> away = new HashSet<>();
-    private final Set<NodeId> awayForLong = new HashSet<>();
+    private final Set<NodeId> down = new HashSet<>();
+    private final Set<NodeId> downForLong = new HashSet<>();
     private List<Member> present = List.of(storing(A), storing(B), storing(C1));
 
     private static Member storing(NodeId node) {
@@ -71,12 +71,12 @@ class SuccessorSelectorTest {
 
                     @Override
                     public boolean isDeadOrDrained(NodeId node) {
-                        return awayForLong.contains(node);
+                        return downForLong.contains(node);
                     }
 
                     @Override
                     public boolean needsFailover(NodeId node) {
-                        return away.contains(node) || isDeadOrDrained(node);
+                        return down.contains(node) || isDeadOrDrained(node);
                     }
 
                     @Override
@@ -93,40 +93,40 @@ class SuccessorSelectorTest {
         return present;
     }
 
-    private static List<Member> awaiting(NodeId absent, NodeId standIn) {
+    private static List<Member> awaiting(NodeId absent, NodeId logReplica) {
         return List.of(
                 storing(A),
                 storing(B),
-                new Member(standIn, Role.LOG),
+                new Member(logReplica, Role.LOG),
                 new Member(absent, Role.ABSENT));
     }
 
     @Test
-    void aLogReplicaStandsInUntilTheMemberIsBack() {
+    void aLogReplicaVotesUntilTheMemberIsBack() {
         List<Member> first = present;
-        away.add(C1);
+        down.add(C1);
         assertThat(next()).isEqualTo(awaiting(C1, C2));
         assertThat(next()).as("nothing new").isEqualTo(awaiting(C1, C2));
-        away.clear();
+        down.clear();
         assertThat(next()).isEqualTo(first);
     }
 
     @Test
-    void theStandInGetsTheItemsWhereTheMemberStaysAway() {
-        away.add(C1);
+    void theLogReplicaGetsTheItemsWhereTheMemberStaysDown() {
+        down.add(C1);
         next();
-        awayForLong.add(C1);
+        downForLong.add(C1);
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C2));
     }
 
     @Test
-    void theStandInIsInAnotherRackWhereThatHasRoom() {
+    void theLogReplicaIsInAnotherRackWhereThatHasCapacity() {
         nodes =
                 NODES.stream()
                         .map(node -> node.inRack(node.node().equals(C3) ? "r2" : "r1"))
                         .toList();
         List<Member> first = present;
-        away.add(C1);
+        down.add(C1);
         usages.put(C3, new NodeUsage(50, 100, 100));
         assertThat(next()).isEqualTo(awaiting(C1, C3));
 
@@ -136,52 +136,52 @@ class SuccessorSelectorTest {
     }
 
     @Test
-    void aBusyNodeStandsInLast() {
-        away.add(C1);
+    void aBusyNodeIsTheLastChoiceForALogReplica() {
+        down.add(C1);
         usages.put(C2, new NodeUsage(50, 100, FreeCapacity.BUSY_PERCENT));
         assertThat(next()).isEqualTo(awaiting(C1, C3));
     }
 
     @Test
-    void theItemsGoElsewhereWhereTheStandInIsNearlyFull() {
-        away.add(C1);
+    void theItemsGoElsewhereWhereTheLogReplicaIsNearlyFull() {
+        down.add(C1);
         next();
-        awayForLong.add(C1);
+        downForLong.add(C1);
         usages.put(C2, new NodeUsage(14, 100, 0));
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C3));
     }
 
     /** Else its groups would have two members until it is their turn to be copied. */
     @Test
-    void aDeadNodeThatIsGivenUpAtOnceHasAStandInFirst() {
-        awayForLong.add(C1);
+    void aNodeThatIsDeclaredDeadAtOnceHasALogReplicaFirst() {
+        downForLong.add(C1);
         assertThat(next()).isEqualTo(awaiting(C1, C2));
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C2));
     }
 
     @Test
-    void aStandInThatIsAwayIsExchanged() {
-        away.add(C1);
+    void aLogReplicaThatIsDownIsExchanged() {
+        down.add(C1);
         next();
-        away.add(C2);
+        down.add(C2);
         assertThat(next()).isEqualTo(awaiting(C1, C3));
     }
 
     /** Otherwise the group would wait forever for a node that may never return. */
     @Test
-    void nobodyIsGivenItemsWhoIsAway() {
+    void aNodeThatIsDownGetsNoItems() {
         present = new ArrayList<>(awaiting(C1, C2));
-        awayForLong.addAll(List.of(C1, C2));
+        downForLong.addAll(List.of(C1, C2));
         assertThat(next()).isEqualTo(awaiting(C1, C3));
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C3));
     }
 
     /** Else every new write is on two disks only, and one more failure stops the group. */
     @Test
-    void aSecondMemberThatGoesAwayHasAStandInToo() {
-        away.add(C1);
+    void aSecondMemberThatGoesDownHasALogReplicaToo() {
+        down.add(C1);
         next();
-        away.add(B);
+        down.add(B);
         List<Member> twoAwaited =
                 List.of(
                         storing(A),
@@ -191,27 +191,27 @@ class SuccessorSelectorTest {
                         new Member(B, Role.ABSENT));
         assertThat(next()).isEqualTo(twoAwaited);
 
-        away.remove(B);
+        down.remove(B);
         assertThat(next()).as("its own stand-in goes").isEqualTo(awaiting(C1, C2));
-        away.remove(C1);
+        down.remove(C1);
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C1));
     }
 
     /** The change would be made when it returns, and nobody could lead afterwards. */
     @Test
-    void theLastStorageMemberGetsNoStandIn() {
+    void theLastStorageMemberGetsNoLogReplica() {
         nodes = Stream.concat(NODES.stream(), Stream.of(new ClusterNode(LOGS, "a"))).toList();
-        away.addAll(List.of(B, C1));
+        down.addAll(List.of(B, C1));
         next();
         next();
-        away.add(A);
+        down.add(A);
         assertThat(next()).contains(storing(A));
     }
 
     /** That one node's failure would lose the items, and no other member could lead. */
     @Test
-    void aStandInGetsTheItemsAtOnceWhereOneNodeHasThem() {
-        away.addAll(List.of(B, C1));
+    void aLogReplicaGetsTheItemsAtOnceWhereOneNodeHasThem() {
+        down.addAll(List.of(B, C1));
         next();
         next();
         assertThat(next())
@@ -225,37 +225,37 @@ class SuccessorSelectorTest {
 
     /** No node can stand in for the second absent member. */
     @Test
-    void aStandInGetsTheItemsWhereTheOtherStoreIsAwayForWhichNobodyStandsIn() {
-        away.add(C1);
+    void aLogReplicaGetsTheItemsWhereTheOtherStoreIsDownAndHasNoLogReplica() {
+        down.add(C1);
         next();
-        away.add(A);
+        down.add(A);
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C2));
     }
 
     @Test
     void logReplicasGoToNodesForLogsAndItemsToOthers() {
         nodes = SPECIALIZED;
-        away.add(C1);
+        down.add(C1);
         assertThat(next()).isEqualTo(awaiting(C1, LOGS));
-        awayForLong.add(C1);
+        downForLong.add(C1);
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C2));
     }
 
     @Test
-    void aNodeForLogsStandsInForAsLongAsNobodyElseCan() {
+    void aNodeForLogsKeepsTheLogReplicaWhileNoOtherNodeCan() {
         nodes = SPECIALIZED;
-        away.add(C1);
-        awayForLong.addAll(List.of(C1, C2));
+        down.add(C1);
+        downForLong.addAll(List.of(C1, C2));
         assertThat(next()).isEqualTo(awaiting(C1, LOGS));
         assertThat(next()).as("nothing new").isEqualTo(awaiting(C1, LOGS));
-        awayForLong.remove(C2);
+        downForLong.remove(C2);
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C2));
     }
 
     @Test
     void aNodeThatStoresNothingGetsNoReplica() {
         nodes = SPECIALIZED;
-        awayForLong.addAll(List.of(C1, C2, LOGS));
+        downForLong.addAll(List.of(C1, C2, LOGS));
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C1));
     }
 
@@ -273,23 +273,23 @@ class SuccessorSelectorTest {
     @Test
     void aMemberThatHasLostItsVoteToNobodyIsAwaitedUntilAnotherNodeCanTakeIt() {
         present = withTwoVoters();
-        awayForLong.add(C1);
-        away.addAll(List.of(C2, C3));
+        downForLong.add(C1);
+        down.addAll(List.of(C2, C3));
         assertThat(next()).isEqualTo(withTwoVoters());
 
-        away.remove(C3);
+        down.remove(C3);
         assertThat(next()).isEqualTo(awaiting(C1, C3));
         assertThat(next()).containsExactly(storing(A), storing(B), storing(C3));
     }
 
     @Test
-    void theStandInOfAnotherZoneDoesNotMakeUpForALackingVote() {
-        Member standIn = new Member(B2, Role.LOG);
+    void theLogReplicaOfAnotherZoneDoesNotMakeUpForALackingVote() {
+        Member logReplica = new Member(B2, Role.LOG);
         Member awaited = new Member(B, Role.ABSENT);
-        present = List.of(storing(A), standIn, awaited, new Member(C1, Role.ABSENT));
-        away.add(B);
+        present = List.of(storing(A), logReplica, awaited, new Member(C1, Role.ABSENT));
+        down.add(B);
 
-        assertThat(next()).containsExactly(storing(A), standIn, awaited, storing(C1));
+        assertThat(next()).containsExactly(storing(A), logReplica, awaited, storing(C1));
     }
 
     @Test
@@ -300,9 +300,9 @@ class SuccessorSelectorTest {
     }
 
     @Test
-    void aStandInComesBeforeAMemberThatIsBack() {
+    void aLogReplicaComesBeforeAMemberThatIsBack() {
         present = awaiting(C1, C2);
-        away.add(B);
+        down.add(B);
 
         assertThat(next()).contains(new Member(B2, Role.LOG), new Member(C2, Role.LOG));
     }

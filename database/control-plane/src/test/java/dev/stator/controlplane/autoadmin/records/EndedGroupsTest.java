@@ -70,7 +70,7 @@ class EndedGroupsTest {
     }
 
     @Test
-    void olderNodesAreToldNothing() {
+    void olderNodesAreSentNothing() {
         world.offeredLevel = FeatureLevel.GROUPS_END - 1;
         begin();
         create("brief");
@@ -142,13 +142,13 @@ class EndedGroupsTest {
         groups.taskFinished(6_000);
         proved.run();
 
-        GroupRanges told = GroupRanges.NONE;
+        GroupRanges sent = GroupRanges.NONE;
         for (int i = 0; i < 3; i++) {
             List<Range> slice = groups.nextPage(living).ranges();
             assertThat(slice).hasSizeLessThanOrEqualTo(EndedGroups.PAGE_GROUPS);
-            told = told.with(slice);
+            sent = sent.with(slice);
         }
-        assertThat(told.ranges())
+        assertThat(sent.ranges())
                 .hasSize(2_499)
                 .allMatch(range -> range.first() == range.last() && range.first() % 2 == 0);
         assertThat(groups.nextPage(living).ranges()).startsWith(new Range(2, 2));

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Test;
 class EventListTest {
     @Test
     void anEventWhoseWriteIsRepeatedIsListedOnce() {
-        ListedEvent away = new ListedEvent(1, "node 'a' is away");
+        ListedEvent down = new ListedEvent(1, "node 'a' is away");
         ListedEvent ofSuccessor = new ListedEvent(2, "node 'a' is back");
-        ListedEvent awayAgain = new ListedEvent(3, away.event());
-        EventList stored = EventList.NONE.adding(List.of(away), 1).adding(List.of(ofSuccessor), 2);
+        ListedEvent downAgain = new ListedEvent(3, down.event());
+        EventList stored = EventList.NONE.adding(List.of(down), 1).adding(List.of(ofSuccessor), 2);
 
-        assertThat(stored.adding(List.of(away, awayAgain), 3).events())
-                .containsExactly(away, ofSuccessor, awayAgain);
+        assertThat(stored.adding(List.of(down, downAgain), 3).events())
+                .containsExactly(down, ofSuccessor, downAgain);
     }
 }

@@ -158,8 +158,9 @@ class StoredFormatTest {
                 switch (value) {
                     case Backup backup ->
                             BackupRecords.FORMAT.encode(backup, version, level, "write");
-                    case ImportExport transfer ->
-                            ImportExportRecords.FORMAT.encode(transfer, version, level, "write");
+                    case ImportExport importExport ->
+                            ImportExportRecords.FORMAT.encode(
+                                    importExport, version, level, "write");
                     case JobList list -> JobList.format(() -> level).encode().apply(list, "write");
                     default ->
                             JobList.format(() -> level)

@@ -131,7 +131,7 @@ class StreamRecordTest {
 
     /** They would feed an index on nodes that have it no more. */
     @Test
-    void partitionsAreToldOfNewMembersOfAnIndex() {
+    void partitionsAreNotifiedOfNewMembersOfAnIndex() {
         TableRecord indexed = TableRecord.created(SampleTables.indexed(TABLE, 8, 1), null);
         assertThat(indexed.isDefined()).isTrue();
 

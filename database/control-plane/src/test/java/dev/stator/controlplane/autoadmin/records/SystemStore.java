@@ -45,7 +45,7 @@ public final class SystemStore {
     private final TreeSet<GroupId> everGiven = new TreeSet<>();
 
     /** The creations of tables whose outcome the writer was not told. */
-    private final Set<PartitionRequest<?>> doubtful = new HashSet<>();
+    private final Set<PartitionRequest<?>> unconfirmed = new HashSet<>();
 
     /** Called when a table is made active. */
     public Consumer<TableRecord> whenActivated = record -> {};
@@ -165,12 +165,12 @@ public final class SystemStore {
      * Applies a request or not, without telling the writer which. A creation must not be retried:
      * it would take effect again if the table was deleted meanwhile.
      */
-    public void serveUntold(PartitionRequest<?> request, boolean apply) {
+    public void serveUnconfirmed(PartitionRequest<?> request, boolean apply) {
         serve(request, apply);
         if (request instanceof PartitionRequest.Write write
                 && isTable(write.key())
                 && write.condition().equals(Optional.of(SystemItems.ABSENT))) {
-            doubtful.add(request);
+            unconfirmed.add(request);
         }
     }
 
@@ -215,7 +215,7 @@ public final class SystemStore {
     }
 
     private PartitionResponse write(PartitionRequest.Write write, boolean apply) {
-        assertThat(doubtful).as("creations of unknown outcome").doesNotContain(write);
+        assertThat(unconfirmed).as("creations of unknown outcome").doesNotContain(write);
         Item before = items.get(write.key());
         assertThat(write.condition()).as("every write is conditional").isPresent();
         if (!write.condition().get().matches(before)) {

@@ -55,7 +55,7 @@ class TableRecordsTest {
 
     /** The records of one auto-admin, whose calls are served when the test says so. */
     private final class Admin {
-        final TaskQueue agenda = new TaskQueue();
+        final TaskQueue taskQueue = new TaskQueue();
         final List<PartitionCall> calls = new ArrayList<>();
         final List<PartitionRequest.Write> written = new ArrayList<>();
         final List<Commit> commits = new ArrayList<>();
@@ -69,10 +69,10 @@ class TableRecordsTest {
             partition =
                     new SystemPartition(
                             Address.admin(NODE_A),
-                            agenda,
+                            taskQueue,
                             () -> ++callIds,
                             envelope -> calls.add((PartitionCall) envelope.message()));
-            records = new ClusterRecords("term " + ++terms, partition, agenda, NODES);
+            records = new ClusterRecords("term " + ++terms, partition, taskQueue, NODES);
             tables = records.tables();
         }
 
@@ -97,8 +97,8 @@ class TableRecordsTest {
         void answer(PartitionCall call, PartitionResponse response) {
             partition.answered(call.callId(), response);
             nowNanos += SystemPartition.RETRY_NANOS;
-            agenda.begin(nowNanos);
-            agenda.finish();
+            taskQueue.begin(nowNanos);
+            taskQueue.finish();
         }
 
         /** Returns false where it had nothing more to do before so many calls were served. */
@@ -274,10 +274,10 @@ class TableRecordsTest {
         admin.records.raise(ClusterLevel.FIRST.raisedTo(level, 1), _ -> {});
         admin.finish();
 
-        for (ImportExport transfer : List.of(running, ended)) {
-            transfers.put(transfer, _ -> {});
+        for (ImportExport importExport : List.of(running, ended)) {
+            transfers.put(importExport, _ -> {});
             admin.finish();
-            assertThat(transfers.unfinished()).hasSize(transfer.hasEnded() ? 0 : 1);
+            assertThat(transfers.unfinished()).hasSize(importExport.hasEnded() ? 0 : 1);
         }
 
         Item item = store.in(ImportExportRecords.FORMAT.range()).getFirst();

@@ -11,26 +11,26 @@ import org.junit.jupiter.api.Test;
 class FailureDetectorTest {
     private static final NodeId NODE = new NodeId(1, 1);
 
-    private final TaskQueue agenda = new TaskQueue();
-    private final FailureDetector failures = new FailureDetector(agenda);
+    private final TaskQueue taskQueue = new TaskQueue();
+    private final FailureDetector failures = new FailureDetector(taskQueue);
 
     FailureDetectorTest() {
-        agenda.begin(0);
+        taskQueue.begin(0);
         failures.monitor(Set.of(NODE));
     }
 
     @Test
-    void aSilentNodeIsAwayOnlyAfterItsMemDsHasStoppedDenyingTables() {
-        agenda.begin(MemDs.LEASE_NANOS);
+    void anUnresponsiveNodeIsDownOnlyAfterItsMemDsHasStoppedDenyingTables() {
+        taskQueue.begin(MemDs.LEASE_NANOS);
         assertThat(failures.isDown(NODE)).isFalse();
 
-        agenda.begin(MemDs.LEASE_NANOS * 5 / 4);
+        taskQueue.begin(MemDs.LEASE_NANOS * 5 / 4);
         failures.monitor(Set.of(NODE));
         assertThat(failures.isDown(NODE)).isTrue();
     }
 
     @Test
-    void aStoppedNodeIsAwayUntilItAnswers() {
+    void aStoppedNodeIsDownUntilItAnswers() {
         assertThat(failures.stopped(NODE)).isTrue();
         assertThat(failures.stopped(NODE)).isFalse();
         assertThat(failures.isDown(NODE)).isTrue();
@@ -43,7 +43,7 @@ class FailureDetectorTest {
     }
 
     @Test
-    void aRemovedNodeIsNotAway() {
+    void aRemovedNodeIsNotDown() {
         failures.stopped(NODE);
 
         failures.monitor(Set.of());

@@ -35,7 +35,7 @@ class SplitCoordinatorTest {
     private final SmallWorld world = new SmallWorld(1);
 
     /** Has a split planned, and made by its parent; auto-admin has not heard of that. */
-    private PlannedSplit splitUnheard() {
+    private PlannedSplit splitUnreported() {
         world.lead(NODE_A);
         world.run(500);
         world.ask(new CreateTable(wanted("orders")));
@@ -107,7 +107,7 @@ class SplitCoordinatorTest {
 
     @Test
     void aSplitThatIsHeardOfWhileItsTableIsDeletedHasItsChildDroppedBeforeTheAnswer() {
-        PlannedSplit split = splitUnheard();
+        PlannedSplit split = splitUnreported();
         long deletion = world.begin(new DeleteTable(ACCOUNT, "orders"));
         assertThat(record().status()).isEqualTo(TableStatus.DELETING);
         tell(new SplitDecided(split.parent(), split.child(), 9, ""));
@@ -118,7 +118,7 @@ class SplitCoordinatorTest {
 
     @Test
     void theChildOfASplitThatIsOnlyPlannedIsDroppedWithItsTable() {
-        PlannedSplit split = splitUnheard();
+        PlannedSplit split = splitUnreported();
         world.run(1_000);
         assertThat(world.ended.contains(split.child())).as("while it is planned").isFalse();
         world.ask(new DeleteTable(ACCOUNT, "orders"));
@@ -131,16 +131,16 @@ class SplitCoordinatorTest {
     /** It would end the stream while routers still write. */
     @Test
     void aRequestToSplitTellsTheParentNothingOfTheDeletion() {
-        splitUnheard();
-        assertThat(lastToldVersion()).isEqualTo(record().version());
+        splitUnreported();
+        assertThat(lastSentVersion()).isEqualTo(record().version());
         world.isLost = sent -> sent.message() instanceof Message.DropReplica;
         world.begin(new DeleteTable(ACCOUNT, "orders"));
         world.run(1_000);
 
-        assertThat(lastToldVersion()).isZero();
+        assertThat(lastSentVersion()).isZero();
     }
 
-    private long lastToldVersion() {
+    private long lastSentVersion() {
         return world.transmitted.reversed().stream()
                 .map(Envelope::message)
                 .filter(SplitPartition.class::isInstance)
@@ -152,8 +152,8 @@ class SplitCoordinatorTest {
 
     /** The child would make no records, and have no shard. */
     @Test
-    void aStreamIsNotEnabledWhileASplitMayHaveBeenMadeUnheard() {
-        splitUnheard();
+    void aStreamIsNotEnabledWhileASplitMayHaveBeenCommittedUnreported() {
+        splitUnreported();
         var setting = new TableChange.StreamSetting(Optional.of(StreamViewType.KEYS_ONLY));
 
         world.begin(new UpdateTable(ACCOUNT, "orders", setting));

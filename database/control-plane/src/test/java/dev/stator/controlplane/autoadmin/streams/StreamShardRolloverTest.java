@@ -154,8 +154,8 @@ class StreamShardRolloverTest {
     void aPartitionWithoutALeaderKeepsNoOtherOneBack() {
         begin();
         StreamDescriptor stream = described(world);
-        GroupId silent = new GroupId(stream.table().partitions().getFirst().groupId());
-        world.leaderless.add(silent);
+        GroupId unresponsive = new GroupId(stream.table().partitions().getFirst().groupId());
+        world.leaderless.add(unresponsive);
         world.run(SHARD_MILLIS + LATE_MILLIS);
         assertThat(described(world).bounds())
                 .extracting(line -> line.openings().size())

@@ -33,7 +33,7 @@ class EncryptionChangeTest {
     }
 
     @Test
-    void aNewLeaderCompletesTheChangeAndTheOperatorIsToldOnce() {
+    void aNewLeaderCompletesTheChangeAndTheOperatorIsNotifiedOnce() {
         world.lead(NODE_A);
         world.run(500);
         world.ask(new CreateTable(wanted(TABLE)));

@@ -399,7 +399,7 @@ public class IndexWorkflowTest {
     }
 
     @Test
-    void nothingIsDroppedBeforePartitionsKnowAndMemDsWasTold() {
+    void nothingIsDroppedBeforePartitionsKnowAndMemDsWasUpdated() {
         beginBackfilling();
         world.knowsIndexes = false;
         int before = world.transmitted.size();

@@ -10,15 +10,15 @@ public final class FanOut {
     static final int MAX_CONCURRENT_CALLS = 16;
 
     private final int count;
-    private final Task call;
+    private final Task task;
     private final Runnable whenAllAreDone;
     private int begun;
     private int done;
     private boolean isBeginning;
 
-    private FanOut(int count, Task call, Runnable whenAllAreDone) {
+    private FanOut(int count, Task task, Runnable whenAllAreDone) {
         this.count = count;
-        this.call = call;
+        this.task = task;
         this.whenAllAreDone = whenAllAreDone;
     }
 
@@ -31,12 +31,12 @@ public final class FanOut {
         void begin(int index, Runnable whenDone);
     }
 
-    public static void run(int count, Task call, Runnable whenAllAreDone) {
+    public static void run(int count, Task task, Runnable whenAllAreDone) {
         if (count == 0) {
             whenAllAreDone.run();
             return;
         }
-        new FanOut(count, call, whenAllAreDone).beginMore();
+        new FanOut(count, task, whenAllAreDone).beginMore();
     }
 
     /**
@@ -49,7 +49,7 @@ public final class FanOut {
         }
         isBeginning = true;
         while (begun < count && begun - done < MAX_CONCURRENT_CALLS) {
-            call.begin(begun++, this::oneDone);
+            task.begin(begun++, this::oneDone);
         }
         isBeginning = false;
         if (done == count) {

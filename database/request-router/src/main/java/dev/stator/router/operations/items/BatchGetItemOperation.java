@@ -76,15 +76,15 @@ public final class BatchGetItemOperation {
 
     /** The read of one key. */
     private static final class KeyRead {
-        final TableReads ofTable;
+        final TableReads tableReads;
         final TableDescriptor table;
         final Item key;
         final PlacementKey placementKey;
         boolean processed;
         Optional<Item> item = Optional.empty();
 
-        KeyRead(TableReads ofTable, TableDescriptor table, Item key) {
-            this.ofTable = ofTable;
+        KeyRead(TableReads tableReads, TableDescriptor table, Item key) {
+            this.tableReads = tableReads;
             this.table = table;
             this.key = key;
             placementKey = table.key().placementKey(key);
@@ -115,8 +115,8 @@ public final class BatchGetItemOperation {
         if (keys > MAX_KEYS) {
             throw ApiException.validation(Messages.tooManyItems("BatchGetItem"));
         }
-        for (TableReads ofTable : tables) {
-            if (ofTable.requested.hasDuplicateKeys()) {
+        for (TableReads tableReads : tables) {
+            if (tableReads.requested.hasDuplicateKeys()) {
                 throw ApiException.validation(Messages.DUPLICATE_KEYS);
             }
         }
@@ -142,22 +142,22 @@ public final class BatchGetItemOperation {
             FanOut.run(reads.size(), this::read, this::answer);
             return;
         }
-        TableReads ofTable = tables.get(index);
+        TableReads tableReads = tables.get(index);
         TableLookup.find(
                 context,
-                ofTable.reference,
+                tableReads.reference,
                 table -> {
-                    addReads(ofTable, table);
+                    addReads(tableReads, table);
                     findTables(index + 1);
                 });
     }
 
-    private void addReads(TableReads ofTable, TableDescriptor table) {
-        ofTable.projection.ifPresent(kept -> ScalarKeys.check(table, kept.paths()));
+    private void addReads(TableReads tableReads, TableDescriptor table) {
+        tableReads.projection.ifPresent(kept -> ScalarKeys.check(table, kept.paths()));
         // A key that is written in two ways is read once, as DynamoDB does.
-        for (Item key : new LinkedHashSet<>(ofTable.requested.keys())) {
+        for (Item key : new LinkedHashSet<>(tableReads.requested.keys())) {
             table.key().validateKey(key);
-            reads.add(new KeyRead(ofTable, table, key));
+            reads.add(new KeyRead(tableReads, table, key));
         }
     }
 
@@ -170,8 +170,8 @@ public final class BatchGetItemOperation {
         PartitionRequest.Get get =
                 new PartitionRequest.Get(
                         read.placementKey,
-                        read.ofTable.requested.consistentRead(),
-                        read.ofTable.projection);
+                        read.tableReads.requested.consistentRead(),
+                        read.tableReads.projection);
         context.call(
                 read.table,
                 get.key(),
@@ -197,12 +197,12 @@ public final class BatchGetItemOperation {
         }
         read.processed = true;
         read.item = item;
-        read.ofTable.consumed =
-                read.ofTable.consumed.plus(
+        read.tableReads.consumed =
+                read.tableReads.consumed.plus(
                         CapacityReport.ofRead(
-                                read.ofTable.reference,
+                                read.tableReads.reference,
                                 sizeBytes,
-                                ReadKind.of(read.ofTable.requested.consistentRead())));
+                                ReadKind.of(read.tableReads.requested.consistentRead())));
     }
 
     private void failed(ApiError error) {
@@ -216,7 +216,7 @@ public final class BatchGetItemOperation {
         SequencedMap<String, List<Item>> unprocessed = new LinkedHashMap<>();
         boolean anyProcessed = false;
         for (KeyRead read : reads) {
-            String table = read.ofTable.reference.given();
+            String table = read.tableReads.reference.given();
             if (read.processed) {
                 anyProcessed = true;
                 read.item.ifPresent(item ->
@@ -238,8 +238,8 @@ public final class BatchGetItemOperation {
         SequencedMap<String, List<Item>> ofAllTables = new LinkedHashMap<>();
         SequencedMap<String, KeysAndAttributes> toRetry = new LinkedHashMap<>();
         List<ConsumedCapacity> consumed = new ArrayList<>();
-        for (TableReads ofTable : tables) {
-            String table = ofTable.reference.given();
+        for (TableReads tableReads : tables) {
+            String table = tableReads.reference.given();
             ofAllTables.put(table, responses.getOrDefault(table, Collections.emptyList()));
             List<Item> keys = unprocessed.get(table);
             if (keys != null) {
@@ -247,11 +247,11 @@ public final class BatchGetItemOperation {
                         table,
                         new KeysAndAttributes(
                                 keys,
-                                ofTable.requested.projection(),
-                                ofTable.requested.consistentRead(),
-                                ofTable.requested.expressionAttributes()));
+                                tableReads.requested.projection(),
+                                tableReads.requested.consistentRead(),
+                                tableReads.requested.expressionAttributes()));
             }
-            consumed.add(ofTable.consumed);
+            consumed.add(tableReads.consumed);
         }
         context.answer(
                 new BatchGetItemResponse(

@@ -103,18 +103,18 @@ public final class BatchWriteItemOperation {
 
     /** One write. */
     private static final class KeyWrite {
-        final TableWrites ofTable;
+        final TableWrites tableWrites;
         final TableDescriptor table;
         final WriteRequest requested;
         final PlacementKey key;
         boolean processed;
 
         KeyWrite(
-                TableWrites ofTable,
+                TableWrites tableWrites,
                 TableDescriptor table,
                 WriteRequest requested,
                 PlacementKey key) {
-            this.ofTable = ofTable;
+            this.tableWrites = tableWrites;
             this.table = table;
             this.requested = requested;
             this.key = key;
@@ -149,8 +149,8 @@ public final class BatchWriteItemOperation {
         if (count > MAX_WRITES) {
             throw ApiException.validation(Messages.tooManyItems("BatchWriteItem"));
         }
-        for (TableWrites ofTable : tables) {
-            for (WriteRequest requested : ofTable.requested) {
+        for (TableWrites tableWrites : tables) {
+            for (WriteRequest requested : tableWrites.requested) {
                 if (requested instanceof WriteRequest.Put(Item item)) {
                     ValueRules.checkSize(item);
                 }
@@ -165,19 +165,19 @@ public final class BatchWriteItemOperation {
             oneDone();
             return;
         }
-        TableWrites ofTable = tables.get(index);
+        TableWrites tableWrites = tables.get(index);
         TableLookup.find(
                 context,
-                ofTable.reference,
+                tableWrites.reference,
                 table -> {
-                    addWrites(ofTable, table);
+                    addWrites(tableWrites, table);
                     findTables(index + 1);
                 });
     }
 
-    private void addWrites(TableWrites ofTable, TableDescriptor table) {
+    private void addWrites(TableWrites tableWrites, TableDescriptor table) {
         Set<PlacementKey> keys = keysByTable.computeIfAbsent(table.id(), id -> new HashSet<>());
-        for (WriteRequest requested : ofTable.requested) {
+        for (WriteRequest requested : tableWrites.requested) {
             PlacementKey key =
                     switch (requested) {
                         case WriteRequest.Put(Item item) -> keyOfPut(table, item);
@@ -189,7 +189,7 @@ public final class BatchWriteItemOperation {
             if (!keys.add(key)) {
                 throw ApiException.validation(Messages.DUPLICATE_KEYS);
             }
-            writes.add(new KeyWrite(ofTable, table, requested, key));
+            writes.add(new KeyWrite(tableWrites, table, requested, key));
         }
     }
 
@@ -263,9 +263,9 @@ public final class BatchWriteItemOperation {
         if (!write.table.schema().localIndexes().isEmpty()) {
             collectionBytes.put(collectionOf(write), written.collectionBytes());
         }
-        TableWrites ofTable = write.ofTable;
-        ofTable.consumed =
-                ofTable.consumed.plus(CapacityReport.of(ofTable.reference, consumedUnits));
+        TableWrites tableWrites = write.tableWrites;
+        tableWrites.consumed =
+                tableWrites.consumed.plus(CapacityReport.of(tableWrites.reference, consumedUnits));
     }
 
     /** A write that was refused for the load may succeed later, so it counts as unprocessed. */
@@ -300,7 +300,7 @@ public final class BatchWriteItemOperation {
         for (KeyWrite write : writes) {
             Long bytes = collectionBytes.remove(collectionOf(write));
             if (bytes != null) {
-                write.ofTable.metrics.add(
+                write.tableWrites.metrics.add(
                         CollectionMetrics.of(write.table, keyOrItem(write.requested), bytes));
             }
         }
@@ -309,7 +309,7 @@ public final class BatchWriteItemOperation {
     private static List<Object> collectionOf(KeyWrite write) {
         String name = write.table.key().partitionKey().name();
         AttributeValue value = Objects.requireNonNull(keyOrItem(write.requested).get(name), name);
-        return List.of(write.ofTable.reference.given(), value);
+        return List.of(write.tableWrites.reference.given(), value);
     }
 
     private void answer() {
@@ -324,7 +324,8 @@ public final class BatchWriteItemOperation {
                 anyProcessed = true;
             } else {
                 unprocessed
-                        .computeIfAbsent(write.ofTable.reference.given(), name -> new ArrayList<>())
+                        .computeIfAbsent(
+                                write.tableWrites.reference.given(), name -> new ArrayList<>())
                         .add(write.requested);
             }
         }
@@ -335,11 +336,11 @@ public final class BatchWriteItemOperation {
         reportCollections();
         SequencedMap<String, List<ItemCollectionMetrics>> metrics = new LinkedHashMap<>();
         List<ConsumedCapacity> consumed = new ArrayList<>();
-        for (TableWrites ofTable : tables) {
-            if (!ofTable.metrics.isEmpty()) {
-                metrics.put(ofTable.reference.given(), ofTable.metrics);
+        for (TableWrites tableWrites : tables) {
+            if (!tableWrites.metrics.isEmpty()) {
+                metrics.put(tableWrites.reference.given(), tableWrites.metrics);
             }
-            consumed.add(ofTable.consumed);
+            consumed.add(tableWrites.consumed);
         }
         context.answer(
                 new BatchWriteItemResponse(

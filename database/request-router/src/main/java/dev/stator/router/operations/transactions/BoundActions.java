@@ -32,12 +32,12 @@ public final class BoundActions<A> {
     /**
      * Adds the next action.
      *
-     * @param binding builds the action; its validation error becomes a cancellation reason
+     * @param builder builds the action; its validation error becomes a cancellation reason
      */
-    public void add(TableDescriptor table, Supplier<A> binding, Function<A, PlacementKey> keyOf) {
+    public void add(TableDescriptor table, Supplier<A> builder, Function<A, PlacementKey> keyOf) {
         A action;
         try {
-            action = binding.get();
+            action = builder.get();
         } catch (ApiException refused) {
             if (!(refused.error() instanceof ApiError.Validation(String message))) {
                 throw refused;

@@ -94,12 +94,12 @@ public final class TransactedReads {
                 .orElse(CancellationReason.NONE);
     }
 
-    private void answer(List<ReadOutcome.ItemResult> got) {
+    private void answer(List<ReadOutcome.ItemResult> results) {
         List<Optional<Item>> items = new ArrayList<>();
         CapacityByTable consumed = new CapacityByTable();
         long bytes = 0;
-        for (int i = 0; i < got.size(); i++) {
-            ReadOutcome.ItemResult read = got.get(i);
+        for (int i = 0; i < results.size(); i++) {
+            ReadOutcome.ItemResult read = results.get(i);
             items.add(read.item());
             bytes += read.sizeBytes();
             consumed.add(

@@ -115,8 +115,8 @@ public final class TransactedWrites {
         }
     }
 
-    private static CancellationReason reason(Vote answer) {
-        return switch (answer) {
+    private static CancellationReason reason(Vote vote) {
+        return switch (vote) {
             case Vote.Accepted() -> CancellationReason.NONE;
             case Vote.ConditionFailed(var item) ->
                     new CancellationReason(

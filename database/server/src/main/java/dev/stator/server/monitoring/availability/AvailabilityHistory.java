@@ -242,11 +242,11 @@ final class AvailabilityHistory {
      */
     NodeHistory read(HistoryQuery query, String node, BooleanSupplier hasTime) {
         NodeHistory answer = new NodeHistory(query, node);
-        List<RecordFiles.ReadGaps> missed = new ArrayList<>();
-        missed.add(readOutages(query, answer));
+        List<RecordFiles.ReadGaps> readGaps = new ArrayList<>();
+        readGaps.add(readOutages(query, answer));
         for (Subject.Kind kind : Subject.Kind.values()) {
             if (kind == query.kind() || (query.listsSubjects() && kind == query.listedKind())) {
-                missed.addAll(
+                readGaps.addAll(
                         series(kind)
                                 .read(
                                         query,
@@ -254,8 +254,8 @@ final class AvailabilityHistory {
                                         (second, content) -> answer.add(kind, second, content)));
             }
         }
-        missed.forEach(each -> answer.markIncompleteBefore(each.incompleteBeforeSecond()));
-        if (missed.stream().anyMatch(RecordFiles.ReadGaps::isDamaged)) {
+        readGaps.forEach(each -> answer.markIncompleteBefore(each.incompleteBeforeSecond()));
+        if (readGaps.stream().anyMatch(RecordFiles.ReadGaps::isDamaged)) {
             answer.damaged();
         }
         return answer;
@@ -264,7 +264,7 @@ final class AvailabilityHistory {
     private RecordFiles.ReadGaps readOutages(HistoryQuery query, NodeHistory answer) {
         Map<Outage, Outage> longest = new LinkedHashMap<>();
         unwritten.ifPresent(outage -> longest.put(outage.beginning(), outage));
-        RecordFiles.ReadGaps missed =
+        RecordFiles.ReadGaps readGaps =
                 outages.read(
                         query.fromSecond(),
                         Long.MAX_VALUE,
@@ -285,6 +285,6 @@ final class AvailabilityHistory {
             answer.markIncompleteBefore(secondOf(found.get(first).fromMillis()));
         }
         found.subList(first, found.size()).forEach(answer::add);
-        return missed;
+        return readGaps;
     }
 }

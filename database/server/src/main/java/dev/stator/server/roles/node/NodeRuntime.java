@@ -369,8 +369,8 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
     }
 
     /** Reports to the callback whether this node's MemDS knows which tables exist. */
-    public void askMemDs(Consumer<Boolean> then) {
-        control.askMemDs(then);
+    public void probeMemDs(Consumer<Boolean> then) {
+        control.probeMemDs(then);
     }
 
     /**

@@ -166,8 +166,8 @@ final class NodeStorage {
 
     private void reportStoredPositions() {
         Map<Long, StorePosition> positions = store.appliedPositions();
-        Map<Long, Long> keptLsns = changes.lastLsns();
-        shards.forEach(shard -> shard.logged().filesEndAt(positions, keptLsns));
+        Map<Long, Long> changeLogLsns = changes.lastLsns();
+        shards.forEach(shard -> shard.logged().filesEndAt(positions, changeLogLsns));
     }
 
     /**

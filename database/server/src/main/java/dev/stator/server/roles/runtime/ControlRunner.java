@@ -141,7 +141,7 @@ public final class ControlRunner implements EventLoop.LoopOwner {
     }
 
     /** Reports, on the loop, whether MemDS knows which tables exist. */
-    public void askMemDs(Consumer<Boolean> then) {
+    public void probeMemDs(Consumer<Boolean> then) {
         loop.execute(() -> then.accept(memDs.isCurrent(loop.nowNanos())));
     }
 

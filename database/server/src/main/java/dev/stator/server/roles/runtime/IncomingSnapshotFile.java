@@ -48,9 +48,9 @@ final class IncomingSnapshotFile implements IncomingFile {
         node.copiers().execute(() -> run(file::finish, then));
     }
 
-    private void run(FileWrite work, Runnable then) {
+    private void run(FileWrite write, Runnable then) {
         try {
-            work.run();
+            write.run();
             shard.execute(then);
         } catch (IOException e) {
             if (!discarded) {

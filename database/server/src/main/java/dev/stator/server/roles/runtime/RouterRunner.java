@@ -268,7 +268,7 @@ public final class RouterRunner {
     }
 
     /** Reports whether a MemDS node answers. Any thread may call it. */
-    public void askMemDs(Consumer<Boolean> then) {
+    public void probeMemDs(Consumer<Boolean> then) {
         execute(() -> runGuarded(() -> router.probeMemDs(then, clock.getAsLong())));
     }
 

@@ -392,9 +392,9 @@ public final class StoreLoop implements AutoCloseable {
         void run() throws IOException;
     }
 
-    private void runOrReport(StoreAction work) {
+    private void runOrReport(StoreAction action) {
         try {
-            work.run();
+            action.run();
         } catch (IOException e) {
             onFailure.accept(new UncheckedIOException(e));
         } catch (RuntimeException | Error e) {

@@ -42,7 +42,7 @@ public final class FunctionCatalog {
     }
 
     private final Settings settings;
-    private volatile LoadedFunctions inForce;
+    private volatile LoadedFunctions current;
 
     /** The files that the last load has read, up to the one at which it failed, if any. */
     private volatile List<Path> files = List.of();
@@ -54,7 +54,7 @@ public final class FunctionCatalog {
      */
     public FunctionCatalog(Settings settings) {
         this.settings = settings;
-        inForce = load();
+        current = load();
     }
 
     /** Returns a file monitor that is not started yet; empty if no file can change. */
@@ -67,7 +67,7 @@ public final class FunctionCatalog {
     /** Replaces everything. An invalid file throws and changes nothing. */
     private void reload() {
         try {
-            inForce = load();
+            current = load();
             conditions = List.of();
         } catch (ConfigException refused) {
             // The alarm has only the error's position, because the rest may quote part of a secret.
@@ -130,25 +130,25 @@ public final class FunctionCatalog {
      * Returns how many calls a function takes at once; empty if the account has no such function.
      */
     public OptionalInt concurrency(String accountId, String name) {
-        return inForce.functions.find(accountId, name).stream()
+        return current.functions.find(accountId, name).stream()
                 .mapToInt(FunctionEntry::concurrency)
                 .findFirst();
     }
 
     /** Returns the ARNs of the queues to which the account may send. */
     public List<String> queuesOf(String accountId) {
-        return inForce.functions.queuesOf(accountId);
+        return current.functions.queuesOf(accountId);
     }
 
     Optional<Dialable<FunctionEntry>> function(String accountId, String name) {
-        LoadedFunctions now = inForce;
+        LoadedFunctions now = current;
         return now.functions
                 .find(accountId, name)
                 .map(entry -> new Dialable<>(entry, now.dialerOf(entry.target())));
     }
 
     Optional<Dialable<QueueEntry>> queue(String accountId, String arn) {
-        LoadedFunctions now = inForce;
+        LoadedFunctions now = current;
         return now.functions
                 .findQueue(accountId, arn)
                 .map(entry -> new Dialable<>(entry, now.dialerOf(entry.target())));

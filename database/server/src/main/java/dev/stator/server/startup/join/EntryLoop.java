@@ -25,7 +25,7 @@ final class EntryLoop implements EntryPort {
     /** Messages are dropped while this many events wait, and their senders retry. */
     private static final int EVENTS_MAX = 256;
 
-    private record Timer(long atNanos, Continuation step) {}
+    private record Timer(long atNanos, Continuation continuation) {}
 
     private final HandshakeSender sender;
     private final BlockingQueue<Continuation> events = new LinkedBlockingQueue<>();
@@ -58,7 +58,7 @@ final class EntryLoop implements EntryPort {
                 first == null
                         ? events.take()
                         : events.poll(first.atNanos() - nanos(), TimeUnit.NANOSECONDS);
-        (event != null ? event : timers.remove().step()).run();
+        (event != null ? event : timers.remove().continuation()).run();
     }
 
     @Override
@@ -67,8 +67,8 @@ final class EntryLoop implements EntryPort {
     }
 
     @Override
-    public void after(long nanos, Continuation step) {
-        timers.add(new Timer(nanos() + nanos, step));
+    public void after(long nanos, Continuation continuation) {
+        timers.add(new Timer(nanos() + nanos, continuation));
     }
 
     /** Resolves the host name each time, because its DNS record may be new. */

@@ -69,7 +69,7 @@ record RoleHandler(
         } else if (isRouter && hasReachedMemDs.get()) {
             routers.handle(call);
         } else if (isRouter) {
-            routers.askMemDs(
+            routers.probeMemDs(
                     call,
                     knows -> {
                         if (knows) {
@@ -81,7 +81,7 @@ record RoleHandler(
                         }
                     });
         } else if (self.roles().has(NodeRole.MEMDS)) {
-            node.askMemDs(knows -> answerProbe(call, knows));
+            node.probeMemDs(knows -> answerProbe(call, knows));
         } else {
             routers.handle(call);
         }

@@ -78,7 +78,7 @@ class MemoryBudgetTest {
 
     @ParameterizedTest
     @CsvSource({"384,1,7", "384,3,3", "2048,1,79", "2048,3,28", "8192,1,120"})
-    void memtablesGrowWhereTheBudgetHasRoom(long mib, int nodes, long memtableMib) {
+    void memtablesGrowWhereTheBudgetHasSpace(long mib, int nodes, long memtableMib) {
         long heap = mib * MIB * MemoryBudget.HEAP_PERCENT / 100;
         MemoryBudget budget = MemoryBudget.of(mib + "m", heap, MACHINE, nodes);
 

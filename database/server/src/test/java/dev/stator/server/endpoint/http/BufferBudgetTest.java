@@ -9,7 +9,7 @@ class BufferBudgetTest {
     private final BufferBudget.AccountShare account = new BufferBudget(16_000_000).of(1);
 
     @Test
-    void largeHoldingsLeaveABoundedRoomForSmallOnes() {
+    void largeHoldingsLeaveABoundedSpaceForSmallOnes() {
         Reservation large = new Reservation(account);
         assertThat(large.tryReserve(10_000) && large.tryReserve(15_990_000)).isTrue();
 

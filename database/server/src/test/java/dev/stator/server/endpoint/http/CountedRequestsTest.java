@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CountedRequestsTest {
     private static final String LONG = "x".repeat(100_000);
 
-    private final ProcessMonitor watch = new ProcessMonitor("alpha");
+    private final ProcessMonitor monitor = new ProcessMonitor("alpha");
     private final Queue<ApiCall> held = new ConcurrentLinkedQueue<>();
     private HttpServer server;
 
@@ -35,18 +35,18 @@ class CountedRequestsTest {
         var limits = new HttpServerConfig.Limits(100, 2 << 20, 4_096, 2_048, 4, 64 << 10);
         var config = new HttpServerConfig("127.0.0.1", 0, 1, "us-west-2", limits, Servers.TIMEOUTS);
         server = HttpServer.start(config, SigV4Verifier.permissive(), held::add);
-        server.countInto(watch.measurements());
+        server.countInto(monitor.measurements());
     }
 
     @AfterEach
     void stop() {
         server.close();
-        watch.close();
+        monitor.close();
     }
 
     @Test
     void anUnparsedRefusalCountsForItsTableAndRaisesTheAlarmOfItsAccount() throws IOException {
-        watch.alarms().start();
+        monitor.alarms().start();
         String body =
                 "{'Item':{'a':{'S':'%s'}},'TableName':'songs'}".formatted(LONG).replace('\'', '"');
         try (RawClient client = new RawClient(server)) {
@@ -57,20 +57,20 @@ class CountedRequestsTest {
                         .isEqualTo(503);
             }
         }
-        await().atMost(Duration.ofMinutes(1)).until(() -> !watch.alarms().all().isEmpty());
+        await().atMost(Duration.ofMinutes(1)).until(() -> !monitor.alarms().all().isEmpty());
 
-        assertThat(watch.alarms().all())
+        assertThat(monitor.alarms().all())
                 .extracting(Alarm::subject)
                 .containsExactly("account 123456789012, writes");
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> watch.measurements().total(Subject.Kind.TABLE).failed() == 5);
-        assertThat(watch.measurements().total(Subject.Kind.SERVICE).failed()).isEqualTo(5);
+                .until(() -> monitor.measurements().total(Subject.Kind.TABLE).failed() == 5);
+        assertThat(monitor.measurements().total(Subject.Kind.SERVICE).failed()).isEqualTo(5);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void failuresBesideTheOwnBacklogRaiseTheAlarmOfTheAccount(boolean hangsUp) throws IOException {
-        watch.alarms().start();
+        monitor.alarms().start();
         String body = "{\"TableName\":\"songs\"}";
         int window = 8;
         List<RawClient> clients = new ArrayList<>();
@@ -86,9 +86,9 @@ class CountedRequestsTest {
             client.read(hangsUp ? 0 : 1);
             client.reset();
         }
-        await().atMost(Duration.ofMinutes(1)).until(() -> !watch.alarms().all().isEmpty());
+        await().atMost(Duration.ofMinutes(1)).until(() -> !monitor.alarms().all().isEmpty());
 
-        assertThat(watch.alarms().all())
+        assertThat(monitor.alarms().all())
                 .extracting(Alarm::subject)
                 .containsExactly("account 123456789012, reads");
     }
@@ -102,7 +102,7 @@ class CountedRequestsTest {
             client.reset();
         }
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> watch.measurements().total(Subject.Kind.SERVICE).failed() == 1);
+                .until(() -> monitor.measurements().total(Subject.Kind.SERVICE).failed() == 1);
     }
 
     @ParameterizedTest

@@ -189,7 +189,7 @@ class HostileClientsTest {
     }
 
     @Test
-    void bodiesThatFillTheBudgetLeaveRoomForAnotherAccount() throws Exception {
+    void bodiesThatFillTheBudgetLeaveSpaceForAnotherAccount() throws Exception {
         List<RawClient> clients = new ArrayList<>();
         try {
             for (int i = 0; i < 10; i++) {

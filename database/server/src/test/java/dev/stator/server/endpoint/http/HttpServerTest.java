@@ -77,7 +77,7 @@ class HttpServerTest {
     }
 
     @Test
-    void theRouterIsToldTheKeyThatHasSigned() throws Exception {
+    void theRouterGetsTheKeyThatHasSigned() throws Exception {
         List<Caller> callers = new CopyOnWriteArrayList<>();
         ApiHandler noting =
                 call -> {

@@ -38,12 +38,12 @@ class TimeoutsTest {
     void anIdleConnectionIsClosed() throws Exception {
         Timeouts timeouts = new Timeouts(SHORT, LONG, LONG, LONG, SHORT, LONG);
         try (HttpServer server = start(timeouts, Servers.ECHO);
-                RawClient silent = new RawClient(server);
+                RawClient idle = new RawClient(server);
                 RawClient slow = new RawClient(server);
                 RawClient served = new RawClient(server)) {
             slow.send("POST / HTTP/1.1\r\nNa");
             assertThat(served.exchange(RawClient.listTables("abc")).status()).isEqualTo(200);
-            assertThat(silent.isClosed()).isTrue();
+            assertThat(idle.isClosed()).isTrue();
             assertThat(slow.isClosed()).isTrue();
             assertThat(served.isClosed()).isTrue();
             await().until(() -> server.openConnections() == 0);

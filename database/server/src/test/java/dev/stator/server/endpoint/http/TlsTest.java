@@ -191,7 +191,7 @@ class TlsTest {
     }
 
     @Test
-    void whoeverDoesNotSpeakTlsIsHungUpOn() throws Exception {
+    void aClientWithoutTlsIsDisconnected() throws Exception {
         try (Socket plain =
                 new Socket(InetAddress.getLoopbackAddress(), server.address().getPort())) {
             plain.setSoTimeout(60_000);
@@ -199,8 +199,8 @@ class TlsTest {
             String answer = new String(plain.getInputStream().readAllBytes(), US_ASCII);
             assertThat(answer).doesNotContain("HTTP/1.1");
         }
-        try (SSLSocket stranger = connect(second)) {
-            assertThatThrownBy(stranger::startHandshake).isInstanceOf(SSLException.class);
+        try (SSLSocket otherClient = connect(second)) {
+            assertThatThrownBy(otherClient::startHandshake).isInstanceOf(SSLException.class);
         }
     }
 }

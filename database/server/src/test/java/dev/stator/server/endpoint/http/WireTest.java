@@ -131,7 +131,7 @@ class WireTest {
     }
 
     @Test
-    void healthIsTold() throws Exception {
+    void healthIsReported() throws Exception {
         Response response = client.exchange("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
         assertThat(response.status()).isEqualTo(200);
         assertThat(response.text()).isEqualTo("healthy: dynamodb.us-west-2.amazonaws.com ");
@@ -140,7 +140,7 @@ class WireTest {
     }
 
     @Test
-    void whetherRequestsCanBeServedIsToldApart() throws Exception {
+    void whetherRequestsCanBeServedIsReportedSeparately() throws Exception {
         String ask = "GET /ready HTTP/1.1\r\nHost: a\r\n\r\n";
         Response ready = client.exchange(ask);
         assertThat(ready.status()).isEqualTo(200);
@@ -305,7 +305,7 @@ class WireTest {
     }
 
     @Test
-    void whoAsksForTheEndpointIsToldTheOneThatWasUsed() throws Exception {
+    void aClientThatAsksForTheEndpointGetsTheOneThatWasUsed() throws Exception {
         String ask = RawClient.post("DescribeEndpoints", 2) + "{}";
         client.exchange(ask.replace("Host: localhost", "Host: db.example:8123"));
         assertThat(CALLS.remove().request())
@@ -336,7 +336,7 @@ class WireTest {
     }
 
     @Test
-    void whoMeetsAnOverloadedServerIsToldToWait() throws Exception {
+    void aClientOfAnOverloadedServerIsAskedToWait() throws Exception {
         Response response = client.exchange(RawClient.listTables("overloaded"));
         assertThat(response.status()).isEqualTo(503);
         assertThat(response.text())

@@ -90,7 +90,7 @@ class AttributeValuesTest {
                 "{'NS':[null]} | " + INVALID + "Numeric sets may not contain null",
                 "{'BS':[null]} | " + INVALID + "Binary sets may not contain null or empty values",
             })
-    void valuesWithoutTypeOrWithNullsAreToldWithTheirPlaceholder(String value, String message) {
+    void valuesWithoutTypeOrWithNullsAreReportedWithTheirPlaceholder(String value, String message) {
         String table = "{'TableName':'abc',";
         assertRefused(Operation.PUT_ITEM, table + "'Item':{'a':" + value + "}}", message);
         assertRefused(Operation.GET_ITEM, table + "'Key':{'a':" + value + "}}", message);

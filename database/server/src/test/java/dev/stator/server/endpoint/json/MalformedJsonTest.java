@@ -61,7 +61,7 @@ class MalformedJsonTest {
     }
 
     @Test
-    void wellFormedTextIsToldFromMalformed() {
+    void wellFormedTextIsDistinguishedFromMalformed() {
         assertThat(isWellFormed("{}")).isTrue();
         assertThat(isWellFormed(" [1, {\"a\": null}] ")).isTrue();
         assertThat(isWellFormed("")).isFalse();

@@ -78,7 +78,7 @@ class PolicyReaderTest {
     }
 
     @Test
-    void whatDeniesIsTold() {
+    void aPolicyReportsWhetherItDenies() {
         String denying = CANONICAL.replace("Allow", "Deny").replace('\'', '"');
         assertThat(PolicyReader.read(denying, false).denies()).isTrue();
         assertThat(PolicyReader.read(CANONICAL.replace('\'', '"'), false).denies()).isFalse();

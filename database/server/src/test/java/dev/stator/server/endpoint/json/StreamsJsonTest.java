@@ -129,7 +129,7 @@ class StreamsJsonTest {
 
     @ParameterizedTest
     @MethodSource("violations")
-    void violationsAreToldWithoutTheirValues(Operation operation, String json, String message) {
+    void violationsAreReportedWithoutTheirValues(Operation operation, String json, String message) {
         assertThat(JsonCalls.refusal(operation, json)).isEqualTo(new ApiError.Validation(message));
     }
 

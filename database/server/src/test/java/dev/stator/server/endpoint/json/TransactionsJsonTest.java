@@ -99,7 +99,7 @@ class TransactionsJsonTest {
     }
 
     @Test
-    void eachKindOfActionIsTold() {
+    void eachKindOfActionIsRecognized() {
         assertThat(only("'Put':{'TableName':'abc','Item':" + KEY + "}").change())
                 .isEqualTo(new TransactedChange.Put(ITEM));
         assertThat(only("'Delete':{'TableName':'abc','Key':" + KEY + "}").change())

@@ -58,9 +58,9 @@ class AvailabilityHistoryTest {
     private AvailabilityHistory open(boolean mayFollowOlder) throws IOException {
         measures = new Measurements();
         loop = new LoopCounts();
-        AvailabilityHistory.Incarnation run =
+        AvailabilityHistory.Incarnation thisIncarnation =
                 new AvailabilityHistory.Incarnation(++incarnation, mayFollowOlder);
-        return new AvailabilityHistory(disk, run, bytesMax, second * 1_000);
+        return new AvailabilityHistory(disk, thisIncarnation, bytesMax, second * 1_000);
     }
 
     private void write(String table, RequestOutcome outcome) {
@@ -95,18 +95,18 @@ class AvailabilityHistoryTest {
         return read(step, "", () -> true);
     }
 
-    private List<String> silences() {
+    private List<String> outages() {
         return read(300).nodes().getFirst().outages().stream()
                 .map(AvailabilityHistoryTest::text)
                 .toList();
     }
 
-    private static String text(Outage silence) {
+    private static String text(Outage outage) {
         return "%d-%d %s"
                 .formatted(
-                        silence.fromMillis() / 1_000 - START_SECOND,
-                        silence.toMillis() / 1_000 - START_SECOND,
-                        silence.cause());
+                        outage.fromMillis() / 1_000 - START_SECOND,
+                        outage.toMillis() / 1_000 - START_SECOND,
+                        outage.cause());
     }
 
     private List<String> files(String prefix) throws IOException {
@@ -168,7 +168,7 @@ class AvailabilityHistoryTest {
         incarnation++;
         history = open(true);
 
-        assertThat(silences())
+        assertThat(outages())
                 .containsExactly("9-30 FROZEN", "39-50 DIED", "50-60 STOPPED", "60-70 UNMEASURED");
         assertThat(read(300).totalOutages().millis()).isEqualTo(42_000);
         assertThat(read(300).measuredMillis()).isEqualTo(60_000);
@@ -178,9 +178,9 @@ class AvailabilityHistoryTest {
     void aDamagedByteCostsOneRecordAndIsReported() throws IOException {
         serve(3, RequestOutcome.SUCCESS);
         String name = files("service-seconds").getFirst();
-        byte[] sound = content(name);
-        for (int at = 0; at < sound.length; at++) {
-            byte[] damaged = sound.clone();
+        byte[] intact = content(name);
+        for (int at = 0; at < intact.length; at++) {
+            byte[] damaged = intact.clone();
             damaged[at] ^= 0x41;
             replace(name, damaged);
             assertThat(read(300).total().requests()).as("byte %d", at).isEqualTo(2);
@@ -192,8 +192,8 @@ class AvailabilityHistoryTest {
     void tornFilesAndGarbageStopNothing() throws IOException {
         serve(310, RequestOutcome.SUCCESS);
         for (String name : disk.list()) {
-            byte[] sound = content(name);
-            replace(name, Arrays.copyOf(sound, sound.length - 2));
+            byte[] intact = content(name);
+            replace(name, Arrays.copyOf(intact, intact.length - 2));
         }
         disk.create("service-periods-12").close();
         replace("service-periods-12", "not a record, and longer than a header".getBytes(UTF_8));
@@ -202,7 +202,7 @@ class AvailabilityHistoryTest {
         serve(300, RequestOutcome.SUCCESS);
 
         assertThat(read(300).total().requests()).isEqualTo(609);
-        assertThat(silences()).containsExactly("309-320 UNMEASURED");
+        assertThat(outages()).containsExactly("309-320 UNMEASURED");
     }
 
     @Test
@@ -292,13 +292,13 @@ class AvailabilityHistoryTest {
     }
 
     @Test
-    void anOutageThatLastsIsOneSilenceAndSurvivesAKill() throws IOException {
+    void anOutageThatLastsIsRecordedOnceAndSurvivesAKill() throws IOException {
         for (int i = 0; i < 2_000; i++) {
             second++;
             measures.add(new Outage(START_SECOND * 1_000, second * 1_000, Outage.Cause.NOT_READY));
             tick();
         }
-        assertThat(silences()).containsExactly("0-2000 NOT_READY");
+        assertThat(outages()).containsExactly("0-2000 NOT_READY");
 
         history = open(false);
         assertThat(read(300).totalOutages().millis()).isBetween(1_960_000L, 2_000_000L);

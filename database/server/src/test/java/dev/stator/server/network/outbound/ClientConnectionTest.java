@@ -136,7 +136,7 @@ class ClientConnectionTest {
     }
 
     @Test
-    void aTunnelNamesTheHostAndASilentProxyEndsTheCall() throws IOException {
+    void aTunnelNamesTheHostAndAnUnresponsiveProxyEndsTheCall() throws IOException {
         ProxySelector usual = ProxySelector.getDefault();
         ProxySelector.setDefault(
                 ProxySelector.of(
@@ -206,9 +206,9 @@ class ClientConnectionTest {
 
     @Test
     void theTimeoutEndsAReadAndAWrite() {
-        try (ClientConnection impatient = connection(Duration.ofMillis(100))) {
+        try (ClientConnection shortTimeout = connection(Duration.ofMillis(100))) {
             for (int bodyBytes : List.of(0, 32 << 20)) {
-                assertThatThrownBy(() -> impatient.post(Map.of(), new byte[bodyBytes]))
+                assertThatThrownBy(() -> shortTimeout.post(Map.of(), new byte[bodyBytes]))
                         .isInstanceOf(SocketTimeoutException.class)
                         .hasMessage("no answer in 100 ms");
             }

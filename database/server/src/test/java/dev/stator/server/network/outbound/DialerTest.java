@@ -74,10 +74,10 @@ class DialerTest {
     }
 
     private ServerSocket listenSilently(String address) throws IOException {
-        ServerSocket silent =
+        ServerSocket unresponsive =
                 new ServerSocket(server.getLocalPort(), 1, InetAddress.ofLiteral(address));
-        opened.add(silent);
-        return silent;
+        opened.add(unresponsive);
+        return unresponsive;
     }
 
     /** A listener whose backlog is full lets further connections hang. */

@@ -63,7 +63,7 @@ class IdleConnectionsTest {
     }
 
     @Test
-    void theNewestOfAServerIsTakenFirstAndTheOldestOfAllMakesRoom() throws Exception {
+    void theNewestOfAServerIsTakenFirstAndTheOldestOfAllIsEvicted() throws Exception {
         var idle = new IdleConnections<String>(3, LONG, Optional.empty());
         Open oldest = keep(idle, "a");
         Open older = keep(idle, "a");

@@ -134,7 +134,7 @@ class AnnouncedLevelsTest {
     }
 
     @Test
-    void aHigherLevelIsToldOverAnOpenConnection() throws IOException {
+    void aHigherLevelIsAnnouncedOverAnOpenConnection() throws IOException {
         AnnouncedLevels one = new AnnouncedLevels(2, 1, _ -> {});
         RpcTransport transport = connect(one, new AnnouncedLevels(2, 1, raised::add));
         awaitReceived(transport);
@@ -145,7 +145,8 @@ class AnnouncedLevelsTest {
     }
 
     @Test
-    void whoeverHearsOfAHigherLevelWaitsUntilTheNodeIsReadyForIt() throws InterruptedException {
+    void aCallerThatLearnsOfAHigherLevelWaitsUntilTheNodeIsReadyForIt()
+            throws InterruptedException {
         CountDownLatch preparing = new CountDownLatch(1);
         Semaphore ready = new Semaphore(0);
         AnnouncedLevels levels =

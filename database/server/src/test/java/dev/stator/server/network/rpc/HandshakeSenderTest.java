@@ -21,24 +21,24 @@ class HandshakeSenderTest {
 
     /** Or their number would grow while the other node takes its time. */
     @Test
-    void aNodeIsToldOneThingAtATimeAndThenTheLatest() throws Exception {
+    void aNodeIsSentOneHandshakeAtATimeAndThenTheLatest() throws Exception {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try (ServerSocket listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
             listener.setSoTimeout(TIMEOUT_MILLIS);
             InetSocketAddress address = (InetSocketAddress) listener.getLocalSocketAddress();
             HandshakeSender sender = new HandshakeSender(group, Optional.empty());
-            for (String hello : new String[] {"first", "second", "third"}) {
-                sender.send("two", address, hello.getBytes(UTF_8));
+            for (String handshake : new String[] {"first", "second", "third"}) {
+                sender.send("two", address, handshake.getBytes(UTF_8));
             }
-            assertThat(nextHello(listener)).isEqualTo("first");
-            assertThat(nextHello(listener)).isEqualTo("third");
+            assertThat(nextHandshake(listener)).isEqualTo("first");
+            assertThat(nextHandshake(listener)).isEqualTo("third");
         } finally {
             group.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
         }
     }
 
     /** Hangs up, as a node does. */
-    private static String nextHello(ServerSocket listener) throws IOException {
+    private static String nextHandshake(ServerSocket listener) throws IOException {
         try (Socket socket = listener.accept()) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             DataInputStream in = new DataInputStream(socket.getInputStream());

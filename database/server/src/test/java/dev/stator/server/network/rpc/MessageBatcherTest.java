@@ -25,7 +25,7 @@ class MessageBatcherTest {
     private static final GroupId HELD_BACK = new GroupId(9);
 
     private final List<Envelope> out = new ArrayList<>();
-    private final MessageBatcher bundling =
+    private final MessageBatcher batcher =
             new MessageBatcher(group -> !group.equals(HELD_BACK), out::add);
 
     private static Envelope of(int shard, long group, GroupMessage message) {
@@ -56,8 +56,8 @@ class MessageBatcherTest {
 
     /** Returns how many messages each envelope has that came out. */
     private List<Long> bundle(Envelope... envelopes) {
-        Stream.of(envelopes).forEach(bundling::add);
-        bundling.flush();
+        Stream.of(envelopes).forEach(batcher::add);
+        batcher.flush();
         return out.stream().map(envelope -> singles(envelope).count()).toList();
     }
 

@@ -152,16 +152,16 @@ class RpcPeerTest {
     }
 
     @Test
-    void pausesBetweenAttemptsGrowUpToABoundAndBeginAnewAfterASuccess() {
-        ConnectBackoff connectPause = new ConnectBackoff();
-        long before = connectPause.nextMillis();
+    void pausesBetweenAttemptsGrowUpToABoundAndBeginAgainAfterASuccess() {
+        ConnectBackoff backoff = new ConnectBackoff();
+        long before = backoff.nextMillis();
         assertThat(before).isEqualTo(ConnectBackoff.MILLIS_MIN);
         for (int attempt = 0; attempt < 100; attempt++) {
-            long pause = connectPause.nextMillis();
+            long pause = backoff.nextMillis();
             assertThat(pause).isEqualTo(Math.min(2 * before, ConnectBackoff.MILLIS_MAX));
             before = pause;
         }
-        connectPause.reset();
-        assertThat(connectPause.nextMillis()).isEqualTo(ConnectBackoff.MILLIS_MIN);
+        backoff.reset();
+        assertThat(backoff.nextMillis()).isEqualTo(ConnectBackoff.MILLIS_MIN);
     }
 }

@@ -79,7 +79,7 @@ class RpcTlsTest {
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final Queue<Envelope> received = new ConcurrentLinkedQueue<>();
-    private final Queue<byte[]> hellos = new ConcurrentLinkedQueue<>();
+    private final Queue<byte[]> handshakes = new ConcurrentLinkedQueue<>();
 
     @AfterEach
     void closeAll() throws Exception {
@@ -115,7 +115,7 @@ class RpcTlsTest {
     private RpcServer server(Optional<RpcTls> tls) throws IOException {
         RpcServer server = new RpcServer(ANY_PORT, io(tls));
         server.onMessage(CLUSTER, TWO, (_, _) -> true, (envelope, _) -> received.add(envelope));
-        server.onHandshake(hellos::add);
+        server.onHandshake(handshakes::add);
         parts.push(server);
         return server;
     }
@@ -198,8 +198,8 @@ class RpcTlsTest {
                 new HandshakeSender(group, Optional.of(tls("cluster", "one", true)));
         sender.send("two", server.address(), new ReplacementMessage.Request("two", "").encode());
         sender.send("two", server.address(), new ReplacementMessage.Request("one", "").encode());
-        await().until(() -> !hellos.isEmpty());
-        assertThat(hellos).containsExactly(new ReplacementMessage.Request("one", "").encode());
+        await().until(() -> !handshakes.isEmpty());
+        assertThat(handshakes).containsExactly(new ReplacementMessage.Request("one", "").encode());
     }
 
     /** It has joined while this one was cut off, which could not learn of it otherwise. */
@@ -281,7 +281,7 @@ class RpcTlsTest {
                 "strangers | one  | TLSv1.3 | it has no certificate of this cluster's authority",
                 "cluster   | one  | TLSv1.2 | versions [TLSv1.2] are not accepted",
             })
-    void strangersAreRefused(String directory, String name, String protocol, String why)
+    void unknownClientsAreRefused(String directory, String name, String protocol, String why)
             throws Exception {
         RpcTls own = tls("cluster", "two", true);
         RpcServer server = server(Optional.of(own));
@@ -343,23 +343,23 @@ class RpcTlsTest {
         }
     }
 
-    private static byte[] hello(SSLEngine client) throws IOException {
+    private static byte[] clientHello(SSLEngine client) throws IOException {
         client.setUseClientMode(true);
-        ByteBuffer hello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
-        client.wrap(ByteBuffer.allocate(0), hello);
-        return Arrays.copyOf(hello.array(), hello.position());
+        ByteBuffer clientHello = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+        client.wrap(ByteBuffer.allocate(0), clientHello);
+        return Arrays.copyOf(clientHello.array(), clientHello.position());
     }
 
     @Test
-    void aSilentPortAnswersNodesOnly() throws Exception {
+    void aNodesOnlyPortAnswersNoOtherClient() throws Exception {
         RpcTls own = atLevel(FeatureLevel.NODES_ONLY_PORT);
         RpcServer server = server(Optional.of(own));
         SSLContext plain = SSLContext.getDefault();
         List<byte[]> firstWords =
                 List.of(
-                        hello(plain.createSSLEngine()),
-                        hello(plain.createSSLEngine("two.example.org", 7400)),
-                        hello(
+                        clientHello(plain.createSSLEngine()),
+                        clientHello(plain.createSSLEngine("two.example.org", 7400)),
+                        clientHello(
                                 tls("strangers", "one", true)
                                         .certificate()
                                         .connecting(ByteBufAllocator.DEFAULT)),
@@ -375,18 +375,19 @@ class RpcTlsTest {
     @Test
     void belowItsLevelThePortAnswersNodesThatNameNoAuthority() throws Exception {
         RpcServer server = server(Optional.of(atLevel(FeatureLevel.NODES_ONLY_PORT - 1)));
-        assertThat(answerTo(hello(SSLContext.getDefault().createSSLEngine()), server)).isNotEmpty();
+        assertThat(answerTo(clientHello(SSLContext.getDefault().createSSLEngine()), server))
+                .isNotEmpty();
     }
 
     @Test
-    void aSilentPortTakesNoMessagesWithoutTls() throws Exception {
+    void aNodesOnlyPortTakesNoMessagesWithoutTls() throws Exception {
         RpcTls own = atLevel(FeatureLevel.NODES_ONLY_PORT);
         expectRefusal(transport(server(Optional.of(own)), Optional.empty()), own);
     }
 
     /** One has its new certificate, the other still its old one; both trust both authorities. */
     @Test
-    void aSilentPortAnswersWhileTheAuthorityIsReplaced(@TempDir Path both) throws Exception {
+    void aNodesOnlyPortAnswersWhileTheAuthorityIsReplaced(@TempDir Path both) throws Exception {
         Files.writeString(
                 both.resolve("authority.crt"),
                 Files.readString(resource("cluster/authority.crt"))
@@ -411,30 +412,30 @@ class RpcTlsTest {
     }
 
     @Test
-    void whoeverSpeaksNoTlsIsRefused() throws Exception {
+    void aClientWithoutTlsIsRefused() throws Exception {
         RpcTls own = tls("cluster", "two", true);
         expectRefusal(transport(server(Optional.of(own)), Optional.empty()), own);
     }
 
     /** With the loop free of them and their number bounded, a node gets through. */
     @Test
-    void silentStrangersMakeRoomForNodes() throws Exception {
+    void idleUnknownClientsAreEvictedForNodes() throws Exception {
         RpcTls own = tls("cluster", "two", true);
         RpcServer server = server(Optional.of(own));
-        List<Socket> strangers = new ArrayList<>();
+        List<Socket> outsiders = new ArrayList<>();
         try {
             for (int i = 0; i <= RpcTls.UNAUTHENTICATED_MAX; i++) {
-                strangers.add(
+                outsiders.add(
                         new Socket(server.address().getAddress(), server.address().getPort()));
             }
-            Socket oldest = strangers.getFirst();
+            Socket oldest = outsiders.getFirst();
             oldest.setSoTimeout(TIMEOUT_MILLIS);
             assertThat(oldest.getInputStream().read()).isNegative();
 
             deliver(transport(server, Optional.of(tls("cluster", "one", true))));
         } finally {
-            for (Socket stranger : strangers) {
-                stranger.close();
+            for (Socket outsider : outsiders) {
+                outsider.close();
             }
         }
     }
@@ -456,6 +457,6 @@ class RpcTlsTest {
         deliver(transport(plain, eitherOfOne));
         new HandshakeSender(group, eitherOfOne)
                 .send("two", plain.address(), new ReplacementMessage.Request("one", "").encode());
-        await().until(() -> !hellos.isEmpty());
+        await().until(() -> !handshakes.isEmpty());
     }
 }

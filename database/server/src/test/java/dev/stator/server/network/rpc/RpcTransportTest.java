@@ -56,7 +56,7 @@ class RpcTransportTest {
     private static final NodeId TWO = new NodeId(2, 2);
     private static final InetSocketAddress ANY_PORT =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    private static final Liveness PATIENT = new Liveness(1_000, 60_000);
+    private static final Liveness LONG_TIMEOUT = new Liveness(1_000, 60_000);
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final IncarnationHistory RUNS =
             new IncarnationHistory(3, List.of(31L, 32L, 33L));
@@ -88,7 +88,7 @@ class RpcTransportTest {
 
     private RpcServer server(InetSocketAddress address, UUID cluster, NodeId self)
             throws IOException {
-        RpcServer server = new RpcServer(address, io(PATIENT));
+        RpcServer server = new RpcServer(address, io(LONG_TIMEOUT));
         server.onMessage(
                 cluster,
                 self,
@@ -177,7 +177,7 @@ class RpcTransportTest {
 
     @Test
     void messagesArriveInTheOrderInWhichTheyWereSent() throws IOException {
-        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
+        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), LONG_TIMEOUT);
         connect(transport);
 
         List<Envelope> sent = new ArrayList<>();
@@ -194,7 +194,7 @@ class RpcTransportTest {
 
     @Test
     void messagesOfGroupsAreBundledFromTheirFeatureLevelOn() throws IOException {
-        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
+        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), LONG_TIMEOUT);
         connect(transport);
         List<Envelope> sent =
                 List.of(MessageBatcherTest.accepted(1), MessageBatcherTest.accepted(2));
@@ -211,7 +211,7 @@ class RpcTransportTest {
 
     @Test
     void noBundleOvertakesALongMessageOfOneOfItsGroups() throws IOException {
-        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
+        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), LONG_TIMEOUT);
         connect(transport);
         levels.raise(FeatureLevel.MESSAGE_BATCHES);
         Envelope last = MessageBatcherTest.accepted(1);
@@ -226,7 +226,7 @@ class RpcTransportTest {
 
     @Test
     void aMessageToTheOwnNodeTakesNoConnection() {
-        RpcTransport transport = transport(new InetSocketAddress("127.0.0.1", 1), PATIENT);
+        RpcTransport transport = transport(new InetSocketAddress("127.0.0.1", 1), LONG_TIMEOUT);
 
         transport.send(message(ONE, ONE, 5));
 
@@ -235,7 +235,7 @@ class RpcTransportTest {
 
     @Test
     void aMessageToAnUnknownNodeIsUndelivered() {
-        RpcTransport transport = transport(new InetSocketAddress("127.0.0.1", 1), PATIENT);
+        RpcTransport transport = transport(new InetSocketAddress("127.0.0.1", 1), LONG_TIMEOUT);
         Envelope strange = message(ONE, new NodeId(3, 3), 5);
 
         transport.send(strange);
@@ -246,7 +246,7 @@ class RpcTransportTest {
     /** One that was taken out of the cluster is told so, unless many have gone after it. */
     @Test
     void theLastFormerNodesCanBeReached() throws IOException {
-        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
+        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), LONG_TIMEOUT);
         connect(transport);
         transport.setPeers(Map.of());
         transport.send(message(1));
@@ -262,7 +262,7 @@ class RpcTransportTest {
 
     @Test
     void aShortMessageOvertakesALongOne() throws Exception {
-        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
+        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), LONG_TIMEOUT);
         connect(transport);
         Envelope big = big(1, RpcFrames.MESSAGE_BYTES_MAX - 1_000);
         List<Integer> bytesLeftAtArrival = new ArrayList<>();
@@ -288,7 +288,7 @@ class RpcTransportTest {
 
     @Test
     void aMessageThatIsTooLongIsUndeliveredAndDisturbsNoOther() throws IOException {
-        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), PATIENT);
+        RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), LONG_TIMEOUT);
         connect(transport);
         long droppedBefore = transport.dropped();
         Envelope tooBig = big(1, RpcFrames.MESSAGE_BYTES_MAX);
@@ -306,7 +306,7 @@ class RpcTransportTest {
     @Test
     void noMessageReachesANodeOtherThanTheOneItIsMeantFor() throws IOException {
         RpcServer wiped = server(ANY_PORT, CLUSTER, new NodeId(3, 3));
-        RpcTransport transport = transport(wiped.address(), PATIENT);
+        RpcTransport transport = transport(wiped.address(), LONG_TIMEOUT);
 
         await().during(500, TimeUnit.MILLISECONDS)
                 .until(() -> {
@@ -327,7 +327,7 @@ class RpcTransportTest {
     @Test
     void noMessageReachesANodeOfAnotherCluster() throws IOException {
         RpcTransport transport =
-                transport(server(ANY_PORT, new UUID(0, 0), TWO).address(), PATIENT);
+                transport(server(ANY_PORT, new UUID(0, 0), TWO).address(), LONG_TIMEOUT);
 
         await().during(300, TimeUnit.MILLISECONDS)
                 .until(() -> {
@@ -341,7 +341,7 @@ class RpcTransportTest {
     void noMessageReachesANodeWithAnotherNumberOfShards() throws IOException {
         RpcServer server = server(ANY_PORT, CLUSTER, TWO);
         server.setShards(2);
-        RpcTransport transport = transport(server.address(), PATIENT);
+        RpcTransport transport = transport(server.address(), LONG_TIMEOUT);
 
         await().during(300, TimeUnit.MILLISECONDS)
                 .until(() -> {
@@ -352,11 +352,11 @@ class RpcTransportTest {
     }
 
     @Test
-    void aNodeThatHasForgottenRunsOfItselfIsToldSoAndNotHeard() throws IOException {
+    void aStaleCopyIsNotifiedAndItsMessagesAreIgnored() throws IOException {
         RpcTransport transport =
                 transport(
                         server(ANY_PORT, CLUSTER, TWO).address(),
-                        PATIENT,
+                        LONG_TIMEOUT,
                         new IncarnationHistory(2, List.of(31L, FORGOTTEN)));
         await().until(() -> {
             transport.send(message(1));
@@ -368,7 +368,7 @@ class RpcTransportTest {
     @Test
     void aNodeWhoseRunCannotBeRecordedIsNoOlderCopyAndTriesAgain() throws IOException {
         AtomicInteger attempts = new AtomicInteger();
-        RpcServer server = new RpcServer(ANY_PORT, io(PATIENT));
+        RpcServer server = new RpcServer(ANY_PORT, io(LONG_TIMEOUT));
         parts.push(server);
         server.onMessage(
                 CLUSTER,
@@ -381,7 +381,7 @@ class RpcTransportTest {
                 },
                 (envelope, _) -> received.add(envelope));
 
-        connect(transport(server.address(), PATIENT));
+        connect(transport(server.address(), LONG_TIMEOUT));
 
         assertThat(attempts).hasValueGreaterThan(1);
         assertThat(forgotten).hasValue(0);
@@ -390,16 +390,16 @@ class RpcTransportTest {
     @Test
     void aConnectionOfALaterRunEndsThatOfTheEarlierOne() throws IOException {
         RpcServer server = server(ANY_PORT, CLUSTER, TWO);
-        connect(transport(server.address(), PATIENT));
+        connect(transport(server.address(), LONG_TIMEOUT));
         IncarnationHistory later = new IncarnationHistory(4, List.of(31L, 32L, 33L, 34L));
-        connect(transport(server.address(), PATIENT, later));
+        connect(transport(server.address(), LONG_TIMEOUT, later));
         await().until(() -> disconnections.get() == 1);
     }
 
     @Test
     void aLaterRunIsRefusedWhileTheEarlierOneStillSends() throws IOException {
         Queue<Long> admitted = new ConcurrentLinkedQueue<>();
-        RpcServer server = new RpcServer(ANY_PORT, io(PATIENT));
+        RpcServer server = new RpcServer(ANY_PORT, io(LONG_TIMEOUT));
         parts.push(server);
         server.onMessage(
                 CLUSTER,
@@ -407,10 +407,10 @@ class RpcTransportTest {
                 (_, runs) -> admitted.add(runs.incarnation()),
                 (envelope, _) -> received.add(envelope),
                 new AnnouncedLevels(FeatureLevel.HIGHEST, FeatureLevel.START_CHECK, _ -> {}));
-        RpcTransport original = transport(server.address(), PATIENT);
+        RpcTransport original = transport(server.address(), LONG_TIMEOUT);
         connect(original);
         IncarnationHistory later = new IncarnationHistory(4, List.of(31L, 32L, 33L, 34L));
-        RpcTransport copy = transport(server.address(), PATIENT, later);
+        RpcTransport copy = transport(server.address(), LONG_TIMEOUT, later);
 
         await().until(() -> {
             original.send(message(1));
@@ -429,9 +429,9 @@ class RpcTransportTest {
 
     @Test
     void aNodeThatIsNotReadyIsTriedAgain() throws IOException {
-        RpcServer starting = new RpcServer(ANY_PORT, io(PATIENT));
+        RpcServer starting = new RpcServer(ANY_PORT, io(LONG_TIMEOUT));
         parts.push(starting);
-        RpcTransport transport = transport(starting.address(), PATIENT);
+        RpcTransport transport = transport(starting.address(), LONG_TIMEOUT);
         await().until(() -> {
             transport.send(message(1));
             return undelivered.size() > 2;
@@ -447,7 +447,7 @@ class RpcTransportTest {
     void aCutConnectionIsReportedAndOpenedAgain() throws Exception {
         RpcServer server = server(ANY_PORT, CLUSTER, TWO);
         try (Relay relay = new Relay(server.address())) {
-            RpcTransport transport = transport(relay.address(), PATIENT);
+            RpcTransport transport = transport(relay.address(), LONG_TIMEOUT);
             connect(transport);
 
             relay.cut();
@@ -461,10 +461,10 @@ class RpcTransportTest {
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void whatIsSentToANodeThatStopsIsTakenOrUndelivered() throws Exception {
         RpcServer server = server(ANY_PORT, CLUSTER, TWO);
-        RpcTransport transport = transport(server.address(), PATIENT);
+        RpcTransport transport = transport(server.address(), LONG_TIMEOUT);
         connect(transport);
         int before = 1_000;
-        CountDownLatch underWay = new CountDownLatch(before);
+        CountDownLatch inFlight = new CountDownLatch(before);
         AtomicLong sent = new AtomicLong();
         Thread sender =
                 Thread.ofPlatform()
@@ -474,13 +474,13 @@ class RpcTransportTest {
                             while (undelivered.isEmpty()) {
                                 if (sent.get() - received.size() < before) {
                                     transport.send(message(sent.incrementAndGet()));
-                                    underWay.countDown();
+                                    inFlight.countDown();
                                 } else {
                                     Thread.onSpinWait();
                                 }
                             }
                         });
-        underWay.await();
+        inFlight.await();
 
         server.drain();
 
@@ -492,14 +492,14 @@ class RpcTransportTest {
     }
 
     @Test
-    void aConnectionThatGoesSilentIsClosedByTheSender() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    void aConnectionThatGoesUnresponsiveIsClosedByTheSender() throws Exception {
+        try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             RpcTransport transport =
                     transport(
-                            (InetSocketAddress) silent.getLocalSocketAddress(),
+                            (InetSocketAddress) unresponsive.getLocalSocketAddress(),
                             new Liveness(50, 300));
             transport.send(message(1));
-            try (Socket accepted = silent.accept()) {
+            try (Socket accepted = unresponsive.accept()) {
                 accept(accepted);
                 await().until(() -> {
                     transport.send(message(2));
@@ -527,7 +527,7 @@ class RpcTransportTest {
     void messagesBeyondTheBoundOfTheQueueAreDroppedAndCounted() throws Exception {
         try (ServerSocket stuck = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             RpcTransport transport =
-                    transport((InetSocketAddress) stuck.getLocalSocketAddress(), PATIENT);
+                    transport((InetSocketAddress) stuck.getLocalSocketAddress(), LONG_TIMEOUT);
             transport.send(message(1));
             try (Socket accepted = stuck.accept()) {
                 accept(accepted);
@@ -567,7 +567,7 @@ class RpcTransportTest {
         return bytes;
     }
 
-    private static byte[] greeting() {
+    private static byte[] rpcHandshake() {
         return frame(
                 RpcFrames.WHOLE, new RpcHandshake.ForMessages(CLUSTER, ONE, TWO, RUNS, 1).encode());
     }
@@ -582,7 +582,7 @@ class RpcTransportTest {
     @Test
     void whatIsNotTheProtocolClosesItsConnectionAndNoOther() throws Exception {
         RpcServer server = server(ANY_PORT, CLUSTER, TWO);
-        RpcTransport good = transport(server.address(), PATIENT);
+        RpcTransport good = transport(server.address(), LONG_TIMEOUT);
         connect(good);
         byte[] message = MessageCodec.encode(message(1));
         byte[] wrongChecksum = frame(RpcFrames.WHOLE, message);
@@ -602,23 +602,23 @@ class RpcTransportTest {
                         new RpcHandshake.ForMessages(CLUSTER, ONE, TWO, RUNS, 1).encode()));
         expectClosed(server, new byte[] {-1, -1, -1, -1, 0, 0, 0, 0, 0});
         expectClosed(server, new byte[] {1, 0, 0, 0, 0, 0, 0, 0, 0});
-        expectClosed(server, concat(greeting(), wrongChecksum));
+        expectClosed(server, concat(rpcHandshake(), wrongChecksum));
         expectClosed(
                 server,
                 concat(
-                        greeting(),
+                        rpcHandshake(),
                         frame(RpcFrames.WHOLE, "nonsense".getBytes(StandardCharsets.UTF_8))));
-        expectClosed(server, concat(greeting(), frame(17, message)));
-        expectClosed(server, concat(greeting(), frame(RpcFrames.REFUSED, message)));
+        expectClosed(server, concat(rpcHandshake(), frame(17, message)));
+        expectClosed(server, concat(rpcHandshake(), frame(RpcFrames.REFUSED, message)));
         expectClosed(
                 server,
                 concat(
-                        greeting(),
+                        rpcHandshake(),
                         frame(RpcFrames.WHOLE, MessageCodec.encode(message(TWO, TWO, 1)))));
         expectClosed(
                 server,
                 concat(
-                        greeting(),
+                        rpcHandshake(),
                         frame(RpcFrames.WHOLE, MessageCodec.encode(message(ONE, ONE, 1)))));
         assertThat(received).isEmpty();
 
@@ -652,7 +652,7 @@ class RpcTransportTest {
         try (Socket socket =
                 new Socket(server.address().getAddress(), server.address().getPort())) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.getOutputStream().write(greeting());
+            socket.getOutputStream().write(rpcHandshake());
             try {
                 for (int i = 0;
                         i <= RpcFrames.MESSAGE_BYTES_MAX / RpcFrames.CONTENT_BYTES_MAX;
@@ -671,7 +671,7 @@ class RpcTransportTest {
         RpcServer server = server(ANY_PORT, CLUSTER, TWO);
         byte[] bytes =
                 concat(
-                        greeting(),
+                        rpcHandshake(),
                         frame(RpcFrames.KEEP_ALIVE, new byte[0]),
                         frame(RpcFrames.WHOLE, MessageCodec.encode(message(4))));
         try (Socket socket =
@@ -715,16 +715,17 @@ class RpcTransportTest {
     }
 
     @Test
-    void hellosArriveBeforeAClusterIsFormed() throws Exception {
-        RpcServer server = new RpcServer(ANY_PORT, io(PATIENT));
+    void handshakesArriveBeforeAClusterIsFormed() throws Exception {
+        RpcServer server = new RpcServer(ANY_PORT, io(LONG_TIMEOUT));
         parts.push(server);
-        Queue<String> hellos = new ConcurrentLinkedQueue<>();
-        server.onHandshake(hello -> hellos.add(new String(hello, StandardCharsets.UTF_8)));
+        Queue<String> handshakes = new ConcurrentLinkedQueue<>();
+        server.onHandshake(
+                handshake -> handshakes.add(new String(handshake, StandardCharsets.UTF_8)));
 
         new HandshakeSender(group, Optional.empty())
                 .send("two", server.address(), "hello".getBytes(StandardCharsets.UTF_8));
 
-        await().until(() -> !hellos.isEmpty());
-        assertThat(hellos).containsExactly("hello");
+        await().until(() -> !handshakes.isEmpty());
+        assertThat(handshakes).containsExactly("hello");
     }
 }

@@ -26,7 +26,7 @@ class SendBudgetTest {
     }
 
     @Test
-    void whatIsSentOrForgottenMakesRoomAgain() {
+    void whatIsSentOrForgottenFreesItsBudget() {
         Outbox sent = new Outbox(budget);
         Outbox forgotten = new Outbox(budget);
         fill(sent);

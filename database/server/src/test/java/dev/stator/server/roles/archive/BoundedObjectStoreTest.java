@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class BoundedObjectStoreTest {
     @Test
-    void aFullStoreRefusesLogObjectsUntilTheArchivistHasMadeRoom() throws IOException {
+    void aFullStoreRefusesLogObjectsUntilTheArchiverHasFreedSpace() throws IOException {
         ObjectStore kept = new MemoryObjectStore();
         kept.create("c/e/of-the-last-run", new byte[100]);
         ObjectStore store = BoundedObjectStore.inMemory(kept, 100);

@@ -94,14 +94,14 @@ class S3FaultsTest {
 
     @Test
     void anAbortedCallOfAJobIsAnOutageAndClosesItsConnection() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            URI url = URI.create("http://127.0.0.1:" + silent.getLocalPort());
-            Bucket away = new S3Bucket("bucket", server(url, S3Access.NONE, Map.of()));
+        try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            URI url = URI.create("http://127.0.0.1:" + unresponsive.getLocalPort());
+            Bucket down = new S3Bucket("bucket", server(url, S3Access.NONE, Map.of()));
             StoreCalls calls = new StoreCalls(() -> 0);
             var step =
                     CompletableFuture.runAsync(
-                            () -> calls.run(() -> assertOutage(() -> away.read(LISTED, 0, 1))));
-            try (Socket connection = silent.accept()) {
+                            () -> calls.run(() -> assertOutage(() -> down.read(LISTED, 0, 1))));
+            try (Socket connection = unresponsive.accept()) {
                 assertThat(connection.getInputStream().read()).isEqualTo('G');
                 calls.abortAfter(0);
 
@@ -264,7 +264,7 @@ class S3FaultsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"sorted", "reversed", "first key last", "start-after"})
-    void aListIsWholeAndSortedInWhateverOrderItComes(String fault) throws IOException {
+    void aListIsCompleteAndSortedInWhateverOrderItComes(String fault) throws IOException {
         List<String> keys = IntStream.range(1_000, 4_001).mapToObj(i -> "k/" + i).toList();
         keys.forEach(key -> mock.objects.put(key, ""));
         mock.ignored = fault;

@@ -72,8 +72,8 @@ class RemoteRegionClientTest {
 
     private final List<AutoCloseable> parts = new ArrayList<>();
     private final Queue<ApiCall> handled = new ConcurrentLinkedQueue<>();
-    private volatile CompletableFuture<?> gateOfDoor = OPEN;
-    private List<LinkKey> keysOfDoor = List.of(KEY);
+    private volatile CompletableFuture<?> serverGate = OPEN;
+    private List<LinkKey> serverKeys = List.of(KEY);
 
     @AfterEach
     void close() throws Exception {
@@ -86,11 +86,11 @@ class RemoteRegionClientTest {
         return new RemoteCall.DescribeReplica(new RemoteCall.Target(account, "orders", "a", "b"));
     }
 
-    private URI door() throws IOException {
-        return door(Optional.empty(), SigV4Verifier.permissive());
+    private URI startServer() throws IOException {
+        return startServer(Optional.empty(), SigV4Verifier.permissive());
     }
 
-    private URI door(Optional<TlsIdentity> tls, SigV4Verifier ofClients) throws IOException {
+    private URI startServer(Optional<TlsIdentity> tls, SigV4Verifier ofClients) throws IOException {
         HttpServer server =
                 HttpServer.start(
                         new HttpServerConfig(
@@ -105,9 +105,9 @@ class RemoteRegionClientTest {
                                 TrustedProxies.NONE,
                                 List.of(
                                         new RemoteAccess(
-                                                keysOfDoor,
+                                                serverKeys,
                                                 ACCOUNT::equals,
-                                                () -> gateOfDoor,
+                                                () -> serverGate,
                                                 CompletableFuture::new)),
                                 () -> Sessions.NONE,
                                 AuditLog.OFF),
@@ -160,9 +160,12 @@ class RemoteRegionClientTest {
         }
     }
 
-    private static ClientConnection.BufferedAnswer postSigned(URI door, byte[] body, Instant at)
-            throws IOException {
-        return post(door.resolve(LinkKey.PATH), KEY.sign(door.getAuthority(), body, at), body);
+    private static ClientConnection.BufferedAnswer postSigned(
+            URI startServer, byte[] body, Instant at) throws IOException {
+        return post(
+                startServer.resolve(LinkKey.PATH),
+                KEY.sign(startServer.getAuthority(), body, at),
+                body);
     }
 
     private interface Mock {
@@ -199,7 +202,7 @@ class RemoteRegionClientTest {
 
     @Test
     void aCallRunsAsItsRegionAndInItsAccount() throws IOException {
-        assertThat(ask(client(door()))).isEqualTo(ANSWER);
+        assertThat(ask(client(startServer()))).isEqualTo(ANSWER);
 
         ApiCall call = handled.remove();
         assertThat(call.request()).isEqualTo(new RemoteRequest(EAST, CALL));
@@ -214,7 +217,8 @@ class RemoteRegionClientTest {
     })
     void anotherKeyIsRefusedAlsoWhereClientsMayHaveAny(String from, String to, String secret)
             throws IOException {
-        RemoteRegionClient client = client(new LinkKey(from, to, secret), Optional.empty(), door());
+        RemoteRegionClient client =
+                client(new LinkKey(from, to, secret), Optional.empty(), startServer());
 
         assertThat(ask(client).toString()).contains("it refuses the key");
         assertThat(client.problem()).isPresent();
@@ -226,12 +230,12 @@ class RemoteRegionClientTest {
     @CsvSource({"old,old new", "old new,new old", "new old,new"})
     void callsPassBothWaysWhileOneSideIsAStepAheadInAChangeOfTheSecret(String behind, String ahead)
             throws IOException {
-        for (String ofDoor : List.of(behind, ahead)) {
-            keysOfDoor = keys(ofDoor);
-            URI door = door();
+        for (String ofServer : List.of(behind, ahead)) {
+            serverKeys = keys(ofServer);
+            URI startServer = startServer();
             for (String ofClient : List.of(behind, ahead, behind)) {
                 RemoteRegionClient client =
-                        client(keys(ofClient).getFirst(), Optional.empty(), door);
+                        client(keys(ofClient).getFirst(), Optional.empty(), startServer);
 
                 assertThat(ask(client)).isEqualTo(ANSWER);
                 assertThat(client.failures()).isZero();
@@ -241,25 +245,27 @@ class RemoteRegionClientTest {
 
     @ParameterizedTest
     @CsvSource({"old,new", "guess,new old"})
-    void aSecretThatIsRemovedOrWasNeverListedIsRefused(String ofClient, String ofDoor)
+    void aSecretThatIsRemovedOrWasNeverListedIsRefused(String ofClient, String ofServer)
             throws IOException {
-        keysOfDoor = keys(ofDoor);
+        serverKeys = keys(ofServer);
 
-        assertThat(ask(client(keys(ofClient).getFirst(), Optional.empty(), door())).toString())
+        assertThat(
+                        ask(client(keys(ofClient).getFirst(), Optional.empty(), startServer()))
+                                .toString())
                 .contains("it refuses the key");
         assertThat(handled).isEmpty();
     }
 
     @Test
     void errorsAndTheClockAreSignedWithTheSecondSecretToo() throws IOException {
-        keysOfDoor = List.of(keys("new").getFirst(), KEY);
-        URI door = door();
+        serverKeys = List.of(keys("new").getFirst(), KEY);
+        URI startServer = startServer();
         byte[] body = LinkCodec.encode(CALL);
-        Map<String, String> expired = KEY.sign(door.getAuthority(), body, Instant.EPOCH);
-        var answer = post(door.resolve(LinkKey.PATH), expired, body);
+        Map<String, String> expired = KEY.sign(startServer.getAuthority(), body, Instant.EPOCH);
+        var answer = post(startServer.resolve(LinkKey.PATH), expired, body);
 
         assertThat(KEY.verifyAnswer(expired, answer.headers(), answer.body())).isPresent();
-        assertThat(begin(client(door), callOf("999999999999")).join())
+        assertThat(begin(client(startServer), callOf("999999999999")).join())
                 .isInstanceOf(ApiError.AccessDenied.class);
     }
 
@@ -271,12 +277,12 @@ class RemoteRegionClientTest {
 
     @Test
     void anotherAccountAndAPausedLinkAreRefused() throws IOException {
-        RemoteRegionClient client = client(door());
+        RemoteRegionClient client = client(startServer());
         assertThat(begin(client, callOf("999999999999")).join())
                 .isInstanceOf(ApiError.AccessDenied.class);
 
         ApiError paused = new ApiError.ServiceUnavailable("paused");
-        gateOfDoor = CompletableFuture.failedFuture(new ApiException(paused));
+        serverGate = CompletableFuture.failedFuture(new ApiException(paused));
         assertThat(ask(client)).isEqualTo(paused);
         assertThat(client.problem()).isEmpty();
         assertThat(handled).isEmpty();
@@ -290,9 +296,9 @@ class RemoteRegionClientTest {
                     byte[] body = LinkCodec.encode(new ApiError.AccessDenied("not listed"));
                     reply(exchange, time, KEY.signAnswer(authorization, time, body), body);
                 });
-        URI door = door();
+        URI startServer = startServer();
         for (int i = 0; i < 20; i++) { // A client begins at any endpoint.
-            RemoteRegionClient client = client(denies, door);
+            RemoteRegionClient client = client(denies, startServer);
             ask(client);
 
             assertThat(ask(client)).isEqualTo(ANSWER);
@@ -314,17 +320,19 @@ class RemoteRegionClientTest {
 
     @Test
     void aClientsKeyMakesNoCallOfAPeer() throws IOException {
-        URI door = door();
+        URI startServer = startServer();
         Map<String, String> headers =
-                new HashMap<>(KEY.sign(door.getAuthority(), new byte[1], Instant.now()));
+                new HashMap<>(KEY.sign(startServer.getAuthority(), new byte[1], Instant.now()));
         headers.compute(
                 "authorization", (_, signed) -> String.valueOf(signed).replace(KEY.id(), "any"));
-        assertThat(post(door.resolve(LinkKey.PATH), headers, LinkCodec.encode(CALL)).status())
+        assertThat(
+                        post(startServer.resolve(LinkKey.PATH), headers, LinkCodec.encode(CALL))
+                                .status())
                 .isEqualTo(400);
 
         headers.put("Content-Type", "application/x-amz-json-1.0");
         headers.put("X-Amz-Target", new RemoteRequest(EAST, CALL).operation().target());
-        assertThat(new String(post(door, headers, "{}".getBytes(UTF_8)).body(), UTF_8))
+        assertThat(new String(post(startServer, headers, "{}".getBytes(UTF_8)).body(), UTF_8))
                 .contains("UnknownOperationException");
         assertThat(handled).isEmpty();
     }
@@ -337,26 +345,31 @@ class RemoteRegionClientTest {
                         "stator-link",
                         Optional.empty(),
                         InstantSource.system());
-        URI door = door(Optional.empty(), SigV4Verifier.strict(keys));
+        URI startServer = startServer(Optional.empty(), SigV4Verifier.strict(keys));
         byte[] body = "{}".getBytes(UTF_8);
         Map<String, String> headers =
-                new HashMap<>(KEY.sign(door.getAuthority(), body, Instant.now()));
+                new HashMap<>(KEY.sign(startServer.getAuthority(), body, Instant.now()));
         headers.put("Content-Type", "application/x-amz-json-1.0");
         headers.put("X-Amz-Target", "DynamoDB_20120810.ListTables");
 
-        assertThat(new String(post(door, headers, body).body(), UTF_8))
+        assertThat(new String(post(startServer, headers, body).body(), UTF_8))
                 .contains("UnrecognizedClientException");
     }
 
     @Test
     void bodiesThatAreAlteredMalformedOrTooLongAreRefused() throws IOException {
-        URI door = door();
-        Map<String, String> ofAnother = KEY.sign(door.getAuthority(), new byte[1], Instant.now());
-        assertThat(post(door.resolve(LinkKey.PATH), ofAnother, LinkCodec.encode(CALL)).status())
+        URI startServer = startServer();
+        Map<String, String> ofAnother =
+                KEY.sign(startServer.getAuthority(), new byte[1], Instant.now());
+        assertThat(
+                        post(startServer.resolve(LinkKey.PATH), ofAnother, LinkCodec.encode(CALL))
+                                .status())
                 .isEqualTo(400);
-        assertThat(postSigned(door, new byte[LinkCodec.BYTES_MAX + 1], Instant.now()).status())
+        assertThat(
+                        postSigned(startServer, new byte[LinkCodec.BYTES_MAX + 1], Instant.now())
+                                .status())
                 .isEqualTo(413);
-        assertThat(new String(postSigned(door, new byte[9], Instant.now()).body(), UTF_8))
+        assertThat(new String(postSigned(startServer, new byte[9], Instant.now()).body(), UTF_8))
                 .contains("cannot read this call");
         assertThat(handled).isEmpty();
     }
@@ -364,7 +377,9 @@ class RemoteRegionClientTest {
     @ParameterizedTest
     @ValueSource(longs = {-70, 70, 100_000_000})
     void aCallOfAnotherTimeOnlyLearnsTheClock(long seconds) throws IOException {
-        var answer = postSigned(door(), LinkCodec.encode(CALL), Instant.now().plusSeconds(seconds));
+        var answer =
+                postSigned(
+                        startServer(), LinkCodec.encode(CALL), Instant.now().plusSeconds(seconds));
 
         assertThat(answer.body()).isEmpty();
         assertThat(answer.headers().get(LinkKey.TIME_HEADER)).isNotNull();
@@ -442,26 +457,26 @@ class RemoteRegionClientTest {
     void aCallGoesOnToTheEndpointThatWorks() throws IOException {
         URI hangsUp = mock((_, _) -> {});
         URI overloaded = mock((exchange, _) -> exchange.sendResponseHeaders(503, -1));
-        URI door = door();
+        URI startServer = startServer();
         for (int i = 0; i < 10; i++) { // A client begins at a random one.
-            assertThat(ask(client(hangsUp, overloaded, door))).isEqualTo(ANSWER);
+            assertThat(ask(client(hangsUp, overloaded, startServer))).isEqualTo(ANSWER);
         }
         assertThat(ask(client(hangsUp))).isEqualTo(unreachable("the connection fails"));
     }
 
     @Test
     void aStalledRegionHoldsABoundedNumberOfCallsAndNoOtherRegion() throws IOException {
-        ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
-        parts.add(silent);
+        ServerSocket unresponsive = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
+        parts.add(unresponsive);
         RemoteRegionClient stalled =
-                client(URI.create("http://127.0.0.1:" + silent.getLocalPort()));
+                client(URI.create("http://127.0.0.1:" + unresponsive.getLocalPort()));
         List<CompletableFuture<Object>> waiting =
                 Stream.generate(() -> begin(stalled, CALL))
                         .limit(RemoteRegionClient.CALLS_MAX)
                         .toList();
 
         assertThat(ask(stalled)).isEqualTo(unreachable("too many calls wait for it"));
-        assertThat(ask(client(door()))).isEqualTo(ANSWER);
+        assertThat(ask(client(startServer()))).isEqualTo(ANSWER);
         stalled.close();
         assertThat(waiting).allMatch(call -> call.join() instanceof ApiError.ServiceUnavailable);
     }
@@ -469,13 +484,14 @@ class RemoteRegionClientTest {
     @Test
     void tlsNeedsTheNamedAuthority(@TempDir Path directory) throws Exception {
         TlsFiles files = Certificates.make(directory, "west", "EC");
-        URI door = door(Optional.of(new TlsIdentity(files)), SigV4Verifier.permissive());
+        URI startServer =
+                startServer(Optional.of(new TlsIdentity(files)), SigV4Verifier.permissive());
         SSLSocketFactory trust =
                 CertificateFile.trusting(
                         CertificateFile.parse(files.certificateText(), files.certificate()));
 
-        assertThat(ask(client(door)))
+        assertThat(ask(client(startServer)))
                 .isEqualTo(unreachable("its certificate is not trusted, or is for another name"));
-        assertThat(ask(client(KEY, Optional.of(trust), door))).isEqualTo(ANSWER);
+        assertThat(ask(client(KEY, Optional.of(trust), startServer))).isEqualTo(ANSWER);
     }
 }

@@ -36,7 +36,7 @@ class LocalTransportTest {
     }
 
     @Test
-    void routersAreToldWhatANodeThatHasStoppedWillNotAnswer() {
+    void routersLearnWhatANodeThatHasStoppedWillNotAnswer() {
         transport.routeRoutersTo(new Routers());
         transport.remove(STOPPED);
         assertThat(disconnected).containsExactly(STOPPED);

@@ -128,7 +128,7 @@ class NodeRuntimeTest {
     }
 
     @Test
-    void aNodeThatNeverStartedHasMendedItsChangeLogAndHoldsNothing(@TempDir Path directory)
+    void aNodeThatNeverStartedHasRepairedItsChangeLogAndHoldsNothing(@TempDir Path directory)
             throws IOException {
         NodeFiles files = NodeFiles.open(directory);
         Path changes = Files.createDirectory(directory.resolve("changes"));
@@ -162,7 +162,8 @@ class NodeRuntimeTest {
     }
 
     @Test
-    void theLogForgetsGroupsThatHaveEndedAndTheyStayAway(@TempDir Path directory) throws Exception {
+    void theLogForgetsGroupsThatHaveEndedAndTheyDoNotReturn(@TempDir Path directory)
+            throws Exception {
         node.close();
         List<ReplicaDescriptor> replicas = start(directory, 1);
         for (ReplicaDescriptor replica : replicas) {
@@ -347,7 +348,7 @@ class NodeRuntimeTest {
     }
 
     @Test
-    void aNodeThatIsToldToBeAnOlderCopyStopsForGood(@TempDir Path directory) throws IOException {
+    void aNodeThatIsReportedAsAStaleCopyStopsForGood(@TempDir Path directory) throws IOException {
         try (NodeRuntime older = open(NodeFiles.open(directory))) {
             older.onStaleCopy("others know later runs of it");
 
@@ -464,8 +465,8 @@ class NodeRuntimeTest {
         Path changes = Files.createDirectory(directory.resolve("changes"));
         Files.write(changes.resolve("000000000001.sealed"), new byte[200]);
 
-        try (NodeRuntime mended = open(NodeFiles.open(directory))) {
-            assertThat(mended.changes().read(group, 0, 9, (_, _) -> true)).isEqualTo(5);
+        try (NodeRuntime repaired = open(NodeFiles.open(directory))) {
+            assertThat(repaired.changes().read(group, 0, 9, (_, _) -> true)).isEqualTo(5);
         }
     }
 }

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.Test;
 class DiscardingLogTest {
     @Test
     void eachRecordIsConfirmedAtOnceAndToItsShard() {
-        List<String> told = new ArrayList<>();
+        List<String> reported = new ArrayList<>();
         RecordLog.Listener listener =
                 new RecordLog.Listener() {
                     @Override
                     public void synced(int shard, long records) {
-                        told.add(shard + ": " + records);
+                        reported.add(shard + ": " + records);
                     }
 
                     @Override
@@ -33,6 +33,6 @@ class DiscardingLogTest {
             log.append(1, new GroupId(3), record);
             log.append(0, new GroupId(4), record);
         }
-        assertThat(told).containsExactly("0: 1", "1: 1", "0: 2");
+        assertThat(reported).containsExactly("0: 1", "1: 1", "0: 2");
     }
 }

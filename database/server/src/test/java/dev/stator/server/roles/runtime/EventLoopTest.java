@@ -159,10 +159,10 @@ class EventLoopTest {
         LoopThread thread = new LoopThread("shared");
         CompletableFuture<Thread> itself = new CompletableFuture<>();
         CountDownLatch ticked = new CountDownLatch(1);
-        try (EventLoop patient = new EventLoop(thread, failure::complete);
+        try (EventLoop rarelyTicking = new EventLoop(thread, failure::complete);
                 EventLoop often = new EventLoop(thread, failure::complete)) {
-            patient.start(owner(TimeUnit.DAYS.toNanos(1), () -> {}, () -> {}));
-            patient.execute(() -> itself.complete(Thread.currentThread()));
+            rarelyTicking.start(owner(TimeUnit.DAYS.toNanos(1), () -> {}, () -> {}));
+            rarelyTicking.execute(() -> itself.complete(Thread.currentThread()));
             while (itself.get().getState() != Thread.State.TIMED_WAITING) {
                 Thread.onSpinWait();
             }
@@ -252,7 +252,7 @@ class EventLoopTest {
     }
 
     @Test
-    void aTaskIsToldTheTimeAtWhichItBeginsHoweverLongThoseBeforeItTook() throws Exception {
+    void aTaskGetsTheTimeAtWhichItBeginsHoweverLongThoseBeforeItTook() throws Exception {
         List<Long> times = new ArrayList<>();
         CountDownLatch done = new CountDownLatch(1);
         try (EventLoop loop = started()) {

@@ -15,7 +15,7 @@ class FreeSpaceTest {
     }
 
     @Test
-    void someRoomIsKeptForWhatWasTaken() {
+    void someSpaceIsKeptForWhatWasTaken() {
         assertThat(isLow(FreeSpace.MARGIN_BYTES, LARGE_DISK)).isFalse();
         assertThat(isLow(FreeSpace.MARGIN_BYTES - 1, LARGE_DISK)).isTrue();
     }
@@ -38,7 +38,7 @@ class FreeSpaceTest {
     }
 
     @Test
-    void roomIsKeptForACompactionAndForWhatTheReserveLacks() {
+    void spaceIsKeptForACompactionAndForWhatTheReserveLacks() {
         long free = FreeSpace.MARGIN_BYTES + 30;
         FreeSpace space = new FreeSpace("data", () -> new DiskSpace(free, LARGE_DISK));
         space.setExtraMargin(20, 11);
@@ -47,7 +47,7 @@ class FreeSpaceTest {
     }
 
     @Test
-    void writesGoOnWhenThereIsRoomAgain() {
+    void writesGoOnWhenThereIsSpaceAgain() {
         AtomicLong free = new AtomicLong();
         FreeSpace space = new FreeSpace("data", () -> new DiskSpace(free.get(), LARGE_DISK));
         assertThat(space.isLow()).isTrue();

@@ -29,7 +29,7 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final CompletableFuture<Map<Long, Long>> flushed = new CompletableFuture<>();
     private SpaceReserve reserve;
-    private DiskFullRetry room;
+    private DiskFullRetry diskFullRetry;
     private StoreLoop loop;
 
     @Override
@@ -54,10 +54,10 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         reserve = new SpaceReserve(directory);
-        room = new DiskFullRetry(Optional.of(reserve));
-        room.setWaiting(true);
+        diskFullRetry = new DiskFullRetry(Optional.of(reserve));
+        diskFullRetry.setWaiting(true);
         StoreLoop.Stores usual = StoreLoopTest.stores(store, StoreLoopTest.changes());
-        var stores = new StoreLoop.Stores(store, usual.changes(), usual.backlog(), room);
+        var stores = new StoreLoop.Stores(store, usual.changes(), usual.backlog(), diskFullRetry);
         loop = new StoreLoop("store", stores, StoreLoopTest.bounds(0), this, failure::complete);
         store.flushes.release(1_000);
         loop.start();
@@ -65,7 +65,7 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
 
     @AfterEach
     void close() {
-        room.setWaiting(false);
+        diskFullRetry.setWaiting(false);
         loop.close();
     }
 
@@ -77,12 +77,12 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
     private DiskSpaceMonitor keeper(long freeBytes) {
         FreeSpace free = new FreeSpace("data", () -> new DiskSpace(freeBytes, DISK_BYTES));
         return new DiskSpaceMonitor(
-                free, room, store, new DiscardingLog(1, this), SpaceReserve.FILE_BYTES);
+                free, diskFullRetry, store, new DiscardingLog(1, this), SpaceReserve.FILE_BYTES);
     }
 
     @Test
     void writesIngestionsAndFlushesAreRepeated() throws Exception {
-        store.findsNoRoomAtFirst = true;
+        store.findsNoSpaceAtFirst = true;
         StoreFile file = store.newFile();
         file.append(List.of(new StoreWrite.Put(new byte[] {2}, new byte[] {2})));
         file.finish();
@@ -98,7 +98,7 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
     }
 
     @Test
-    void theReserveIsBuiltWhereThereIsRoomAndReleasedAsFarAsTheStoreNeedsIt() throws Exception {
+    void theReserveIsBuiltWhereThereIsSpaceAndReleasedAsFarAsTheStoreNeedsIt() throws Exception {
         keeper(DISK_BYTES).check();
         assertThat(reserve.sizeBytes()).isEqualTo(SpaceReserve.FILE_BYTES);
         reserve.grow();
@@ -110,7 +110,7 @@ class FullStoreTest implements StoreLoop.Listener, RecordLog.Listener {
 
         store.isFull = true;
         write();
-        await().until(room::storeWaits);
+        await().until(diskFullRetry::storeWaits);
         keeper(0).check();
         assertThat(reserve.sizeBytes()).isEqualTo(SpaceReserve.FILE_BYTES);
     }

@@ -12,7 +12,7 @@ class IndexProgressTest {
     private static final TableId INDEX = new TableId(7);
     private static final GroupId FIRST = new GroupId(1);
     private static final GroupId SECOND = new GroupId(2);
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private final IndexProgress progress = new IndexProgress();
 
@@ -61,6 +61,6 @@ class IndexProgressTest {
     @Test
     void aReadDoesNotWaitForEver() throws InterruptedException {
         progress.progressed(INDEX, FIRST, 20, 10);
-        assertThat(await().await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(await().await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 }

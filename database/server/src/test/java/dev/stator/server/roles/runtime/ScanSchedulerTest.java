@@ -14,7 +14,7 @@ class ScanSchedulerTest {
 
     private final List<String> done = new ArrayList<>();
     private long nowNanos;
-    private final ScanScheduler lanes =
+    private final ScanScheduler scheduler =
             new ScanScheduler(
                     started::add, new ScanScheduler.ThreadLimits(4, 2, 1), () -> nowNanos);
 
@@ -23,7 +23,7 @@ class ScanSchedulerTest {
     }
 
     private void scan(long account, long table, String name, long nanos) {
-        lanes.execute(
+        scheduler.execute(
                 table,
                 account,
                 () -> {
@@ -128,7 +128,7 @@ class ScanSchedulerTest {
         for (int i = 0; i < 4; i++) {
             scan(1, "any", 0);
         }
-        lanes.stop();
+        scheduler.stop();
 
         started.remove().run();
 

@@ -28,7 +28,7 @@ class ShardGetsTest implements EventLoop.LoopOwner {
             new ShardGets(this::usedStore, () -> readers, loop, failure::complete);
 
     /** The first byte of each value that was told on the loop, by its key. */
-    private final Map<Integer, Integer> told = new ConcurrentHashMap<>();
+    private final Map<Integer, Integer> delivered = new ConcurrentHashMap<>();
 
     private SlowDisk usedStore() {
         storeUses.incrementAndGet();
@@ -71,14 +71,16 @@ class ShardGetsTest implements EventLoop.LoopOwner {
             int key = i;
             gets.get(
                     new byte[] {(byte) key},
-                    value -> told.put(key, value != null && loop.inLoop() ? (int) value[0] : -1),
+                    value ->
+                            delivered.put(
+                                    key, value != null && loop.inLoop() ? (int) value[0] : -1),
                     _ -> {});
         }
     }
 
     private void awaitAll() {
-        await().until(() -> told.size() == KEYS);
-        assertThat(told).allSatisfy((key, value) -> assertThat(value).isEqualTo(key));
+        await().until(() -> delivered.size() == KEYS);
+        assertThat(delivered).allSatisfy((key, value) -> assertThat(value).isEqualTo(key));
     }
 
     @Test

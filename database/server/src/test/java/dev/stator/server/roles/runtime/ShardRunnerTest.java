@@ -280,7 +280,7 @@ class ShardRunnerTest {
 
     /** Otherwise half of a snapshot would be taken for all of it after a crash. */
     @Test
-    void aFlushThatIsAskedForIsDoneWhenItsEndIsTold() throws Exception {
+    void aFlushThatIsAskedForIsDoneWhenItsEndIsReported() throws Exception {
         CompletableFuture<Boolean> durable = new CompletableFuture<>();
         AtomicBoolean inLoop = new AtomicBoolean();
         runner.port().applyToStore(BATCH);
@@ -299,7 +299,7 @@ class ShardRunnerTest {
 
     /** Otherwise the WAL would forget what a crash can still take from the change log. */
     @Test
-    void theChangeLogIsFlushedBeforeTheEndOfAFlushIsTold() throws Exception {
+    void theChangeLogIsFlushedBeforeTheEndOfAFlushIsReported() throws Exception {
         CompletableFuture<Boolean> durable = new CompletableFuture<>();
         runner.port().applyToStore(BATCH.logging(ENTRY));
         assertThat(node.changes.isFlushed()).isFalse();
@@ -326,7 +326,7 @@ class ShardRunnerTest {
     }
 
     @Test
-    void whatIsReadIsToldOnTheLoopAndNotFromWithinTheCall() throws Exception {
+    void whatIsReadIsDeliveredOnTheLoopAndNotFromWithinTheCall() throws Exception {
         store.write(List.of(BATCH));
         CompletableFuture<byte[]> value = new CompletableFuture<>();
         AtomicBoolean returned = new AtomicBoolean();
@@ -347,7 +347,7 @@ class ShardRunnerTest {
     }
 
     @Test
-    void damageIsToldAndDoesNotStopTheNode() throws Exception {
+    void damageIsReportedAndDoesNotStopTheNode() throws Exception {
         store.write(List.of(BATCH));
         store.flipBit(KEY, 0);
         CountDownLatch damaged = new CountDownLatch(2);
@@ -361,7 +361,7 @@ class ShardRunnerTest {
     }
 
     @Test
-    void theEndOfAScanIsToldAfterItsLastRow() throws Exception {
+    void theEndOfAScanIsReportedAfterItsLastRow() throws Exception {
         store.write(List.of(BATCH));
         CountDownLatch ended = new CountDownLatch(1);
         AtomicBoolean early = new AtomicBoolean();
@@ -391,7 +391,7 @@ class ShardRunnerTest {
 
     /** A snapshot is made of it while writes go on. */
     @Test
-    void aViewIsOfOneMomentWithItsPosition() throws Exception {
+    void aViewIsOfOnePointInTimeWithItsPosition() throws Exception {
         store.write(List.of(BATCH));
         SnapshotView view = runner.port().viewStore();
         StoreWrite later = new StoreWrite.Put(KEY, new byte[] {7});
@@ -494,7 +494,7 @@ class ShardRunnerTest {
     }
 
     @Test
-    void whatIsNotInMemoryIsReadFromTheDiskAndToldOnTheLoop() throws Exception {
+    void whatIsNotInMemoryIsReadFromTheDiskAndDeliveredOnTheLoop() throws Exception {
         SlowDisk cold = new SlowDisk();
         cold.write(List.of(BATCH));
         cold.isCold = true;
@@ -545,16 +545,16 @@ class ShardRunnerTest {
 
     @Test
     void aFileThatCannotBeWrittenIsSaidToHaveFailedUnlessItWasDiscarded() throws Exception {
-        Queue<String> told = new ConcurrentLinkedQueue<>();
-        IncomingFile file = runner.port().newStoreFile(() -> told.add("failed"));
+        Queue<String> reported = new ConcurrentLinkedQueue<>();
+        IncomingFile file = runner.port().newStoreFile(() -> reported.add("failed"));
 
-        file.append(BATCH.writes(), () -> told.add("appended"));
-        file.append(BATCH.writes(), () -> told.add("out of order"));
+        file.append(BATCH.writes(), () -> reported.add("appended"));
+        file.append(BATCH.writes(), () -> reported.add("out of order"));
         file.discard();
-        file.finish(() -> told.add("finished"));
+        file.finish(() -> reported.add("finished"));
         settle();
 
-        assertThat(told).containsExactly("appended", "failed");
+        assertThat(reported).containsExactly("appended", "failed");
     }
 
     @Test

@@ -30,7 +30,7 @@ final class SlowDisk implements PartitionStore {
     volatile boolean isFull;
 
     /** The first call of each kind finds no room. */
-    volatile boolean findsNoRoomAtFirst;
+    volatile boolean findsNoSpaceAtFirst;
 
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
     volatile boolean isCold;
@@ -41,7 +41,7 @@ final class SlowDisk implements PartitionStore {
 
     @Override
     public SortedMap<Long, StorePosition> flush() throws IOException {
-        checkRoom("flush");
+        checkSpace("flush");
         flushing = true;
         SortedMap<Long, StorePosition> flushed = memory.flush();
         begun.release();
@@ -73,8 +73,8 @@ final class SlowDisk implements PartitionStore {
         replaced = false;
     }
 
-    private void checkRoom(String call) throws StoreFullException {
-        if (isFull || (findsNoRoomAtFirst && refused.add(call))) {
+    private void checkSpace(String call) throws StoreFullException {
+        if (isFull || (findsNoSpaceAtFirst && refused.add(call))) {
             throw new StoreFullException(call, new IOException("No space left on device"));
         }
     }
@@ -88,7 +88,7 @@ final class SlowDisk implements PartitionStore {
 
     @Override
     public void write(List<StoreBatch> written) throws IOException {
-        checkRoom("write");
+        checkSpace("write");
         stands.acquireUninterruptibly();
         written.forEach(batch -> writes.addAndGet(batch.writes().size()));
         memory.write(written);
@@ -117,7 +117,7 @@ final class SlowDisk implements PartitionStore {
 
     @Override
     public void ingest(StoreFile file) throws IOException {
-        checkRoom("ingest");
+        checkSpace("ingest");
         memory.ingest(file);
     }
 

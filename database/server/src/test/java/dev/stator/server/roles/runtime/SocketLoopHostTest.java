@@ -44,9 +44,9 @@ class SocketLoopHostTest extends EventLoopTest {
     void aLoopThatJoinsAThreadWhoseNextTickIsFarAwayTicksInItsTime() throws Exception {
         LoopHost thread = newThread();
         CountDownLatch ticked = new CountDownLatch(1);
-        try (EventLoop patient = new EventLoop(thread, failure::complete);
+        try (EventLoop rarelyTicking = new EventLoop(thread, failure::complete);
                 EventLoop often = new EventLoop(thread, failure::complete)) {
-            patient.start(owner(TimeUnit.DAYS.toNanos(1), () -> {}, () -> {}));
+            rarelyTicking.start(owner(TimeUnit.DAYS.toNanos(1), () -> {}, () -> {}));
             http.submit(() -> {}).get(); // The thread has had its turn.
             often.start(owner(1_000_000, ticked::countDown, () -> {}));
             assertThat(ticked.await(30, TimeUnit.SECONDS)).isTrue();

@@ -49,10 +49,11 @@ class StoreLoopTest {
     private static final byte[] LARGE = new byte[16 << 20];
 
     private final SlowDisk store = new SlowDisk();
-    private final BlockingQueue<String> news = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> notifications = new LinkedBlockingQueue<>();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    private final CompletableFuture<List<String>> newsAtSpoolFlush = new CompletableFuture<>();
-    private volatile boolean hasRoom = true;
+    private final CompletableFuture<List<String>> notificationsAtSpoolFlush =
+            new CompletableFuture<>();
+    private volatile boolean hasSpace = true;
     private volatile int shards = 1;
     private final StoreLoop loop = loop(store, StoreLoop.GATHER_NANOS_MAX);
 
@@ -105,27 +106,27 @@ class StoreLoopTest {
                 new StoreLoop.Listener() {
                     @Override
                     public void applied(int shard, Map<GroupId, Long> lsns) {
-                        news.add("applied " + lsns.get(new GroupId(GROUP)));
+                        notifications.add("applied " + lsns.get(new GroupId(GROUP)));
                     }
 
                     @Override
                     public void flushed(Map<Long, Long> lsns) {
-                        news.add("flushed " + lsns.get(GROUP));
+                        notifications.add("flushed " + lsns.get(GROUP));
                     }
 
                     @Override
                     public void flushSpool() {
-                        newsAtSpoolFlush.complete(List.copyOf(news));
+                        notificationsAtSpoolFlush.complete(List.copyOf(notifications));
                     }
 
                     @Override
                     public boolean hasSpaceToFlush() {
-                        return hasRoom;
+                        return hasSpace;
                     }
 
                     @Override
                     public long spareBytes() {
-                        return hasRoom ? Long.MAX_VALUE : -1;
+                        return hasSpace ? Long.MAX_VALUE : -1;
                     }
 
                     @Override
@@ -163,15 +164,15 @@ class StoreLoopTest {
     }
 
     private void flush(String name) {
-        loop.flush(() -> news.add(name));
+        loop.flush(() -> notifications.add(name));
     }
 
     private @Nullable String next() throws InterruptedException {
-        return news.poll(30, TimeUnit.SECONDS);
+        return notifications.poll(30, TimeUnit.SECONDS);
     }
 
     @Test
-    void writesGoOnWhileAFlushIsUnderWay() throws Exception {
+    void writesGoOnWhileAFlushIsInFlight() throws Exception {
         apply(1);
         flush("first");
         assertThat(next()).isEqualTo("applied 1");
@@ -206,7 +207,7 @@ class StoreLoopTest {
         assertThat(next()).isEqualTo("applied 1");
         applyEntry(GROUP, 2, 1);
         assertThat(next()).isEqualTo("applied 2");
-        assertThat(news.poll(10, TimeUnit.SECONDS)).isEqualTo("flushed 2");
+        assertThat(notifications.poll(10, TimeUnit.SECONDS)).isEqualTo("flushed 2");
 
         applyEntry(GROUP + 1, 1, 27);
         assertThat(next()).isEqualTo("applied null");
@@ -214,7 +215,7 @@ class StoreLoopTest {
         assertThat(next()).isEqualTo("applied 3");
         applyEntry(GROUP, 4, 1);
         assertThat(next()).isEqualTo("applied 4");
-        assertThat(news.poll(10, TimeUnit.SECONDS)).isEqualTo("flushed 4");
+        assertThat(notifications.poll(10, TimeUnit.SECONDS)).isEqualTo("flushed 4");
     }
 
     @Test
@@ -223,20 +224,20 @@ class StoreLoopTest {
         apply(1);
         assertThat(next()).isEqualTo("applied 1");
         flush("done");
-        assertThat(newsAtSpoolFlush.get(30, TimeUnit.SECONDS)).isEmpty();
+        assertThat(notificationsAtSpoolFlush.get(30, TimeUnit.SECONDS)).isEmpty();
         assertThat(next()).isEqualTo("flushed 1");
     }
 
     @Test
-    void aFlushWaitsUntilTheDiskHasRoom() throws Exception {
+    void aFlushWaitsUntilTheDiskHasSpace() throws Exception {
         store.flushes.release();
-        hasRoom = false;
+        hasSpace = false;
         flush("late");
         apply(1);
         assertThat(next()).isEqualTo("applied 1");
         apply(2);
         assertThat(next()).isEqualTo("applied 2");
-        hasRoom = true;
+        hasSpace = true;
         apply(3);
         assertThat(next()).isEqualTo("applied 3");
         assertThat(next()).isEqualTo("flushed 3");
@@ -245,12 +246,12 @@ class StoreLoopTest {
 
     /** No replica takes part before, and without them there will be no room. */
     @Test
-    void theChangeLogIsFlushedWhereTheStoreWaitsForRoom() throws Exception {
-        hasRoom = false;
+    void theChangeLogIsFlushedWhereTheStoreWaitsForSpace() throws Exception {
+        hasSpace = false;
         ChangeLog changes = changes();
         try (StoreLoop other = loop(store, 0, changes)) {
             other.log(new GroupId(GROUP), ENTRY);
-            other.flushChanges(() -> news.add("flushed: " + changes.isFlushed()));
+            other.flushChanges(() -> notifications.add("flushed: " + changes.isFlushed()));
             assertThat(next()).isEqualTo("flushed: true");
         }
     }
@@ -265,7 +266,7 @@ class StoreLoopTest {
             full.start();
             full.flush(() -> {});
             other.begun.acquire();
-            hasRoom = false;
+            hasSpace = false;
             other.flushes.release(1_000);
             await().atMost(Duration.ofSeconds(60)).until(() -> changes.status().files() == 0);
         }
@@ -281,7 +282,7 @@ class StoreLoopTest {
             full.start();
             full.flush(() -> {});
             other.begun.acquire();
-            hasRoom = false;
+            hasSpace = false;
             other.flushes.release(1_000);
             await().atMost(Duration.ofSeconds(60)).until(() -> !stores.backlog().has(group));
         }
@@ -321,8 +322,8 @@ class StoreLoopTest {
         String last = "";
         while (!"flushed".equals(last) && lsn < 1_000) {
             give(++lsn, new byte[16 << 20]);
-            String told = next();
-            last = told == null ? "nothing" : told.split(" ", -1)[0];
+            String reported = next();
+            last = reported == null ? "nothing" : reported.split(" ", -1)[0];
         }
         assertThat(last).isEqualTo("flushed");
     }
@@ -330,12 +331,12 @@ class StoreLoopTest {
     /** One that would else wait for ever. */
     @ParameterizedTest
     @EnumSource
-    void whoeverWaitsIsWaitedForNoLonger(Urgency urgency) throws Exception {
+    void anExpeditedWriteIsAppliedWithoutDelay(Urgency urgency) throws Exception {
         for (int lsn = 1; lsn <= 10; lsn++) {
-            try (StoreLoop patient = loop(new SlowDisk(), Long.MAX_VALUE / 4)) {
-                patient.start();
-                give(patient, lsn, new byte[] {1});
-                patient.expedite(urgency);
+            try (StoreLoop longDelay = loop(new SlowDisk(), Long.MAX_VALUE / 4)) {
+                longDelay.start();
+                give(longDelay, lsn, new byte[] {1});
+                longDelay.expedite(urgency);
                 assertThat(next()).isEqualTo("applied " + lsn);
             }
         }
@@ -371,7 +372,7 @@ class StoreLoopTest {
     }
 
     @Test
-    void whatAStoreCannotTakeIsToldToThoseWhoGiveIt() throws Exception {
+    void aStoreThatFallsBehindIsReportedToItsWriters() throws Exception {
         store.stands.acquire();
         give(1, LARGE);
         long lsn = 1;
@@ -407,23 +408,23 @@ class StoreLoopTest {
         apply(1);
         flush("never");
         assertThat(failure.get(30, TimeUnit.SECONDS)).hasMessageContaining("the disk is full");
-        assertThat(news).doesNotContain("never");
+        assertThat(notifications).doesNotContain("never");
     }
 
     /** The WAL has to keep what the change log lacks. */
     @Test
-    void aFlushThatTheChangeLogFailsIsNotTold() throws Exception {
+    void aFlushThatTheChangeLogFailsIsNotReported() throws Exception {
         SimulatedDisk broken = new SimulatedDisk();
-        SlowDisk sound = new SlowDisk();
-        sound.flushes.release(1_000);
-        try (StoreLoop other = loop(sound, 0, changes(broken.open()))) {
+        SlowDisk healthy = new SlowDisk();
+        healthy.flushes.release(1_000);
+        try (StoreLoop other = loop(healthy, 0, changes(broken.open()))) {
             broken.arm(SimulatedDisk.Fault.SYNC);
             other.apply(0, new StoreBatch(GROUP, 1, List.of(), List.of()).logging(ENTRY));
-            other.flush(() -> news.add("never"));
+            other.flush(() -> notifications.add("never"));
             other.start();
             assertThat(failure.get(30, TimeUnit.SECONDS)).hasMessageContaining("injected");
         }
-        assertThat(news).containsExactly("applied 1");
+        assertThat(notifications).containsExactly("applied 1");
     }
 
     private static StoreBatch row(long lsn, int key, byte[] value) {
@@ -438,10 +439,10 @@ class StoreLoopTest {
                 value.length);
     }
 
-    private void awaitNews(String told) {
+    private void awaitNotification(String reported) {
         await().pollInterval(Duration.ofMillis(5))
                 .atMost(Duration.ofSeconds(30))
-                .until(() -> news.contains(told));
+                .until(() -> notifications.contains(reported));
     }
 
     private StoreFile file() throws IOException {
@@ -458,12 +459,12 @@ class StoreLoopTest {
         loop.apply(0, row(2, 2, KEY));
         loop.expedite(Urgency.NOW);
 
-        awaitNews("applied 2");
+        awaitNotification("applied 2");
         assertThat(store.get(KEY)).containsExactly(9);
     }
 
     @Test
-    void aChildIsToldToBeAppliedWithItsParent() throws Exception {
+    void aChildIsReportedAsAppliedWithItsParent() throws Exception {
         StoreBatch parent = new StoreBatch(GROUP + 1, 9, List.of(), List.of());
 
         loop.apply(0, parent.splitting(row(4, 1, KEY)));
@@ -479,7 +480,7 @@ class StoreLoopTest {
 
         waiting.close();
 
-        assertThat(news).containsExactly("applied 1", "applied 2");
+        assertThat(notifications).containsExactly("applied 1", "applied 2");
     }
 
     @Test
@@ -505,10 +506,10 @@ class StoreLoopTest {
                 busy.apply(0, row(lsn, lsn % keys, value));
             }
             busy.start();
-            awaitNews("flushed " + mebibytes);
+            awaitNotification("flushed " + mebibytes);
 
             give(busy, 99, KEY);
-            awaitNews("applied 99");
+            awaitNotification("applied 99");
         }
         assertThat(other.begun.availablePermits()).as("flushes").isOne();
     }
@@ -535,7 +536,8 @@ class StoreLoopTest {
         StoreLoop.Stores stores = stores(new SlowDisk(), changes());
         stores.backlog().keep(new GroupId(GROUP), List.of(ENTRY), 0);
         try (StoreLoop other = loop(stores, 0)) {
-            other.flushChanges(() -> news.add("in files: " + (stores.backlog().sizeBytes() > 0)));
+            other.flushChanges(
+                    () -> notifications.add("in files: " + (stores.backlog().sizeBytes() > 0)));
 
             assertThat(next()).isEqualTo("in files: true");
         }
@@ -548,13 +550,13 @@ class StoreLoopTest {
         loop.disown(0, StoreRanges.NONE);
         loop.apply(0, StorePosition.markingNoStore(new GroupId(GROUP)));
         loop.apply(0, new StoreBatch(GROUP + 1, 1, List.of(), List.of()));
-        loop.flush(() -> news.add("kept: " + store.replaced));
-        awaitNews("kept: true");
+        loop.flush(() -> notifications.add("kept: " + store.replaced));
+        awaitNotification("kept: true");
 
         apply(1);
-        loop.flush(() -> news.add("kept: " + store.replaced));
+        loop.flush(() -> notifications.add("kept: " + store.replaced));
 
-        awaitNews("kept: false");
+        awaitNotification("kept: false");
     }
 
     /** Its replicas may be about to say that they are void. */
@@ -564,13 +566,13 @@ class StoreLoopTest {
         store.replaced = true;
         shards = 2;
         loop.disown(0, StoreRanges.NONE);
-        loop.flush(() -> news.add("kept: " + store.replaced));
-        awaitNews("kept: true");
+        loop.flush(() -> notifications.add("kept: " + store.replaced));
+        awaitNotification("kept: true");
 
         loop.disown(1, StoreRanges.NONE);
-        loop.flush(() -> news.add("kept: " + store.replaced));
+        loop.flush(() -> notifications.add("kept: " + store.replaced));
 
-        awaitNews("kept: false");
+        awaitNotification("kept: false");
     }
 
     @Test
@@ -581,19 +583,19 @@ class StoreLoopTest {
         store.memory.lose(StoreRange.of(KEY));
         loop.disown(0, store.damage());
         loop.disown(1, StoreRanges.NONE);
-        loop.flush(() -> news.add("kept: " + store.replaced));
-        awaitNews("kept: true");
+        loop.flush(() -> notifications.add("kept: " + store.replaced));
+        awaitNotification("kept: true");
         assertThat(store.damage().contains(KEY)).isTrue();
 
         loop.disown(1, store.damage());
-        loop.flush(() -> news.add("kept: " + store.replaced));
+        loop.flush(() -> notifications.add("kept: " + store.replaced));
 
-        awaitNews("kept: false");
+        awaitNotification("kept: false");
         assertThat(store.get(KEY)).isNull();
     }
 
     @Test
-    void closingWaitsForTheFlushUnderWay() throws Exception {
+    void closingWaitsForTheFlushInFlight() throws Exception {
         apply(1);
         flush("first");
         store.begun.acquire();

@@ -140,9 +140,9 @@ class WalLoopTest {
     }
 
     @Test
-    void whatAShardIsToldToBeDurableOutlastsAPowerFailure() throws Exception {
+    void whatIsReportedAsDurableOutlastsAPowerFailure() throws Exception {
         int rounds = 60;
-        Semaphore told = new Semaphore(0);
+        Semaphore reported = new Semaphore(0);
         List<String> lies = new ArrayList<>();
         long[] last = new long[SHARDS];
         Notices listener =
@@ -152,18 +152,18 @@ class WalLoopTest {
                         lies.add("shard " + shard + ": " + records + " said, " + found + " there");
                     }
                     last[shard] = records;
-                    told.release();
+                    reported.release();
                 };
         try (WalLoop loop = loop(listener)) {
             loop.start();
             for (int round = 0; round < rounds; round++) {
                 write(loop, round % SHARDS, groupOf(round % SHARDS), record(false, round * 7));
                 if (round % 3 == 0) {
-                    assertThat(told.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+                    assertThat(reported.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
                 }
             }
             while (last[0] + last[1] < rounds) {
-                assertThat(told.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+                assertThat(reported.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
             }
         }
         assertThat(lies).isEmpty();
@@ -172,7 +172,7 @@ class WalLoopTest {
     }
 
     @Test
-    void aFailedSyncEndsTheLoopAndNothingMoreIsToldToBeDurable() throws Exception {
+    void aFailedSyncEndsTheLoopAndNothingMoreIsReportedAsDurable() throws Exception {
         CountDownLatch first = new CountDownLatch(1);
         AtomicLong said = new AtomicLong();
         Notices listener =
@@ -254,7 +254,7 @@ class WalLoopTest {
     }
 
     @Test
-    void whoeverPinsTheOldestSegmentIsAskedAndItGoesOnceNobodyNeedsIt() throws Exception {
+    void theShardThatPinsTheOldestSegmentIsAskedAndItGoesOnceNoShardNeedsIt() throws Exception {
         Asking listener = new Asking(0);
         try (WalLoop loop = loop(listener)) {
             loop.start();

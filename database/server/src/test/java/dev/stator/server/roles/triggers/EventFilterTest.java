@@ -261,7 +261,7 @@ class EventFilterTest {
     }
 
     @Test
-    void aFilterThatWasNotUsedLatelyIsParsedAgainAtACost() {
+    void aFilterThatWasNotUsedRecentlyIsParsedAgainAtACost() {
         ParsedFilters filters = new ParsedFilters();
         String pattern = "{\"a\":[1]}" + " ".repeat(4_000);
         LambdaEvent event = new LambdaEvent(Mappings.of("u", true, pattern), filters);

@@ -71,13 +71,13 @@ class FunctionCatalogTest {
     void aFileThatCannotBeUsedChangesNothingAndRaisesAnAlarm(String text) throws IOException {
         write("url: 'http://127.0.0.1:1', concurrency: 2");
         FunctionCatalog catalog = open();
-        FileMonitor watch = catalog.newMonitor().orElseThrow();
+        FileMonitor monitor = catalog.newMonitor().orElseThrow();
 
         Files.writeString(file(), text);
         if (text.equals("gone")) {
             Files.delete(file());
         }
-        watch.check();
+        monitor.check();
         assertThat(catalog.concurrency(Mappings.ACCOUNT, "f")).hasValue(2);
         assertThat(catalog.conditions())
                 .singleElement()
@@ -88,7 +88,7 @@ class FunctionCatalogTest {
         assertThatThrownBy(this::open).hasMessageContaining("functions.yaml");
 
         Files.writeString(file(), "functions: []");
-        watch.check();
+        monitor.check();
         assertThat(catalog.concurrency(Mappings.ACCOUNT, "f")).isEmpty();
         assertThat(catalog.conditions()).isEmpty();
     }
@@ -104,7 +104,7 @@ class FunctionCatalogTest {
                         .formatted(function.getAddress().getPort());
         write(keys);
         FunctionCatalog catalog = open();
-        FileMonitor watch = catalog.newMonitor().orElseThrow();
+        FileMonitor monitor = catalog.newMonitor().orElseThrow();
         ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
         try (ServerSocket proxy = new ServerSocket(0, 1, LOOPBACK)) {
             Invoker invoker = new Invoker(catalog, Optional.empty(), loop);
@@ -112,17 +112,17 @@ class FunctionCatalogTest {
                     .contains("NotStarted", "certificate is not trusted");
 
             Files.writeString(authority, own);
-            watch.check();
+            monitor.check();
             assertThat(call(invoker, loop)).isEqualTo(new Invocation.Succeeded());
             assertThat(heard).containsExactly("a=b+c/%2F null");
 
             Files.writeString(authority, other + own.substring(0, 100));
-            watch.check();
+            monitor.check();
             assertThat(catalog.conditions()).hasSize(1);
             assertThat(call(invoker, loop)).isEqualTo(new Invocation.Succeeded());
 
             Files.writeString(authority, other);
-            watch.check();
+            monitor.check();
             assertThat(call(invoker, loop)).isInstanceOf(Invocation.NotStarted.class);
 
             Files.writeString(authority, other + own);
@@ -130,7 +130,7 @@ class FunctionCatalogTest {
                     keys
                             + ", accessKeyId: k, secretAccessKey: s, region: ap-south-1, proxy: 'http://127.0.0.1:%d'"
                                     .formatted(proxy.getLocalPort()));
-            watch.check();
+            monitor.check();
             heard.clear();
             Thread.startVirtualThread(() -> tunnel(proxy, function.getAddress().getPort()));
             assertThat(call(invoker, loop)).isEqualTo(new Invocation.Succeeded());

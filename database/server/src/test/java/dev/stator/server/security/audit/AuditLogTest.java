@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AuditLogTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir private Path root;
 
@@ -242,12 +242,12 @@ class AuditLogTest {
         try (AuditLog log = log(Settings.NONE)) {
             log.start();
             add(log, AuditSeries.CHANGES, "change");
-            await().atMost(PATIENCE).until(() -> !log.conditions().isEmpty());
+            await().atMost(TIMEOUT).until(() -> !log.conditions().isEmpty());
             assertThat(log.conditions().getFirst().message())
                     .contains("cannot be written", directory().toString());
 
             Files.delete(directory());
-            await().atMost(PATIENCE).until(() -> log.conditions().isEmpty());
+            await().atMost(TIMEOUT).until(() -> log.conditions().isEmpty());
             assertThat(records().lines("changes")).containsExactly("change");
         }
     }

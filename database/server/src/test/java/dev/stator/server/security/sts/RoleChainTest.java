@@ -70,13 +70,13 @@ class RoleChainTest {
                         now);
     }
 
-    private static String member(TokenService.StsResult answer, String name) {
-        return answer.members().split("</?" + name + ">", -1)[1];
+    private static String member(TokenService.StsResult result, String name) {
+        return result.members().split("</?" + name + ">", -1)[1];
     }
 
-    private Optional<Principal> find(TokenService.StsResult answer) {
+    private Optional<Principal> find(TokenService.StsResult result) {
         return sessions()
-                .find(member(answer, "AccessKeyId"), member(answer, "SessionToken"))
+                .find(member(result, "AccessKeyId"), member(result, "SessionToken"))
                 .map(AccessKey::declared);
     }
 

@@ -134,12 +134,12 @@ class TokenServiceTest {
     }
 
     private record Temporary(String id, String secret, String token, String expiration) {
-        static Temporary of(TokenService.StsResult answer) {
+        static Temporary of(TokenService.StsResult result) {
             List<String> texts =
                     List.of("AccessKeyId", "SecretAccessKey", "SessionToken", "Expiration").stream()
-                            .map(name -> answer.members().split("</?" + name + ">", -1)[1])
+                            .map(name -> result.members().split("</?" + name + ">", -1)[1])
                             .toList();
-            assertThat(answer.toString()).doesNotContain(texts.get(1), texts.get(2));
+            assertThat(result.toString()).doesNotContain(texts.get(1), texts.get(2));
             return new Temporary(texts.get(0), texts.get(1), texts.get(2), texts.get(3));
         }
     }

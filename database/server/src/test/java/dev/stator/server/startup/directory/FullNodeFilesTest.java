@@ -101,10 +101,10 @@ class FullNodeFilesTest {
 
     /** An event loop takes the list, perhaps on the only thread of the node. */
     @Test
-    void aListOfNodesCountsWithoutWaitingForRoom() throws IOException {
-        var founders = List.of(new InitialCluster.InitialNode("a", "a", files.nodeId()));
+    void aListOfNodesCountsWithoutWaitingForSpace() throws IOException {
+        var initialNodes = List.of(new InitialCluster.InitialNode("a", "a", files.nodeId()));
         KnownNodes nodes =
-                KnownNodes.open(files.disk(), new InitialCluster(new UUID(1, 2), founders, 1));
+                KnownNodes.open(files.disk(), new InitialCluster(new UUID(1, 2), initialNodes, 1));
         NodeList more = nodes.current().adding(new ClusterNode(new NodeId(0, 2), "b"));
         failingWrites.set(3);
 
@@ -116,13 +116,13 @@ class FullNodeFilesTest {
 
     /** The node takes part in its groups until the call returns. */
     @Test
-    void anOlderCopyDoesNotWaitForRoomBeforeItStops() {
+    void aStaleCopyDoesNotWaitForSpaceBeforeItStops() {
         failingWrites.set(1);
         assertThatThrownBy(() -> files.markStaleCopy("older")).hasMessageContaining("No space");
     }
 
     @Test
-    void theChangeLogWaitsForRoomAndTakesEntriesMeanwhile() throws Exception {
+    void theChangeLogWaitsForSpaceAndTakesEntriesMeanwhile() throws Exception {
         try (ChangeLog changes = files.openChanges(_ -> {})) {
             changes.add(GROUP, entry(1), 0);
             failingWrites.set(Integer.MAX_VALUE);
@@ -168,7 +168,8 @@ class FullNodeFilesTest {
     }
 
     @Test
-    void aRunOfAnotherNodeThatFindsNoRoomFailsAloneAndIsRecordedLater() throws IOException {
+    void anIncarnationOfAnotherNodeThatFindsNoSpaceFailsAloneAndIsRecordedLater()
+            throws IOException {
         UUID peer = new UUID(0, 2);
         Map<UUID, IncarnationHistory> runs = Map.of(peer, new IncarnationHistory(1, List.of(11L)));
         failingWrites.set(1);
@@ -181,7 +182,7 @@ class FullNodeFilesTest {
     }
 
     @Test
-    void theStartOfAMemberWaitsForRoomAndThatOfANewNodeFails() throws IOException {
+    void theStartOfAMemberWaitsForSpaceAndThatOfANewNodeFails() throws IOException {
         failingWrites.set(1);
         assertThatThrownBy(() -> NodeFiles.inMemory(directory)).hasMessageContaining("No space");
 

@@ -22,7 +22,7 @@ class WaitingDiskTest {
     /** How often the next write or sync finds no room, after it has written half. */
     private int failures;
 
-    private DiskFullRetry room = new DiskFullRetry(Optional.empty());
+    private DiskFullRetry diskFullRetry = new DiskFullRetry(Optional.empty());
 
     /** A file on a disk that is full now and then. */
     private final class File extends ForwardingFile {
@@ -54,7 +54,7 @@ class WaitingDiskTest {
     }
 
     private DiskFile create() throws IOException {
-        return new WaitingDisk(new MemoryDisk(), room)
+        return new WaitingDisk(new MemoryDisk(), diskFullRetry)
                 .opened(new File(new MemoryDisk().create(NAME)));
     }
 
@@ -63,8 +63,8 @@ class WaitingDiskTest {
     }
 
     @Test
-    void aWriteThatFoundNoRoomIsRepeatedAsAWhole() throws IOException {
-        room.setWaiting(true);
+    void aWriteThatFoundNoSpaceIsRetriedAsAWhole() throws IOException {
+        diskFullRetry.setWaiting(true);
         try (DiskFile file = create()) {
             failures = 2;
             file.write(text("promised"), 0);
@@ -77,7 +77,7 @@ class WaitingDiskTest {
 
     @Test
     void aFailedSyncIsNotRepeated() throws IOException {
-        room.setWaiting(true);
+        diskFullRetry.setWaiting(true);
         try (DiskFile file = create()) {
             failures = 1;
             assertThatThrownBy(file::sync).hasMessageContaining("No space left");
@@ -91,7 +91,7 @@ class WaitingDiskTest {
         for (int i = 0; i < 3; i++) {
             before.grow();
         }
-        room = new DiskFullRetry(Optional.of(new SpaceReserve(directory)));
+        diskFullRetry = new DiskFullRetry(Optional.of(new SpaceReserve(directory)));
         try (DiskFile file = create()) {
             failures = 2;
             file.write(text("promised"), 0);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** In the texts, ' stands for ". */
 class AvailabilityTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String CREATE =
             "{'TableName':'%s','BillingMode':'PAY_PER_REQUEST',"
                     + "'AttributeDefinitions':[{'AttributeName':'a','AttributeType':'S'}],"
@@ -67,7 +67,7 @@ class AvailabilityTest {
             assertThat(describe(server, "{'Measure':'x'}")).contains("Measure must be");
         }
         try (RunningServer server = start(directory)) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(describe(server, "{'From':-600}"))
                                     .containsPattern("'Objective':0.9999," + counts(3, 3))
@@ -84,7 +84,7 @@ class AvailabilityTest {
         Files.writeString(directory.resolve("availability"), "in the way");
         try (RunningServer server = start(directory)) {
             call(server, "ListTables", "{}");
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> {
                         assertThat(administer(server, "ListAlarms", "{}"))
                                 .contains("docs/reference/alarms.md#historynotwritten");

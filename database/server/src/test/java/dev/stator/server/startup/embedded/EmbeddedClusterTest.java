@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EmbeddedClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static long running(EmbeddedCluster cluster) {
         return cluster.nodes().stream().filter(NodeRuntime::isRunning).count();
     }
 
     @Test
-    void aNodeThatFoundNoRoomOnItsDiskStartsAgain(@TempDir Path directory) throws Exception {
+    void aNodeThatFoundNoSpaceOnItsDiskStartsAgain(@TempDir Path directory) throws Exception {
         EmbeddedConfig config =
                 new EmbeddedConfig(
                         new Endpoint("127.0.0.1", 0),
@@ -37,7 +37,7 @@ class EmbeddedClusterTest {
             List<NodeRuntime> before = List.copyOf(cluster.nodes());
             before.forEach(node -> node.fail(full));
             assertThat(running(cluster)).isZero();
-            await().atMost(PATIENCE).until(() -> running(cluster) == before.size());
+            await().atMost(TIMEOUT).until(() -> running(cluster) == before.size());
             assertThat(cluster.nodes()).doesNotContainAnyElementsOf(before);
         }
         // The directories are unlocked, and each knows the runs of the others.
@@ -62,7 +62,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
-    void whoeverClosesItReturnsOnlyWhenItHasStopped(@TempDir Path directory) throws Exception {
+    void everyCallOfCloseReturnsOnlyWhenItHasStopped(@TempDir Path directory) throws Exception {
         EmbeddedConfig config =
                 new EmbeddedConfig(
                         new Endpoint("127.0.0.1", 0),

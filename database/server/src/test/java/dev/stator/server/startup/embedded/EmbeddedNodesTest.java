@@ -26,7 +26,7 @@ class EmbeddedNodesTest {
     @Test
     void theDirectoriesSayFromTheStartThatTheyAreOfTheNewestLevel() throws Exception {
         ZoneDirectories zones = new ZoneDirectories(new DataLocation.InMemory());
-        InitialCluster genesis = zones.open();
+        InitialCluster initialCluster = zones.open();
         EmbeddedNodes.SharedResources shared =
                 new EmbeddedNodes.SharedResources(
                         new LocalTransport(),
@@ -43,7 +43,7 @@ class EmbeddedNodesTest {
                         JobPorts.NONE,
                         new KnownThrottling(ThrottlingMode.OFF),
                         new ProcessMeter(List.of(), 0));
-        try (EmbeddedNodes nodes = new EmbeddedNodes(zones, genesis, shared, _ -> {})) {
+        try (EmbeddedNodes nodes = new EmbeddedNodes(zones, initialCluster, shared, _ -> {})) {
             nodes.start();
             assertThat(nodes.all())
                     .hasSize(3)

@@ -218,7 +218,7 @@ class LostZoneTest {
     }
 
     @Test
-    void aZoneThatIsNotFilledYetStandsInForNoOther() throws Exception {
+    void aZoneThatIsNotRebuiltYetCoversTheLossOfNoOther() throws Exception {
         Path zone = directory.resolve("zone-b");
         UUID node;
         try (Disk disk = FileDisk.open(zone)) {

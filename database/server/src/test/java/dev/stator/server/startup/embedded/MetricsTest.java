@@ -104,7 +104,7 @@ class MetricsTest {
     }
 
     @Test
-    void requestsReplicasAndIndexesAreTold() throws Exception {
+    void requestsReplicasAndIndexesAreReported() throws Exception {
         EmbeddedConfig config =
                 new EmbeddedConfig(
                         new Endpoint("127.0.0.1", 0),

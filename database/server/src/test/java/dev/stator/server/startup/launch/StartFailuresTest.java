@@ -36,7 +36,7 @@ class StartFailuresTest {
     }
 
     @Test
-    void aDirectoryThatCannotBeMadeIsToldWithTheReason() {
+    void aDirectoryThatCannotBeCreatedIsReportedWithTheReason() {
         assertThat(reason(new NoSuchFileException("/proc/data")))
                 .endsWith("zone-a cannot be used: it does not exist and cannot be created");
         assertThat(reason(new FileAlreadyExistsException("/srv/data")))

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes in this process. Node c serves HTTPS, and its certificate expires. */
 class CanariesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
-    private static final String PRESENCE = "stator.canaryPresenceMillis";
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final String STATUS_PROPERTY = "stator.canaryPresenceMillis";
 
     /** So many give HTTP its own threads: on a busy machine the handshakes would hold up node c. */
     private static final int PROCESSORS = 4;
@@ -48,12 +48,12 @@ class CanariesTest {
 
     @AfterEach
     void stop() {
-        System.clearProperty(PRESENCE);
+        System.clearProperty(STATUS_PROPERTY);
         running.parallelStream().forEach(NodeProcess::close);
     }
 
     private void startAll(TlsFiles tls) throws Exception {
-        System.setProperty(PRESENCE, "100");
+        System.setProperty(STATUS_PROPERTY, "100");
         List<String> names = List.of("a", "b", "c");
         StringBuilder nodes = new StringBuilder("nodes:\n");
         for (String name : names) {
@@ -89,7 +89,7 @@ class CanariesTest {
         TlsFiles served = Certificates.make(directory, "valid", "EC");
         TlsFiles expired = Certificates.make(directory, "expired", "EC", "-startdate", "-1y");
         startAll(served);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> {
                     String measure = admin("DescribeAvailability", "{'Measure':'CANARY'}");
                     for (String zone : List.of("a", "b", "c")) {
@@ -112,7 +112,7 @@ class CanariesTest {
                                 + running.getLast().httpAddress().getPort()
                                 + "/ready");
         try (HttpClient client = trusting(expired.certificate())) {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .until(() ->
                             client.send(
@@ -121,7 +121,7 @@ class CanariesTest {
                                             .statusCode()
                                     == 503);
         }
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> {
                     assertThat(admin("ListNodes", "{}"))
                             .containsPattern("\"Name\":\"c\"[^}]*\"Leads\":0");
@@ -134,7 +134,7 @@ class CanariesTest {
 
     private void assertOutOfSight() throws IOException, InterruptedException {
         NodeProcess node = running.getFirst();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> {
                     assertThat(admin("ListGroups", "{}"))
                             .contains("Groups")

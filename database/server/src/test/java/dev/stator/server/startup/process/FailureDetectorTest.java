@@ -24,7 +24,7 @@ class FailureDetectorTest {
     }
 
     @Test
-    void aNodeIsSilentUntilItIsHeardAgain() {
+    void aNodeIsUnresponsiveUntilItIsReachableAgain() {
         nodes.onContact(NODE);
         pass(FailureDetector.TICKS_UNTIL_UNRESPONSIVE - 1);
         assertThat(nodes.isUnresponsive(NODE)).isFalse();
@@ -35,7 +35,7 @@ class FailureDetectorTest {
     }
 
     @Test
-    void eachSilenceEndsWhatTheNodeWasAskedOnce() {
+    void pendingCallsEndOnceEachTimeANodeBecomesUnresponsive() {
         nodes.onContact(NODE);
         pass(FailureDetector.TICKS_UNTIL_DOWN - 1);
         assertThat(lost).isEmpty();

@@ -72,7 +72,7 @@ class NodeSecurityTest {
     }
 
     @Test
-    void theEndOfTheCertificateIsToldInTime() throws Exception {
+    void theEndOfTheCertificateIsReportedInTime() throws Exception {
         NodeCertificate certificate =
                 new NodeCertificate(
                         new CertificateDirectory(certificates()), "one", Optional.empty());

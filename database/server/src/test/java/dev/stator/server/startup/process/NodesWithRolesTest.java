@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster whose nodes have one role each, on loopback addresses of this process. */
 class NodesWithRolesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Map<String, String> ROLES = new LinkedHashMap<>();
 
     static {
@@ -128,7 +128,7 @@ class NodesWithRolesTest {
         Path file = writeConfiguration();
         startAll(file);
         for (String name : ROLES.keySet()) {
-            await(name).atMost(PATIENCE).until(() -> readiness(name) == 200);
+            await(name).atMost(TIMEOUT).until(() -> readiness(name) == 200);
         }
         checkRequests();
         assertThat(directory.resolve("a-front")).isDirectoryNotContaining("glob:**/{wal,store}");
@@ -139,7 +139,7 @@ class NodesWithRolesTest {
         assertThatThrownBy(() -> new ClusterLauncher().start(router))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("drain and remove it first");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
                         administer("DrainNode", "{'NodeName':'c-logs','Drain':true}")
                                 .contains("DRAINED"));
@@ -155,7 +155,7 @@ class NodesWithRolesTest {
                 server(name).close();
             }
         });
-        await("a router without MemDS").atMost(PATIENCE).until(() -> readiness("a-front") == 200);
+        await("a router without MemDS").atMost(TIMEOUT).until(() -> readiness("a-front") == 200);
     }
 
     private void checkRequests() throws IOException, InterruptedException {
@@ -165,7 +165,7 @@ class NodesWithRolesTest {
                                 "{'TableName':'things','BillingMode':'PAY_PER_REQUEST','KeySchema':[{'AttributeName':'k','KeyType':'HASH'}],"
                                         + "'AttributeDefinitions':[{'AttributeName':'k','AttributeType':'S'}]}"))
                 .contains("TableArn");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> call("DescribeTable", "{'TableName':'things'}").contains("ACTIVE"));
         assertThat(call("PutItem", "{'TableName':'things','Item':{'k':{'S':'before'}}}"))
                 .isEqualTo("{}");

@@ -56,8 +56,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 class OperatorSlipsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final List<String> FOUNDERS = List.of("a1", "b1", "c1");
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final List<String> INITIAL_NODES = List.of("a1", "b1", "c1");
 
     private final Map<String, Integer> ports = new LinkedHashMap<>();
     private final Map<String, RunningServer> running = new LinkedHashMap<>();
@@ -107,14 +107,17 @@ class OperatorSlipsTest {
             StringBuilder text = new StringBuilder("canaries: false\nnodes:\n");
             String entry =
                     "  - {name: %s, zone: %s, rpc: \"127.0.0.1:%d\", http: \"127.0.0.1:%d\", dataDir: unused}%n";
-            for (String founder : FOUNDERS) {
+            for (String initialNode : INITIAL_NODES) {
                 text.append(
-                        founder.equals(name)
+                        initialNode.equals(name)
                                 ? entry.formatted(name, zone, rpcPort, httpPort)
                                 : entry.formatted(
-                                        founder, founder.substring(0, 1), ports.get(founder), 0));
+                                        initialNode,
+                                        initialNode.substring(0, 1),
+                                        ports.get(initialNode),
+                                        0));
             }
-            if (!FOUNDERS.contains(name)) {
+            if (!INITIAL_NODES.contains(name)) {
                 text.append(entry.formatted(name, zone, rpcPort, httpPort));
             }
             return ConfigFile.parse(text.toString(), root.resolve("cluster.yaml"))
@@ -149,22 +152,22 @@ class OperatorSlipsTest {
     @BeforeAll
     void form(@TempDir Path directory) throws Exception {
         root = directory;
-        for (String name : FOUNDERS) {
+        for (String name : INITIAL_NODES) {
             ports.put(name, FreePorts.next());
         }
         List<Future<RunningServer>> starting = new ArrayList<>();
         try (ExecutorService starters = Executors.newCachedThreadPool()) {
-            for (String name : FOUNDERS) {
+            for (String name : INITIAL_NODES) {
                 NodeConfig config = new Start(name).config();
                 starting.add(starters.submit(() -> new NodeProcess(config, 1)));
             }
         }
-        for (String name : FOUNDERS) {
+        for (String name : INITIAL_NODES) {
             running.put(name, starting.removeFirst().get());
         }
-        FOUNDERS.forEach(this::awaitService);
-        for (String name : FOUNDERS) {
-            await().atMost(PATIENCE).until(() -> levelOf(name) >= FeatureLevel.START_CHECK);
+        INITIAL_NODES.forEach(this::awaitService);
+        for (String name : INITIAL_NODES) {
+            await().atMost(TIMEOUT).until(() -> levelOf(name) >= FeatureLevel.START_CHECK);
         }
     }
 
@@ -194,7 +197,7 @@ class OperatorSlipsTest {
     }
 
     private void awaitService(String name) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() ->
                         ApiCalls.call(server(name), "ListTables", "{}").contains("TableNames"));
     }
@@ -205,21 +208,21 @@ class OperatorSlipsTest {
 
     private void drainAndRemove(String name) {
         String node = "{'NodeName':'%s'".formatted(name);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> administer("DrainNode", node + ",'Drain':true}").contains("DRAINED"));
-        await().atMost(PATIENCE).until(() -> !administer("RemoveNode", node + "}").contains(name));
+        await().atMost(TIMEOUT).until(() -> !administer("RemoveNode", node + "}").contains(name));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aNamesakeLeavesTheRunningNodeUnharmed(boolean joins) throws Exception {
-        Start namesake = new Start("c1").elsewhere().with(Setting.DISK_REPLACED);
-        namesake.flags = namesake.flags.with(Setting.JOIN, Boolean.toString(joins));
+    void aDuplicateNameLeavesTheRunningNodeUnharmed(boolean joins) throws Exception {
+        Start duplicate = new Start("c1").elsewhere().with(Setting.DISK_REPLACED);
+        duplicate.flags = duplicate.flags.with(Setting.JOIN, Boolean.toString(joins));
 
-        assertThat(namesake.refusal()).contains("node 'c1' is running", "a name of its own");
+        assertThat(duplicate.refusal()).contains("node 'c1' is running", "a name of its own");
 
-        assertThat(namesake.directory.getParent()).doesNotExist();
-        assertThat(administer("ListEvents", "{}")).doesNotContain(":" + namesake.rpcPort);
+        assertThat(duplicate.directory.getParent()).doesNotExist();
+        assertThat(administer("ListEvents", "{}")).doesNotContain(":" + duplicate.rpcPort);
         awaitService("c1");
     }
 
@@ -254,7 +257,7 @@ class OperatorSlipsTest {
                 .close(); // A start that is killed early leaves this state.
         new Start("c1").with(Setting.DISK_REPLACED).succeeds();
         assertThat(root.resolve("c1").resolve("replacement")).exists();
-        await().atMost(PATIENCE).until(() -> levelOf("c1") >= FeatureLevel.START_CHECK);
+        await().atMost(TIMEOUT).until(() -> levelOf("c1") >= FeatureLevel.START_CHECK);
     }
 
     @Test
@@ -370,10 +373,10 @@ class OperatorSlipsTest {
     }
 
     @Test
-    void anOlderCopyGetsItsMarkAndNothingElse() throws Throwable {
+    void aStaleCopyGetsItsMarkerAndNothingElse() throws Throwable {
         Start start = new Start("c1");
         Path runs = start.directory.resolve("incarnation");
-        Path mark = start.directory.resolve("forgetful");
+        Path marker = start.directory.resolve("forgetful");
         byte[] older = Files.readAllBytes(runs);
         stop("c1");
         start.succeeds();
@@ -387,12 +390,12 @@ class OperatorSlipsTest {
                     assertThatThrownBy(() -> new NodeProcess(start.config(), 1).close())
                             .hasMessageContaining("it is an older copy");
                     Map<Path, String> after = DirectoryContent.of(start.directory);
-                    assertThat(after.remove(mark)).isNotNull();
+                    assertThat(after.remove(marker)).isNotNull();
                     assertThat(after).isEqualTo(before);
                     assertThat(start.failure()).asString().contains("it is an older copy");
                 });
 
-        Files.delete(mark);
+        Files.delete(marker);
         start.succeeds();
     }
 
@@ -403,8 +406,8 @@ class OperatorSlipsTest {
         }
         try (Disk disk = FileDisk.open(foreign)) {
             DurableFile file = new DurableFile(disk, IdentityFiles.CLUSTER_FILE);
-            InitialCluster genesis = InitialCluster.decode(file.read().orElseThrow());
-            file.replace(new InitialCluster(new UUID(1, 1), genesis.members(), 1).encode());
+            InitialCluster initialCluster = InitialCluster.decode(file.read().orElseThrow());
+            file.replace(new InitialCluster(new UUID(1, 1), initialCluster.members(), 1).encode());
         }
     }
 }

@@ -26,13 +26,13 @@ class RelayingTransportTest {
 
     private final List<Envelope> sent = new ArrayList<>();
     private final List<Envelope> undelivered = new ArrayList<>();
-    private final FailureDetector silentNodes = new FailureDetector(_ -> {}, () -> {});
+    private final FailureDetector failureDetector = new FailureDetector(_ -> {}, () -> {});
     private final RelayingTransport transport =
             new RelayingTransport(
                     A,
                     this::sendDirectly,
                     () -> FeatureLevel.RELAYS,
-                    silentNodes,
+                    failureDetector,
                     new Relay.Callers(undelivered::add, (_, _) -> {}));
 
     RelayingTransportTest() {
@@ -86,11 +86,11 @@ class RelayingTransportTest {
     @Test
     void aNodeThatSendsAndNeverAnswersIsNotHeard() {
         transport.receive(call(C, A));
-        assertThat(silentNodes.isReachable(C)).isFalse();
+        assertThat(failureDetector.isReachable(C)).isFalse();
 
         transport.receive(between(C, A, new RelayMessage.ProbeAnswer(1)));
         transport.receive(call(C, A));
-        assertThat(silentNodes.isReachable(C)).isTrue();
+        assertThat(failureDetector.isReachable(C)).isTrue();
     }
 
     @Test

@@ -112,7 +112,8 @@ class RouterComparisonTest {
         "auditTables,orders,auditLogSize 256 and 1 auditTables",
         "auditLogSize,16,auditLogSize 16 and 2"
     })
-    void aLastingDifferenceOfTheAuditSettingsRaisesAnAlarm(String key, String value, String told) {
+    void aLastingDifferenceOfTheAuditSettingsRaisesAnAlarm(
+            String key, String value, String reported) {
         Settings usual = Settings.NONE.with(Setting.AUDIT_TABLES, "orders,users");
         Setting<?> setting =
                 Map.of(
@@ -133,7 +134,7 @@ class RouterComparisonTest {
         assertThat(run(20, "", "", ""))
                 .singleElement()
                 .asString()
-                .contains(" on a, b; " + told)
+                .contains(" on a, b; " + reported)
                 .endsWith(" on c");
     }
 }

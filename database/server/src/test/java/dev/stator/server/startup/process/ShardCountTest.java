@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes on machines of different sizes, on loopback addresses of this process. */
 class ShardCountTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir private Path directory;
 
@@ -76,9 +76,9 @@ class ShardCountTest {
     }
 
     @Test
-    void theNumberOfTheFormationHoldsForNewcomersAndAfterRestarts() throws Exception {
-        String founders = "nodes:\n" + entry("huge") + entry("middling") + entry("large");
-        ConfigFile file = file(founders);
+    void theNumberOfTheFormationHoldsForJoiningNodesAndAfterRestarts() throws Exception {
+        String initialNodes = "nodes:\n" + entry("huge") + entry("middling") + entry("large");
+        ConfigFile file = file(initialNodes);
         Map<String, Future<NodeProcess>> starting = new LinkedHashMap<>();
         try (ExecutorService starters = Executors.newCachedThreadPool()) {
             Map.of("huge", 64, "middling", 8, "large", 16)
@@ -94,12 +94,13 @@ class ShardCountTest {
         }
 
         NodeConfig tiny =
-                file(founders + entry("little")).node(flagsOf("little").with(Setting.JOIN, "true"));
+                file(initialNodes + entry("little"))
+                        .node(flagsOf("little").with(Setting.JOIN, "true"));
         new NodeProcess(tiny, 1).close();
         NodeProcess grown = new NodeProcess(tiny, 64);
         running.put("little", grown);
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(ApiCalls.call(grown, "ListTables", "{}"))
                                 .contains("TableNames"));

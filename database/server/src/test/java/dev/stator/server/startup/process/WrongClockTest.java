@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /** Three nodes on loopback addresses of this process; the wall clock of one jumps. */
 class WrongClockTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final String WRONG = "c";
     private static final Pattern LEADER = Pattern.compile("\"Leader\":\"(\\w*)\"");
@@ -96,16 +96,16 @@ class WrongClockTest {
         String table =
                 "{'TableName':'things','BillingMode':'PAY_PER_REQUEST','KeySchema':[{'AttributeName':'k','KeyType':'HASH'}],"
                         + "'AttributeDefinitions':[{'AttributeName':'k','AttributeType':'S'}]}";
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> call("CreateTable", table).matches(".*(TableArn|ResourceInUse).*"));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .until(() -> call("DescribeTable", "{'TableName':'things'}").contains("ACTIVE"));
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(leaders()).contains(WRONG));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(leaders()).contains(WRONG));
         assertThat(log.list).isEmpty();
 
         aheadMillis = 1_000;
 
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .during(Duration.ofSeconds(1))
                 .untilAsserted(() -> assertThat(leaders()).isNotEmpty().isSubsetOf("a", "b"));
         assertThat(log.list)
@@ -115,15 +115,13 @@ class WrongClockTest {
                 .containsPattern(
                         "wall clock of this node is \\d+ ms off .*: it leads no partitions");
         String put = "{'TableName':'things','Item':{'k':{'S':'served'}}}";
-        await("its router goes on")
-                .atMost(PATIENCE)
-                .until(() -> call("PutItem", put), "{}"::equals);
+        await("its router goes on").atMost(TIMEOUT).until(() -> call("PutItem", put), "{}"::equals);
 
         // Leaders refuse a transaction whose timestamp is more than 10 s off their clocks.
         aheadMillis = Duration.ofHours(1).toMillis();
-        await().atMost(PATIENCE).until(() -> wrongClocks.offMillis() > aheadMillis / 2);
+        await().atMost(TIMEOUT).until(() -> wrongClocks.offMillis() > aheadMillis / 2);
         await("its router dates transactions by the clocks of the others")
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(
                         () -> call("TransactWriteItems", "{'TransactItems':[{'Put':" + put + "}]}"),
                         "{}"::equals);

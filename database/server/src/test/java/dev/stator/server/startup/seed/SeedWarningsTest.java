@@ -71,15 +71,15 @@ class SeedWarningsTest {
                         line.contains("\"--types y\" fills the first columns; correct the file"));
     }
 
-    private static void read(ItemFile items, WarningSink notes) throws IOException {
-        try (RecordReader reader = items.open(notes, _ -> {})) {
+    private static void read(ItemFile items, WarningSink warnings) throws IOException {
+        try (RecordReader reader = items.open(warnings, _ -> {})) {
             for (ItemRecord next = reader.next(); next != null; next = reader.next()) {
                 assertThat(next.change()).isNotNull();
             }
         } catch (BadRecordException e) {
-            notes.warn(e.reason());
+            warnings.warn(e.reason());
         } catch (UnreadableFileException e) {
-            notes.warn(e.reason());
+            warnings.warn(e.reason());
         }
     }
 }

@@ -26,7 +26,7 @@ public final class ParkedReads {
         boolean isEmpty();
     }
 
-    private final SequencedSet<ReplicaReads> holders = new LinkedHashSet<>();
+    private final SequencedSet<ReplicaReads> replicas = new LinkedHashSet<>();
     private final SequencedSet<ReplicaReads> changed = new LinkedHashSet<>();
     private int reads;
     private long checkedNanos;
@@ -36,12 +36,12 @@ public final class ParkedReads {
     }
 
     /** Counts a new waiting read. Returns false at the bound. */
-    public boolean add(ReplicaReads holder) {
+    public boolean add(ReplicaReads replica) {
         if (reads == READS_MAX) {
             return false;
         }
         reads++;
-        holders.add(holder);
+        replicas.add(replica);
         return true;
     }
 
@@ -54,8 +54,8 @@ public final class ParkedReads {
      * Schedules a recheck of the reads after the current events, so that one page has all their
      * records.
      */
-    public void changed(ReplicaReads holder) {
-        changed.add(holder);
+    public void changed(ReplicaReads replica) {
+        changed.add(replica);
     }
 
     public void flush() {
@@ -69,12 +69,12 @@ public final class ParkedReads {
             return;
         }
         checkedNanos = nowNanos;
-        holders.forEach(holder -> holder.expire(nowNanos));
-        holders.removeIf(ReplicaReads::isEmpty);
+        replicas.forEach(replica -> replica.expire(nowNanos));
+        replicas.removeIf(ReplicaReads::isEmpty);
     }
 
     /** Returns the time until the next tick is needed. */
     public long idleNanos(long nowNanos) {
-        return holders.isEmpty() ? Long.MAX_VALUE : checkedNanos + CHECK_EVERY_NANOS - nowNanos;
+        return replicas.isEmpty() ? Long.MAX_VALUE : checkedNanos + CHECK_EVERY_NANOS - nowNanos;
     }
 }

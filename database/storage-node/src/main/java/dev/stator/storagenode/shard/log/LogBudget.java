@@ -52,7 +52,7 @@ public final class LogBudget {
      * The bytes by which the logs that cannot be truncated may grow. A large entry makes it
      * negative.
      */
-    private double allowedBytes;
+    private double budgetBytes;
 
     /** A replica, as the budget sees it. */
     public interface LogOwner {
@@ -124,8 +124,8 @@ public final class LogBudget {
         if (!isTight() || replica.retainedLog().bytes() == 0) {
             return true;
         }
-        boolean isAllowed = allowedBytes > 0;
-        allowedBytes -= isAllowed ? entryBytes : 0;
+        boolean isAllowed = budgetBytes > 0;
+        budgetBytes -= isAllowed ? entryBytes : 0;
         return isAllowed;
     }
 
@@ -137,9 +137,9 @@ public final class LogBudget {
         double perNano = Math.max(0, retainedBytesMax - retainedBytes) / (double) FULL_AFTER_NANOS;
         long elapsedNanos = Math.min(nowNanos - checkedAtNanos, BURST_NANOS_MAX);
         checkedAtNanos = nowNanos;
-        allowedBytes =
+        budgetBytes =
                 isTight()
-                        ? Math.min(allowedBytes + perNano * elapsedNanos, perNano * BURST_NANOS_MAX)
+                        ? Math.min(budgetBytes + perNano * elapsedNanos, perNano * BURST_NANOS_MAX)
                         : 0;
     }
 

@@ -29,7 +29,7 @@ final class ReplicaCaps {
     record ExaminedCall(
             PartitionRequest<?> request,
             PlacementKey key,
-            ConsumedUnits least,
+            ConsumedUnits minimum,
             Verdict verdict,
             boolean isEnforced) {
         boolean isThrottled() {
@@ -37,7 +37,7 @@ final class ReplicaCaps {
         }
 
         boolean writes() {
-            return least.access() == Access.WRITE;
+            return minimum.access() == Access.WRITE;
         }
     }
 
@@ -54,18 +54,18 @@ final class ReplicaCaps {
             return null;
         }
         PartitionRequest<?> request = call.request();
-        ConsumedUnits least = ConsumedUnits.least(request);
+        ConsumedUnits minimum = ConsumedUnits.minimum(request);
         PlacementKey key = keyOf(request);
-        if (least.isFree()
+        if (minimum.isFree()
                 || request.isOfReplication()
                 || key == null
                 || !partition.descriptor().range().contains(key)
                 || (request.needsLeader() && !partition.serves())) {
             return null;
         }
-        Verdict verdict = buckets.admit(throttling, request, least, nowNanos);
+        Verdict verdict = buckets.admit(throttling, request, minimum, nowNanos);
         boolean isEnforced = throttling.mode() == ThrottlingMode.PROVISIONED;
-        return new ExaminedCall(request, key, least, verdict, isEnforced);
+        return new ExaminedCall(request, key, minimum, verdict, isEnforced);
     }
 
     private static @Nullable PlacementKey keyOf(PartitionRequest<?> request) {
@@ -86,22 +86,22 @@ final class ReplicaCaps {
     PartitionResponse answer(
             ExaminedCall call, PartitionResponse response, Heat heat, long nowNanos) {
         ConsumedUnits cost =
-                call.isThrottled() ? call.least() : ConsumedUnits.of(call.request(), response);
+                call.isThrottled() ? call.minimum() : ConsumedUnits.of(call.request(), response);
         if (call.isEnforced()) {
             heat.offer(buckets.secondsOf(cost), call.writes());
             boolean isOverCap =
-                    call.isThrottled() || buckets.debtMillis(call.least().access(), nowNanos) > 0;
+                    call.isThrottled() || buckets.debtMillis(call.minimum().access(), nowNanos) > 0;
             heat.offerKey(call, buckets.secondsOf(cost), isOverCap, nowNanos);
         }
         if (call.verdict() == Verdict.ADMIT) {
-            buckets.settle(call.least(), cost, nowNanos);
+            buckets.settle(call.minimum(), cost, nowNanos);
         }
         if (!(response instanceof PartitionResponse.Served served)) {
             return response;
         }
         int debtMillis =
                 call.isEnforced() && PartitionBuckets.isOfTransaction(call.request())
-                        ? buckets.debtMillis(call.least().access(), nowNanos)
+                        ? buckets.debtMillis(call.minimum().access(), nowNanos)
                         : 0;
         return debtMillis > 0 || call.verdict() == Verdict.REPORT
                 ? new PartitionResponse.OverCap(served, debtMillis)

@@ -105,7 +105,7 @@ final class ItemCountScan {
 
     /** The scan of one group: first its items, then the entries of each local index. */
     private final class GroupScan {
-        private final Countable subject;
+        private final Countable countable;
         private final long ballotRound;
         private final long fromLsn;
         private final ArrayDeque<Map.Entry<String, StoreRange>> indexesLeft;
@@ -117,18 +117,18 @@ final class ItemCountScan {
         private boolean reading;
         private boolean isCancelled;
 
-        GroupScan(Countable subject) {
-            this.subject = subject;
-            this.ballotRound = subject.ballotRound();
-            this.fromLsn = subject.appliedLsn();
-            this.indexesLeft = new ArrayDeque<>(subject.localIndexes().entrySet());
-            this.rest = subject.items();
+        GroupScan(Countable countable) {
+            this.countable = countable;
+            this.ballotRound = countable.ballotRound();
+            this.fromLsn = countable.appliedLsn();
+            this.indexesLeft = new ArrayDeque<>(countable.localIndexes().entrySet());
+            this.rest = countable.items();
             this.splitFinder =
                     new SplitPointFinder(sizeBytesMax.getAsLong() / 2, !indexesLeft.isEmpty());
         }
 
         boolean isOver() {
-            return isCancelled || !subject.countable() || subject.ballotRound() != ballotRound;
+            return isCancelled || !countable.countable() || countable.ballotRound() != ballotRound;
         }
 
         void readPage() {
@@ -140,7 +140,7 @@ final class ItemCountScan {
                     () -> read(page),
                     detail -> {
                         end();
-                        subject.damaged(detail);
+                        countable.damaged(detail);
                     });
         }
 
@@ -151,12 +151,12 @@ final class ItemCountScan {
                 return;
             }
             if (page.corruptKey != null) {
-                subject.corrupt(page.corruptKey, page.corruptDetail);
+                countable.corrupt(page.corruptKey, page.corruptDetail);
             }
             present = present.plus(page.contents);
             PlacementKey key = splitFinder.key;
             if (items == null && key != null && present.sizeBytes() > sizeBytesMax.getAsLong()) {
-                oversized.put(subject.id(), key);
+                oversized.put(countable.id(), key);
             }
             if (page.full()) {
                 rest = new StoreRange(StoreRange.after(page.lastKey), rest.to());
@@ -179,10 +179,11 @@ final class ItemCountScan {
                 present = Contents.NONE;
                 return;
             }
-            GroupContents contents = new GroupContents(subject.id(), ballotRound, ofItems, entries);
-            counted.put(subject.id(), new GroupCount(contents, fromLsn));
+            GroupContents contents =
+                    new GroupContents(countable.id(), ballotRound, ofItems, entries);
+            counted.put(countable.id(), new GroupCount(contents, fromLsn));
             if (ofItems.sizeBytes() <= sizeBytesMax.getAsLong()) {
-                oversized.remove(subject.id());
+                oversized.remove(countable.id());
             }
             end();
         }
@@ -284,34 +285,34 @@ final class ItemCountScan {
         int left = SEARCHED_MAX;
         for (var part : List.of(replicas.tailMap(from, false), replicas.headMap(from, true))) {
             for (R replica : part.values()) {
-                Countable subject = subjectOf.apply(replica);
+                Countable countable = subjectOf.apply(replica);
                 if (left-- == 0) {
                     return null;
                 }
-                lastScanned = subject.id();
-                if (isDue(subject)) {
-                    return new GroupScan(subject);
+                lastScanned = countable.id();
+                if (isDue(countable)) {
+                    return new GroupScan(countable);
                 }
             }
         }
         return null;
     }
 
-    private boolean isDue(Countable subject) {
-        if (!subject.countable()) {
+    private boolean isDue(Countable countable) {
+        if (!countable.countable()) {
             return false;
         }
-        GroupCount before = counted.get(subject.id());
+        GroupCount before = counted.get(countable.id());
         return before == null
-                || before.upToLsn() != subject.appliedLsn()
-                || before.contents().ballotRound() != subject.ballotRound();
+                || before.upToLsn() != countable.appliedLsn()
+                || before.contents().ballotRound() != countable.ballotRound();
     }
 
     /** Discards the count of a group that was split or that this node has stopped leading. */
     void forget(GroupId group) {
         counted.remove(group);
         oversized.remove(group);
-        if (scan != null && scan.subject.id().equals(group)) {
+        if (scan != null && scan.countable.id().equals(group)) {
             scan.isCancelled = true;
         }
     }

@@ -20,7 +20,7 @@ class FullDisksTest extends ServingFixture {
         return lastLsn() > before;
     }
 
-    private List<NodeId> told(boolean isFull) {
+    private List<NodeId> notified(boolean isFull) {
         return effects.sent.stream()
                 .filter(envelope -> envelope.message().equals(new Message.DiskFull(isFull)))
                 .map(Envelope::to)
@@ -35,7 +35,7 @@ class FullDisksTest extends ServingFixture {
     }
 
     @Test
-    void writesAreRefusedWhileNoQuorumHasRoom() {
+    void writesAreRefusedWhileNoQuorumHasSpace() {
         deliver(B, new Message.DiskFull(true));
         deliver(C, new Message.DiskFull(true));
         assertThat(takesWrite()).isFalse();
@@ -46,25 +46,25 @@ class FullDisksTest extends ServingFixture {
     }
 
     @Test
-    void aNodeTellsTheOthersWhenItIsFullAndWhenItHasRoom() {
+    void aNodeNotifiesTheOthersWhenItIsFullAndWhenItHasSpace() {
         effects.diskIsFull = true;
         shard.onTick(0);
-        assertThat(told(true)).containsExactly(B, C);
+        assertThat(notified(true)).containsExactly(B, C);
         effects.diskIsFull = false;
         shard.onTick(0);
-        assertThat(told(false)).containsExactly(B, C);
+        assertThat(notified(false)).containsExactly(B, C);
     }
 
     @Test
-    void nothingIsToldBelowTheFeatureLevel() {
+    void nothingIsReportedBelowTheFeatureLevel() {
         effects.featureLevel = FeatureLevel.FULL_DISKS - 1;
         effects.diskIsFull = true;
         shard.onTick(0);
-        assertThat(told(true)).isEmpty();
+        assertThat(notified(true)).isEmpty();
     }
 
     @Test
-    void aLeaderWhoseStoreWaitsForRoomResignsOnlyWhereOthersHaveRoom() {
+    void aLeaderWhoseStoreWaitsForSpaceResignsOnlyWhereOthersHaveSpace() {
         effects.diskIsFull = true;
         effects.storeBehindNanos = Timing.DEFAULT.stallNanos();
         deliver(B, new Message.DiskFull(true));

@@ -111,9 +111,9 @@ class ParkedReadsTest extends ServingFixture {
     @Test
     void aWaitEndsWithItsTimeAndWakesNoReplica() {
         shard.onTick(0);
-        long asleepNanos = context().scheduler().idleNanos(0);
+        long idleNanos = context().scheduler().idleNanos(0);
         read(lastLsn(), 300);
-        assertThat(context().scheduler().idleNanos(0)).isPositive().isEqualTo(asleepNanos);
+        assertThat(context().scheduler().idleNanos(0)).isPositive().isEqualTo(idleNanos);
         assertThat(shard.idleNanos(0)).isLessThanOrEqualTo(ParkedReads.CHECK_EVERY_NANOS);
 
         shard.onTick(MILLISECONDS.toNanos(250));

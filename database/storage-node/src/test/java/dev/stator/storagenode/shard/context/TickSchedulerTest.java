@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class TickSchedulerTest {
     private final TickScheduler awake = new TickScheduler();
-    private final List<Replica> campaigning = new ArrayList<>();
+    private final List<Replica> candidates = new ArrayList<>();
 
     /** Begins a campaign as soon as it may, and is idle for a time that the test sets. */
     private final class Replica implements TickScheduler.Tickable {
@@ -27,23 +27,23 @@ class TickSchedulerTest {
         }
 
         @Override
-        public long onTick(boolean mayCampaign) {
+        public long onTick(boolean mayStartElection) {
             ticks++;
             if (!wantsToLead) {
                 return idleNanos;
             }
-            if (!isCandidate() && !mayCampaign) {
+            if (!isCandidate() && !mayStartElection) {
                 return ReplicationGroup.AWAITS_TURN;
             }
             if (!isCandidate()) {
-                campaigning.add(this);
+                candidates.add(this);
             }
             return 0;
         }
 
         @Override
         public boolean isCandidate() {
-            return campaigning.contains(this);
+            return candidates.contains(this);
         }
     }
 
@@ -68,7 +68,7 @@ class TickSchedulerTest {
     }
 
     @Test
-    void oneThatWaitsForAMomentIsCalledThen() {
+    void oneThatWaitsForADeadlineIsCalledThen() {
         Replica replica = idleFor(100);
         awake.onTick(10, true);
         assertThat(awake.idleNanos(20)).isEqualTo(90);
@@ -79,7 +79,7 @@ class TickSchedulerTest {
     }
 
     @Test
-    void theEarliestMomentCounts() {
+    void theEarliestDeadlineCounts() {
         Replica replica = idleFor(100);
         awake.onTick(0, true);
         replica.idleNanos = 10;
@@ -102,7 +102,7 @@ class TickSchedulerTest {
     }
 
     @Test
-    void aFewCampaignAtOnceInTheOrderInWhichTheyCame() {
+    void aFewElectionsRunAtOnceInTheOrderInWhichTheyCame() {
         List<Replica> replicas = new ArrayList<>();
         for (int i = 0; i < 3 * TickScheduler.ELECTIONS_MAX; i++) {
             Replica replica = idleFor(0);
@@ -111,13 +111,13 @@ class TickSchedulerTest {
         }
         awake.onTick(1, true);
         awake.onTick(2, true);
-        assertThat(campaigning)
+        assertThat(candidates)
                 .containsExactlyElementsOf(replicas.subList(0, TickScheduler.ELECTIONS_MAX));
-        Replica won = campaigning.removeFirst();
+        Replica won = candidates.removeFirst();
         won.wantsToLead = false;
         awake.onTick(3, true);
-        assertThat(campaigning).hasSize(TickScheduler.ELECTIONS_MAX);
-        assertThat(campaigning.getLast()).isEqualTo(replicas.get(TickScheduler.ELECTIONS_MAX));
+        assertThat(candidates).hasSize(TickScheduler.ELECTIONS_MAX);
+        assertThat(candidates.getLast()).isEqualTo(replicas.get(TickScheduler.ELECTIONS_MAX));
     }
 
     /** After a start thousands of replicas wait for their turn. */
@@ -142,7 +142,7 @@ class TickSchedulerTest {
         awake.wake(last);
         awake.onTick(101, true);
         replicas.forEach(replica -> replica.wantsToLead = false);
-        campaigning.clear();
+        candidates.clear();
         awake.onTick(102, true);
         awake.onTick(103, true);
         assertThat(last.ticks).as("it waits no more").isEqualTo(3);
@@ -165,7 +165,7 @@ class TickSchedulerTest {
     }
 
     @Test
-    void nobodyCampaignsWhereNoneMay() {
+    void noElectionStartsWhereNoneMay() {
         Replica replica = idleFor(0);
         replica.wantsToLead = true;
         awake.onTick(1, false);
@@ -173,17 +173,17 @@ class TickSchedulerTest {
         assertThat(replica.ticks).isEqualTo(1);
         assertThat(awake.idleNanos(2)).isEqualTo(ReplicationGroup.IDLE);
         awake.onTick(3, true);
-        assertThat(campaigning).containsExactly(replica);
+        assertThat(candidates).containsExactly(replica);
     }
 
     @Test
-    void urgentCampaignsHaveABoundOfTheirOwn() {
+    void urgentElectionsHaveABoundOfTheirOwn() {
         for (int i = 0; i < 3 * TickScheduler.ELECTIONS_MAX; i++) {
             Replica replica = idleFor(0);
             replica.wantsToLead = true;
             awake.tickNow(replica, 1);
         }
-        assertThat(campaigning).hasSize(2 * TickScheduler.ELECTIONS_MAX);
+        assertThat(candidates).hasSize(2 * TickScheduler.ELECTIONS_MAX);
     }
 
     @Test

@@ -261,7 +261,7 @@ class ReplicaTombstonesTest extends ShardFixture {
     }
 
     @Test
-    void aLateInvitationWritesNoTombstoneOverAReplica() {
+    void aLateCreateRequestWritesNoTombstoneOverAReplica() {
         shard.start(Map.of(), 0);
         shard.host(replica(A, B, C));
 
@@ -318,7 +318,7 @@ class ReplicaTombstonesTest extends ShardFixture {
     }
 
     @Test
-    void aFirstMemberThatHasLeftTheNewDiskStaysAway() {
+    void anInitialMemberThatHasLeftTheNewDiskDoesNotReturn() {
         var left = Optional.of(new ReplicaRecord.Removal(new Ballot(3, B), 4));
         recover(GROUP, new ReplicaRecord.Dropped(replica(A, B, C), left));
         hostOnNewDisk(FeatureLevel.REJOINING_MEMBERS);

@@ -9,10 +9,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class LeadershipReturnTest {
-    private final List<Long> handedOver = new ArrayList<>();
+    private final List<Long> transferred = new ArrayList<>();
     private final LeadershipReturn leaderships = new LeadershipReturn();
 
-    private record Led(GroupId id, boolean leadsForFirst, List<Long> handedOver)
+    private record Led(GroupId id, boolean leadsForFirst, List<Long> transferred)
             implements LeadershipReturn.LedGroup {
         @Override
         public boolean isPreferredLeaderReady(long nowNanos) {
@@ -21,13 +21,13 @@ class LeadershipReturnTest {
 
         @Override
         public void transferLeadership(long nowNanos) {
-            handedOver.add(id.value());
+            transferred.add(id.value());
         }
     }
 
     private List<Led> groups(long first, long last, boolean leadsForFirst) {
         return LongStream.rangeClosed(first, last)
-                .mapToObj(id -> new Led(new GroupId(id), leadsForFirst, handedOver))
+                .mapToObj(id -> new Led(new GroupId(id), leadsForFirst, transferred))
                 .toList();
     }
 
@@ -37,10 +37,10 @@ class LeadershipReturnTest {
         all.addAll(groups(6, 11, true));
 
         leaderships.check(all, 0);
-        assertThat(handedOver).containsExactly(6L, 7L, 8L, 9L);
+        assertThat(transferred).containsExactly(6L, 7L, 8L, 9L);
 
         leaderships.check(all, 1);
-        assertThat(handedOver).containsExactly(6L, 7L, 8L, 9L, 10L, 11L);
+        assertThat(transferred).containsExactly(6L, 7L, 8L, 9L, 10L, 11L);
     }
 
     @Test
@@ -49,9 +49,9 @@ class LeadershipReturnTest {
         leaderships.check(one, 0);
 
         leaderships.check(one, LeadershipReturn.RETRY_NANOS - 1);
-        assertThat(handedOver).hasSize(1);
+        assertThat(transferred).hasSize(1);
 
         leaderships.check(one, LeadershipReturn.RETRY_NANOS);
-        assertThat(handedOver).hasSize(2);
+        assertThat(transferred).hasSize(2);
     }
 }

@@ -66,7 +66,7 @@ class BackPressureTest extends ShardFixture {
     }
 
     @Test
-    void anExhaustedDiskTakesLittleMoreUntilItHasRoom() {
+    void anExhaustedDiskTakesLittleMoreUntilItHasSpace() {
         int allowed =
                 1 + (int) (BackPressure.EXHAUSTED_BYTES_MAX >> 20); // The system group is exempt.
         host(allowed + 2);

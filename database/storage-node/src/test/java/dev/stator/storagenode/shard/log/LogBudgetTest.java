@@ -68,13 +68,13 @@ class LogBudgetTest {
 
     /** Logs are long under load, whoever lags. */
     @Test
-    void thereIsAlwaysRoomForTheFirstSnapshot() {
+    void thereIsAlwaysSpaceForTheFirstSnapshot() {
         tick(List.of(new Replica(false, 5_000, 0)), 0);
         assertThat(logs.hasCapacity()).isTrue();
     }
 
     @Test
-    void whatIsNeededLeavesNoRoomForMoreSnapshots() {
+    void whatIsNeededLeavesNoSpaceForMoreSnapshots() {
         Replica catchingUp = new Replica(true, 1_000, 1_000);
         tick(List.of(catchingUp), 0);
         assertThat(logs.hasCapacity()).isFalse();

@@ -17,8 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WalWritesTest extends ShardFixture {
-    private final BackPressure intake = context().backPressure();
-    private final WalWrites tickets = new WalWrites(effects, intake);
+    private final BackPressure backPressure = context().backPressure();
+    private final WalWrites walWrites = new WalWrites(effects, backPressure);
     private final List<String> durable = new ArrayList<>();
 
     private static ReplicaRecord record(long bytes) {
@@ -27,7 +27,7 @@ class WalWritesTest extends ShardFixture {
     }
 
     private void append(String name, long bytes) {
-        tickets.append(GROUP, record(bytes), () -> durable.add(name), 0);
+        walWrites.append(GROUP, record(bytes), () -> durable.add(name), 0);
     }
 
     private static Envelope answer(long callId) {
@@ -39,55 +39,55 @@ class WalWritesTest extends ShardFixture {
     void answersThatWaitForARecordLeaveItItsPlace() {
         append("first", 0);
         append("second", 0);
-        tickets.answerWhenDurable(answer(1));
-        tickets.answerWhenDurable(answer(2));
+        walWrites.answerWhenDurable(answer(1));
+        walWrites.answerWhenDurable(answer(2));
         append("third", 0);
 
-        tickets.onSynced(1);
+        walWrites.onSynced(1);
         assertThat(effects.sent).isEmpty();
 
-        tickets.onSynced(2);
+        walWrites.onSynced(2);
         assertThat(effects.sent).startsWith(answer(1));
         assertThat(durable).containsExactly("first", "second");
     }
 
     @Test
-    void aRecordThatAnAnswerWaitsForGivesItsRoomBack() {
+    void aRecordThatAnAnswerWaitsForGivesItsCapacityBack() {
         append("large", Limits.DEFAULT.unsyncedBytes());
-        tickets.answerWhenDurable(answer(1));
-        assertThat(intake.walHasCapacity()).isFalse();
+        walWrites.answerWhenDurable(answer(1));
+        assertThat(backPressure.walHasCapacity()).isFalse();
 
-        tickets.onSynced(1);
+        walWrites.onSynced(1);
 
-        assertThat(intake.walHasCapacity()).isTrue();
+        assertThat(backPressure.walHasCapacity()).isTrue();
     }
 
     @Test
-    void theWalIsFullFromWhenItFillsUntilItHasRoomAgain() {
+    void theWalIsFullFromWhenItFillsUntilItHasCapacityAgain() {
         append("small", 0);
-        assertThat(intake.walFullNanos(9)).isZero();
+        assertThat(backPressure.walFullNanos(9)).isZero();
 
-        tickets.append(GROUP, record(Limits.DEFAULT.unsyncedBytes()), null, 5);
-        tickets.append(GROUP, record(0), null, 7);
-        assertThat(intake.walFullNanos(9)).isEqualTo(4);
-        assertThat(intake.acceptsProposals()).isFalse();
+        walWrites.append(GROUP, record(Limits.DEFAULT.unsyncedBytes()), null, 5);
+        walWrites.append(GROUP, record(0), null, 7);
+        assertThat(backPressure.walFullNanos(9)).isEqualTo(4);
+        assertThat(backPressure.acceptsProposals()).isFalse();
 
-        tickets.onSynced(3);
-        assertThat(intake.walFullNanos(9)).isZero();
+        walWrites.onSynced(3);
+        assertThat(backPressure.walFullNanos(9)).isZero();
     }
 
     @Test
     void aSharedSyncTellsEachReplicaOnlyOfItsOwnRecordsInIt() {
         WalWrites.Writer one = new CountingWriter(GROUP);
         WalWrites.Writer other = new CountingWriter(OTHER_GROUP);
-        List.of(one, other, one, other, one).forEach(it -> tickets.append(it, record(0), 0));
+        List.of(one, other, one, other, one).forEach(it -> walWrites.append(it, record(0), 0));
 
-        tickets.onSynced(3);
+        walWrites.onSynced(3);
         assertThat(durable).containsExactly("2 of 7", "1 of 8");
 
         durable.clear();
-        tickets.onSynced(3);
-        tickets.onSynced(4);
+        walWrites.onSynced(3);
+        walWrites.onSynced(4);
         assertThat(durable).containsExactly("2 of 8");
     }
 

@@ -31,7 +31,7 @@ class ReplayBoundTest {
     private static final Ballot FIRST = new Ballot(1, B);
     private static final Ballot SECOND = new Ballot(2, C);
     private static final byte[] PLAIN = CommandCodec.encode(new Command.Changes(List.of()));
-    private static final byte[] TOLD =
+    private static final byte[] STREAMED =
             CommandCodec.encode(
                     new Command.TrackedChange(
                             EncodedCommand.of(PLAIN),
@@ -91,9 +91,9 @@ class ReplayBoundTest {
     @Test
     void whatAStreamTellsOfStaysUnlessTheChangeLogHasIt() {
         RecoveredReplica log = begin(5_000, 700);
-        replay(1, 700, FIRST, TOLD);
+        replay(1, 700, FIRST, STREAMED);
         replay(701, 900, FIRST, PLAIN);
-        replay(901, 5_000, FIRST, TOLD);
+        replay(901, 5_000, FIRST, STREAMED);
         assertThat(log.baseLsn()).isEqualTo(900);
     }
 

@@ -75,9 +75,9 @@ class BacklogsTest extends FollowerFixture {
 
     @Test
     void aBacklogWithAGapIsGivenUpUntilNobodyLacksAnything() {
-        effects.backlogHasRoom = false;
+        effects.backlogHasSpace = false;
         cut(PLAIN);
-        effects.backlogHasRoom = true;
+        effects.backlogHasSpace = true;
         cut(PLAIN);
         hear(B, C);
         cut(PLAIN);
@@ -129,7 +129,7 @@ class BacklogsTest extends FollowerFixture {
     @Test
     void oneThatWasGivenUpIsNotRead() {
         cut(PLAIN);
-        effects.backlogHasRoom = false;
+        effects.backlogHasSpace = false;
         cut(PLAIN);
 
         cAsksFrom(lead(), 1);
@@ -159,7 +159,7 @@ class BacklogsTest extends FollowerFixture {
     }
 
     @Test
-    void fewReadsAreUnderWayAndTheOthersTakeTheirTurn() {
+    void fewReadsAreInFlightAndTheOthersTakeTheirTurn() {
         List<List<LogEntry>> runs = new ArrayList<>();
         for (int group = 0; group <= Backlogs.READS_MAX; group++) {
             read(new GroupId(group), 1, runs);

@@ -56,7 +56,7 @@ class IndexMaintenanceTest extends ServingFixture {
     }
 
     @Test
-    void anotherMemberIsToldOfCommittedEntriesOnlyAndOfAPageAtATime() {
+    void anotherMemberIsSentOnlyCommittedEntriesAndAPageAtATime() {
         long before = lastLsn();
         for (String pk : List.of("a", "b", "c")) {
             propose(pk, FeedHost.PAGE_BYTES / 2);
@@ -69,7 +69,7 @@ class IndexMaintenanceTest extends ServingFixture {
     }
 
     @Test
-    void aShardEndsBehindTheWritesThatAreUnderWay() {
+    void aShardEndsBehindTheWritesThatAreInFlight() {
         var stream = new TableSettings.Stream(true, StreamViewType.KEYS_ONLY, "label");
         var definition = new TableDefinition(SampleTables.wanted("t").schema(), stream, null);
         deliver(B, new IndexMessage.DefineTable(1, GROUP, 1, definition));

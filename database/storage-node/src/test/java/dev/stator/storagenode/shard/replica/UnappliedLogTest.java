@@ -106,7 +106,7 @@ class UnappliedLogTest extends FollowerFixture {
         return effects.sent.stream()
                 .map(Envelope::message)
                 .filter(IndexMessage.LogEntries.class::isInstance)
-                .map(told -> ((IndexMessage.LogEntries) told).entries())
+                .map(answer -> ((IndexMessage.LogEntries) answer).entries())
                 .toList();
     }
 
@@ -148,11 +148,11 @@ class UnappliedLogTest extends FollowerFixture {
     }
 
     @Test
-    void itStaysInMemoryWhileFilesHaveNoRoomOrAreGivenUp() {
+    void itStaysInMemoryWhileFilesHaveNoSpaceOrAreGivenUp() {
         commitRecord();
-        effects.backlogHasRoom = false;
+        effects.backlogHasSpace = false;
         pass(UnappliedLog.HOLD_NANOS);
-        effects.backlogHasRoom = true;
+        effects.backlogHasSpace = true;
         pass(UnappliedLog.HOLD_NANOS);
         effects.backlog.clear();
 
@@ -168,7 +168,7 @@ class UnappliedLogTest extends FollowerFixture {
         Item item = Item.of(Map.of("pk", new AttributeValue.S("x".repeat(300_000))));
         StoredItem stored = StoredItem.of(item, 1, ItemSize.of(item));
         var put = new Command.Change.Put(PlacementKey.FIRST, stored);
-        effects.backlogHasRoom = filesAreGivenUp;
+        effects.backlogHasSpace = filesAreGivenUp;
         commitRecord();
 
         for (long bytes = 0; bytes <= context().limits().retainedBytes(); ) {
@@ -225,7 +225,7 @@ class UnappliedLogTest extends FollowerFixture {
     }
 
     @Test
-    void aLeaderIsToldWhatIsHereAndWhatIsNotButNothingOfWhatMayStillCome() {
+    void aLeaderLearnsWhatIsHereAndWhatIsNotButNothingOfWhatMayStillCome() {
         LogEntry record = commitRecord();
 
         assertThat(ask(2)).containsExactly(List.of(record));

@@ -236,7 +236,7 @@ class WriteCallsTest extends ServingFixture {
     }
 
     @Test
-    void eachWriteIsToldItsIndexUnits() {
+    void eachWriteIsAnsweredWithItsIndexUnits() {
         var table = SampleTables.indexed(SampleTables.active("orders", 1, 1), 9, 1);
         Partition partition = replicas().member(GROUP).orElseThrow().partition();
         partition.metadata().defineTable(1, TableDefinition.of(table), () -> {});

@@ -36,7 +36,7 @@ class ItemCountScanTest {
     private final TreeMap<GroupId, Group> groups = new TreeMap<>();
     private final Pages pages = new Pages();
     private long sizeBytesMax = Long.MAX_VALUE;
-    private final ItemCountScan census = new ItemCountScan(pages, () -> sizeBytesMax, 0);
+    private final ItemCountScan scan = new ItemCountScan(pages, () -> sizeBytesMax, 0);
     private long now;
 
     /** Scans wait until they are let go on. */
@@ -138,7 +138,7 @@ class ItemCountScanTest {
 
     private void tick() {
         now += ItemCountScan.PAGE_EVERY_NANOS;
-        census.onTick(groups, each -> each, now);
+        scan.onTick(groups, each -> each, now);
     }
 
     private void endScans() {
@@ -177,13 +177,13 @@ class ItemCountScanTest {
         Group group = group(7);
         put(1, item(1, 10));
         tick();
-        census.onTick(groups, each -> each, now);
-        census.onTick(groups, each -> each, now + ItemCountScan.PAGE_EVERY_NANOS);
+        scan.onTick(groups, each -> each, now);
+        scan.onTick(groups, each -> each, now + ItemCountScan.PAGE_EVERY_NANOS);
         assertThat(pages.scans).as("the first page is still being read").isEqualTo(1);
         endScans();
         group.appliedLsn++;
-        census.onTick(groups, each -> each, now + 2 * ItemCountScan.PAGE_EVERY_NANOS);
-        census.onTick(groups, each -> each, now + 3 * ItemCountScan.PAGE_EVERY_NANOS - 1);
+        scan.onTick(groups, each -> each, now + 2 * ItemCountScan.PAGE_EVERY_NANOS);
+        scan.onTick(groups, each -> each, now + 3 * ItemCountScan.PAGE_EVERY_NANOS - 1);
         assertThat(pages.scans).isEqualTo(2);
     }
 
@@ -212,7 +212,7 @@ class ItemCountScanTest {
         group.ballotRound = 2;
         pass(2);
         assertThat(counted().getFirst().ballotRound()).isEqualTo(2);
-        census.forget(group.id);
+        scan.forget(group.id);
         assertThat(counted()).isEmpty();
     }
 
@@ -223,7 +223,7 @@ class ItemCountScanTest {
         pass(1);
         assertThat(group.damage).hasSize(1);
         assertThat(counted()).as("the count goes on").hasSize(1);
-        census.forget(group.id);
+        scan.forget(group.id);
         store.clear();
         pages.damaged = true;
         group.appliedLsn++;
@@ -264,16 +264,16 @@ class ItemCountScanTest {
                 .forEach(i -> store.put(StoreKey.of(1, PlacementKey.atHash(i)), stored));
         sizeBytesMax = 200L * ItemSize.of(item(100, 5_000));
         pass(1);
-        assertThat(census.oversized()).isEmpty();
+        assertThat(scan.oversized()).isEmpty();
         pass(1);
-        assertThat(census.oversized())
+        assertThat(scan.oversized())
                 .singleElement()
                 .satisfies(finding -> assertThat(finding.key()).contains(PlacementKey.atHash(100)));
-        census.forget(group.id);
-        assertThat(census.oversized()).isEmpty();
+        scan.forget(group.id);
+        assertThat(scan.oversized()).isEmpty();
     }
 
     private List<GroupContents> counted() {
-        return groups.keySet().stream().flatMap(id -> census.contents(id).stream()).toList();
+        return groups.keySet().stream().flatMap(id -> scan.contents(id).stream()).toList();
     }
 }

@@ -68,7 +68,7 @@ class ReportSenderTest implements ReportSender.Source {
                 .toList();
     }
 
-    private List<Integer> toldOf(int nodes, Function<NodeId, Address> role) {
+    private List<Integer> notifiedNodes(int nodes, Function<NodeId, Address> role) {
         return IntStream.range(0, nodes)
                 .filter(i -> !routesTo(role.apply(node(i))).isEmpty())
                 .boxed()
@@ -79,8 +79,8 @@ class ReportSenderTest implements ReportSender.Source {
     void aSliceHasFewReceiversHoweverManyNodesThereAre() {
         sender(300, 100).sendPage(this);
 
-        assertThat(toldOf(300, Address::admin)).containsExactly(0, 1, 2);
-        assertThat(toldOf(300, Address::memDs)).hasSize(ReportSender.MEMDS_NODES_MAX);
+        assertThat(notifiedNodes(300, Address::admin)).containsExactly(0, 1, 2);
+        assertThat(notifiedNodes(300, Address::memDs)).hasSize(ReportSender.MEMDS_NODES_MAX);
         assertThat(sent).hasSizeLessThan(23);
     }
 
@@ -105,8 +105,8 @@ class ReportSenderTest implements ReportSender.Source {
         sender.routes().addLed(route(7, 10, 11, 12));
         sender.sendUpdates(this);
 
-        assertThat(toldOf(30, Address::memDs)).hasSize(30);
-        assertThat(toldOf(30, Address::admin)).containsExactly(0, 1, 2, 10, 11, 12);
+        assertThat(notifiedNodes(30, Address::memDs)).hasSize(30);
+        assertThat(notifiedNodes(30, Address::admin)).containsExactly(0, 1, 2, 10, 11, 12);
     }
 
     @Test
@@ -115,7 +115,7 @@ class ReportSenderTest implements ReportSender.Source {
         sender.routes().addLed(route(1, 10, 11, 12));
         sender.sendPage(this);
 
-        assertThat(toldOf(30, Address::admin)).hasSize(30);
+        assertThat(notifiedNodes(30, Address::admin)).hasSize(30);
     }
 
     @Test
@@ -136,7 +136,7 @@ class ReportSenderTest implements ReportSender.Source {
                                                 : Stream.<GroupContents>empty())
                                 .distinct())
                 .hasSize(10_000);
-        assertThat(toldOf(30, Address::admin)).containsExactly(0, 1, 20);
+        assertThat(notifiedNodes(30, Address::admin)).containsExactly(0, 1, 20);
     }
 
     @Test
@@ -146,8 +146,8 @@ class ReportSenderTest implements ReportSender.Source {
         sender.catchUp(node(20));
         sender.sendUpdates(this);
 
-        assertThat(toldOf(30, Address::memDs)).containsExactly(11, 20);
-        assertThat(toldOf(30, Address::admin)).containsExactly(11);
+        assertThat(notifiedNodes(30, Address::memDs)).containsExactly(11, 20);
+        assertThat(notifiedNodes(30, Address::admin)).containsExactly(11);
     }
 
     @Override

@@ -22,7 +22,7 @@ class RouteReporterTest {
     private final RouteReporter reporter = new RouteReporter();
 
     @Test
-    void newsIsToldOnceAndSlicesForEver() {
+    void updatesAreReportedOnceAndPagesForEver() {
         reporter.addLed(route(5, NODE_A, 1));
         assertThat(reporter.takeUpdates()).contains(new PushRoutes(List.of(route(5, NODE_A, 1))));
         assertThat(reporter.takeUpdates()).isEmpty();
@@ -35,7 +35,7 @@ class RouteReporterTest {
     }
 
     @Test
-    void whatIsNotLedAnyMoreIsNotTold() {
+    void whatIsNotLedAnyMoreIsNotReported() {
         reporter.addLed(route(5, NODE_A, 1));
         reporter.addLed(route(6, NODE_B, 1));
         reporter.removeLed(new GroupId(5));
@@ -47,11 +47,11 @@ class RouteReporterTest {
     @Test
     void slicesGoRoundAllThatIsLed() {
         LongStream.rangeClosed(1, MANY).forEach(group -> reporter.addLed(route(group, NODE_A, 1)));
-        List<GroupRoute> told = new ArrayList<>(reporter.nextRoutes().routes());
-        assertThat(told).hasSize(RouteReporter.PAGE_GROUPS);
-        told.addAll(reporter.nextRoutes().routes());
-        assertThat(told).hasSize(MANY).doesNotHaveDuplicates();
-        assertThat(reporter.nextRoutes().routes().getFirst()).isEqualTo(told.getFirst());
+        List<GroupRoute> reported = new ArrayList<>(reporter.nextRoutes().routes());
+        assertThat(reported).hasSize(RouteReporter.PAGE_GROUPS);
+        reported.addAll(reporter.nextRoutes().routes());
+        assertThat(reported).hasSize(MANY).doesNotHaveDuplicates();
+        assertThat(reporter.nextRoutes().routes().getFirst()).isEqualTo(reported.getFirst());
     }
 
     @Test
@@ -66,14 +66,14 @@ class RouteReporterTest {
 
     /** Whoever forgets what it has not heard of for five minutes must have heard of all by then. */
     @Test
-    void aGreatManyGroupsAreToldInThreeMinutes() {
+    void aGreatManyGroupsAreReportedInThreeMinutes() {
         int many = 100_000;
         LongStream.rangeClosed(1, many).forEach(group -> reporter.addLed(route(group, NODE_A, 1)));
-        int told = 0;
+        int reported = 0;
         for (int i = 0; i < 180; i++) {
-            told += reporter.nextRoutes().routes().size();
+            reported += reporter.nextRoutes().routes().size();
         }
-        assertThat(told).isGreaterThanOrEqualTo(many);
+        assertThat(reported).isGreaterThanOrEqualTo(many);
     }
 
     private static GroupRoute route(long group, NodeId leader, long round) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class IndexComparisonTest extends ServingFixture {
     @Test
-    void anIndexIsNotTakenForDeletedWhileANewCatalogIsUnderWay() {
+    void anIndexIsNotTakenForDeletedWhileNewMetadataIsInFlight() {
         var table = SampleTables.indexed(SampleTables.active("t", 1, 1), 2, 1);
         var definition = TableDefinition.of(table.schema());
         deliver(B, new IndexMessage.DefineTable(1, GROUP, 1, definition));

@@ -61,13 +61,13 @@ class RowDifferenceTest {
         "xxx, y, ARCHIVE, -1",
         "---, x, ARCHIVE, -1"
     })
-    void onlyAMajorityOfReplicasThatTheArchiveDoesNotContradictHealsAnother(
-            String replicas, String archive, ScrubFinding.Kind kind, int healed) {
+    void onlyAMajorityOfReplicasThatTheArchiveDoesNotContradictRepairsAnother(
+            String replicas, String archive, ScrubFinding.Kind kind, int repaired) {
         RowDifference difference = among(ITEM, replicas, archive, Digester.END).getFirst();
 
         assertThat(difference.kind()).isEqualTo(kind);
         assertThat(difference.wrong())
-                .isEqualTo(healed < 0 ? List.of() : List.of(new NodeId(0, healed)));
+                .isEqualTo(repaired < 0 ? List.of() : List.of(new NodeId(0, repaired)));
         assertThat(difference.unconfirmed().wrong()).as("while the archive is away").isEmpty();
     }
 

@@ -23,15 +23,15 @@ class ServingLeaderTest extends ServingFixture {
     }
 
     @Test
-    void itsWritesSetThePaceOfCopies() {
+    void itsWritesSetTheRateOfCopies() {
         for (int i = 0; i < SnapshotPacer.BUSY_EVENTS; i++) {
             put();
             holdAll(B, C);
         }
-        SnapshotPacer pace = snapshots().pacer();
-        pace.spendOnSending(SendingRate.BYTES_PER_SECOND_MIN, 0);
-        assertThat(pace.allows(SECOND_NANOS / 2)).isTrue();
-        assertThat(pace.allowsSending(SECOND_NANOS / 2)).isFalse();
-        assertThat(pace.allowsSending(SECOND_NANOS)).isTrue();
+        SnapshotPacer pacer = snapshots().pacer();
+        pacer.spendOnSending(SendingRate.BYTES_PER_SECOND_MIN, 0);
+        assertThat(pacer.allows(SECOND_NANOS / 2)).isTrue();
+        assertThat(pacer.allowsSending(SECOND_NANOS / 2)).isFalse();
+        assertThat(pacer.allowsSending(SECOND_NANOS)).isTrue();
     }
 }

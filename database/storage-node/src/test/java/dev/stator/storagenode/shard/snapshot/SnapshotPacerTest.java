@@ -17,15 +17,15 @@ class SnapshotPacerTest {
     private static final int CHUNK_BYTES = 128 << 10;
     private static final double MIB = 1 << 20;
 
-    private final SnapshotPacer pace = new SnapshotPacer(0);
+    private final SnapshotPacer pacer = new SnapshotPacer(0);
     private final Random random = new Random(SEED);
     private long nowNanos;
     private long lsn;
 
     private void write(double times) {
-        pace.onProposed(GROUP, ++lsn, nowNanos);
+        pacer.onProposed(GROUP, ++lsn, nowNanos);
         long tookNanos = (long) (USUAL_NANOS * times * random.nextExponential());
-        pace.onCommitted(GROUP, lsn, nowNanos + tookNanos);
+        pacer.onCommitted(GROUP, lsn, nowNanos + tookNanos);
     }
 
     private void writeWithoutCopy() {
@@ -39,8 +39,8 @@ class SnapshotPacerTest {
         long bytes = 0;
         for (int i = 0; i < WRITES_PER_SECOND; i++, nowNanos += APART_NANOS) {
             clients.run();
-            if (pace.allowsSending(nowNanos)) {
-                pace.spendOnSending(CHUNK_BYTES, nowNanos);
+            if (pacer.allowsSending(nowNanos)) {
+                pacer.spendOnSending(CHUNK_BYTES, nowNanos);
                 bytes += CHUNK_BYTES;
             }
         }
@@ -104,9 +104,9 @@ class SnapshotPacerTest {
     void besideReadsAndAWriteASecondACopyGetsFastWithinTenMinutes() {
         double mib = 0;
         for (int second = 0; second < 600; second++) {
-            pace.onProposed(GROUP, ++lsn, nowNanos);
-            pace.onCommitted(GROUP, lsn, nowNanos + (long) USUAL_NANOS);
-            mib = copyForASecond(() -> pace.onTraffic(nowNanos));
+            pacer.onProposed(GROUP, ++lsn, nowNanos);
+            pacer.onCommitted(GROUP, lsn, nowNanos + (long) USUAL_NANOS);
+            mib = copyForASecond(() -> pacer.onTraffic(nowNanos));
         }
 
         assertThat(mib).isBetween(7.8, 8.2);
@@ -116,8 +116,8 @@ class SnapshotPacerTest {
     void besideReadsAloneTheRateIsTheHighest() {
         writeWithoutCopy();
         nowNanos += SendingRate.TIMED_NANOS_MAX + 1_000_000_000L;
-        copyForASecond(() -> pace.onTraffic(nowNanos));
-        assertThat(copyForASecond(() -> pace.onTraffic(nowNanos))).isBetween(7.8, 8.2);
+        copyForASecond(() -> pacer.onTraffic(nowNanos));
+        assertThat(copyForASecond(() -> pacer.onTraffic(nowNanos))).isBetween(7.8, 8.2);
     }
 
     @Test
@@ -127,8 +127,8 @@ class SnapshotPacerTest {
         for (int second = 0; second < 30; second++) {
             mib =
                     copyForASecond(() -> {
-                        pace.onProposed(GROUP, ++lsn, nowNanos);
-                        pace.onCommitted(GROUP, lsn - 2 * WRITES_PER_SECOND, nowNanos);
+                        pacer.onProposed(GROUP, ++lsn, nowNanos);
+                        pacer.onCommitted(GROUP, lsn - 2 * WRITES_PER_SECOND, nowNanos);
                     });
         }
 
@@ -137,7 +137,7 @@ class SnapshotPacerTest {
 
     @Test
     void aWriteThatIsNeverCommittedDoesNotEndTheTiming() {
-        pace.onProposed(new GroupId(8), 1, nowNanos);
+        pacer.onProposed(new GroupId(8), 1, nowNanos);
         writeWithoutCopy();
         assertThat(copy(4, _ -> 20)).isLessThan(1.2);
     }

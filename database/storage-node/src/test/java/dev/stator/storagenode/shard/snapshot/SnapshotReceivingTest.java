@@ -124,13 +124,13 @@ class SnapshotReceivingTest extends ShardFixture {
     @Test
     void aChunkThatIsNotWhatWasReadIsLeftForItsRepetition() {
         receive(1);
-        SnapshotChunk sound = chunk(1, 1, 1);
+        SnapshotChunk intact = chunk(1, 1, 1);
         byte[] value = VALUE.clone();
         value[7] ^= 1;
         List<StoreWrite> rows = List.of(new StoreWrite.Put(key(1), value));
-        deliver(B, new SnapshotChunk(GROUP, 1, 1, LSN, STATE, rows, false, sound.span()));
+        deliver(B, new SnapshotChunk(GROUP, 1, 1, LSN, STATE, rows, false, intact.span()));
         assertThat(taken()).containsExactly(0);
-        deliver(B, sound);
+        deliver(B, intact);
         assertThat(taken()).containsExactly(0, 1);
     }
 
@@ -193,7 +193,8 @@ class SnapshotReceivingTest extends ShardFixture {
 
     @ParameterizedTest
     @CsvSource({"6, true", "5, false"})
-    void aSenderThatUnderstandsItIsToldOfAFileThatCannotBeWritten(int level, boolean isTold) {
+    void aSenderThatUnderstandsItIsNotifiedOfAFileThatCannotBeWritten(
+            int level, boolean isNotified) {
         effects.featureLevel = level;
         receive(SnapshotWriter.BATCHED_CHUNKS + 1);
         effects.flushes.removeLast().run();
@@ -201,13 +202,13 @@ class SnapshotReceivingTest extends ShardFixture {
         effects.files.getFirst().failed.run();
         assertThat(sent(SnapshotMessage.SnapshotRefused.class))
                 .isEqualTo(
-                        isTold
+                        isNotified
                                 ? List.of(new SnapshotMessage.SnapshotRefused(GROUP, 1))
                                 : List.of());
     }
 
     @Test
-    void theFileOfATransferThatHasFallenSilentIsGivenUp() {
+    void theFileOfATransferThatHasBecomeUnresponsiveIsGivenUp() {
         receive(SnapshotWriter.BATCHED_CHUNKS + 1);
         effects.flushes.removeLast().run();
         effects.files.getFirst().appended.run();
@@ -226,7 +227,7 @@ class SnapshotReceivingTest extends ShardFixture {
     }
 
     @Test
-    void aFullDiskTakesOnlyTheChunkThatMakesRoom() {
+    void aFullDiskTakesOnlyTheChunkThatMakesSpace() {
         effects.diskIsFull = true;
         receive(2);
         assertThat(taken()).containsExactly(0);
@@ -236,7 +237,7 @@ class SnapshotReceivingTest extends ShardFixture {
     }
 
     @Test
-    void aBusyShardTakesRowsAtItsPace() {
+    void aBusyShardTakesRowsAtItsRate() {
         receive(0);
         for (int i = 0; i < SnapshotPacer.BUSY_EVENTS; i++) {
             deliver(B, new Message.PartitionCall(i, GROUP, new PartitionRequest.FindKeptChanges()));
@@ -251,7 +252,7 @@ class SnapshotReceivingTest extends ShardFixture {
     }
 
     @Test
-    void anIdleShardKeepsToItsPaceWhileASenderIsBusy() {
+    void anIdleShardKeepsToItsRateWhileASenderIsBusy() {
         receive(0);
         deliver(C, new SnapshotMessage.SenderBusy(GROUP, 7));
         for (int row = 0; row < 4; row++) {

@@ -55,7 +55,7 @@ class SnapshotSendingTest extends ShardFixture {
 
     /** Nobody answers its first piece: the follower has what it lacked from an earlier one. */
     @Test
-    void aSnapshotThatIsWantedNoMoreMakesRoomForOthers() {
+    void aSnapshotThatIsWantedNoMoreMakesSpaceForOthers() {
         ShardEffects.ScriptedView view = sendSnapshot();
         while (effects.sent.stream()
                 .noneMatch(each -> each.message() instanceof SnapshotMessage.SnapshotChunk)) {
@@ -152,7 +152,7 @@ class SnapshotSendingTest extends ShardFixture {
     }
 
     @Test
-    void atTheFirstLevelASnapshotLeavesPieceByPieceUntilAllIsSent() {
+    void atTheFirstLevelASnapshotLeavesChunkByChunkUntilAllIsSent() {
         effects.featureLevel = FeatureLevel.FIRST;
         for (int i = 0; i < 20; i++) {
             byte[] key = StoreKey.of(1, PlacementKey.of(new AttributeValue.S("k" + i)));
@@ -180,7 +180,7 @@ class SnapshotSendingTest extends ShardFixture {
     }
 
     @Test
-    void aPieceThatIsNotAnsweredIsSentAgainForAWhile() {
+    void aChunkThatIsNotAnsweredIsSentAgainForAWhile() {
         ShardEffects.ScriptedView view = sendSnapshot();
         Ballot led = shard.status(0).getFirst().leaderBallot();
         deliver(B, new Message.Replication(GROUP, new GroupMessage.Accepted(led, 1, 1, 1, 0)));

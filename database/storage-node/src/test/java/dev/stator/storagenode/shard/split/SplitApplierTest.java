@@ -196,7 +196,7 @@ class SplitApplierTest extends ShardFixture {
     }
 
     @Test
-    void whoeverLeadsTheParentAnnouncesItsSplitAgainAndAgain() {
+    void everyLeaderOfTheParentAnnouncesItsSplitAgainAndAgain() {
         commitSplit();
         sync();
         assertThat(takeSent()).noneMatch(PushSplits.class::isInstance);
@@ -215,7 +215,7 @@ class SplitApplierTest extends ShardFixture {
     }
 
     @Test
-    void olderMemDsNodesAreToldOfNoSplit() {
+    void olderMemDsNodesAreNotifiedOfNoSplit() {
         effects.featureLevel = FeatureLevel.SPLITS_ANNOUNCED - 1;
         commitSplit();
         assertThat(announced(false)).isEmpty();
@@ -273,7 +273,7 @@ class SplitApplierTest extends ShardFixture {
     }
 
     @Test
-    void aChildThatHasGivenItsItemsUpIsNotWholeByTheSplit() {
+    void aChildThatHasGivenItsItemsUpIsNotIntactByTheSplit() {
         commitSplit();
         sync();
 

@@ -154,7 +154,7 @@ class SplitRequestsTest extends ServingFixture {
     /** An auto-admin of the level before cannot read them. */
     @ParameterizedTest
     @ValueSource(ints = {FeatureLevel.SPLITS - 1, FeatureLevel.SPLITS})
-    void findingsAreToldFromTheLevelOfSplitsOn(int level) {
+    void findingsAreReportedFromTheLevelOfSplitsOn(int level) {
         effects.featureLevel = level;
         reports()
                 .onSplitFinding(

@@ -103,7 +103,7 @@ class StreamRepairerTest extends ShardFixture implements StreamRepairPort {
 
     @BeforeEach
     void start() {
-        effects.healing = this;
+        effects.streamRepair = this;
         Ballot ballot = new Ballot(1, B);
         var checkpoint = new GroupRecord.Checkpoint(ballot, 12, ballot, List.of());
         shard.logged()
@@ -139,7 +139,7 @@ class StreamRepairerTest extends ShardFixture implements StreamRepairPort {
     private List<Long> keptLsns() {
         return effects.logged.stream()
                 .filter(ReplicaRecord.Hosted.class::isInstance)
-                .map(record -> ((ReplicaRecord.Hosted) record).keptLsn())
+                .map(record -> ((ReplicaRecord.Hosted) record).changeLogLsn())
                 .toList();
     }
 
@@ -176,8 +176,8 @@ class StreamRepairerTest extends ShardFixture implements StreamRepairPort {
 
     private void answerReads() {
         var definition = TableDefinition.of(SampleTables.wanted("orders").schema());
-        var catalog = new TableMetadata(1, definition, new LinkedHashMap<>(), stream);
-        byte[] row = SealedRow.of(CommandCodec.encode(new Command.TableDefined(catalog)));
+        var metadata = new TableMetadata(1, definition, new LinkedHashMap<>(), stream);
+        byte[] row = SealedRow.of(CommandCodec.encode(new Command.TableDefined(metadata)));
         effects.reads.forEach(read -> read.accept(row));
         effects.reads.clear();
     }

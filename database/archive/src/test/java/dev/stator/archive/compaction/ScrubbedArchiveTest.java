@@ -20,31 +20,31 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What the scrub is told of an archive that an archivist keeps. */
-class WitnessedArchiveTest {
+class ScrubbedArchiveTest {
     private final TestArchive archive =
             new TestArchive(
                     new FaultyStore(new Random(1)), BlockSeal.PLAIN, ArchiverOptions.of(1 << 20));
     private final OneGroup log = new OneGroup(archive, 1);
     private final List<String> items = new ArrayList<>();
     private long nowNanos;
-    private final ScrubArchiveReader witness =
+    private final ScrubArchiveReader scrubReader =
             new ScrubArchiveReader(_ -> archive.reader(), () -> nowNanos);
     private ArchiveRecord.Entry last;
 
     @BeforeEach
-    void foldTwoEntries() {
-        witness.apply(
+    void compactTwoEntries() {
+        scrubReader.apply(
                 new ArchiveOrders(archive.epochNumber, true, List.of(log.table), List.of(), 0));
         ArchiveRecord.Entry first = log.put(1, "old");
         last = log.put(1, "new");
-        archive.upload(0, first, last, log.mark());
+        archive.upload(0, first, last, log.watermark());
         archive.drain();
     }
 
     private Outcome read(GroupId group, long unchangedSinceLsn, long lsn) {
         nowNanos += TimeUnit.MINUTES.toNanos(1);
         items.clear();
-        return witness.read(
+        return scrubReader.read(
                 new Read(group, log.table, KeyRange.ALL, unchangedSinceLsn, lsn, false),
                 (_, item) -> items.add(new String(item, StandardCharsets.UTF_8)));
     }
@@ -62,24 +62,24 @@ class WitnessedArchiveTest {
     @Test
     void neitherAnUnknownGroupNorADamagedManifestIsALostCopy() {
         assertThat(read(new GroupId(999), 3, 3)).isEqualTo(Outcome.BEHIND);
-        long next = archive.archivist.status().manifest().number() + 1;
+        long next = archive.archiver.status().manifest().number() + 1;
         archive.store.objects.create(new Manifests(archive.epoch()).nameOf(next), new byte[9]);
         assertThat(read(log.group, 2, 2)).isEqualTo(Outcome.UNAVAILABLE);
     }
 
     @Test
-    void aContradictedCopyIsAGapUntilItsBase() {
+    void aContradictedCopyIsAGapUntilItsFullCopy() {
         read(log.group, 2, 2);
-        witness.contradict(log.group, 2);
+        scrubReader.contradict(log.group, 2);
         assertThat(read(log.group, 2, 2)).isEqualTo(Outcome.GAP);
-        archive.contradictions.addAll(witness.scrubRequests().contradictions());
+        archive.contradictions.addAll(scrubReader.scrubRequests().contradictions());
         assertThat(archive.drain().wantedFullCopies()).containsExactly(log.group);
         assertThat(read(log.group, 2, 2)).isEqualTo(Outcome.GAP);
 
-        archive.upload(0, log.base(last, log.put(2, "later")));
+        archive.upload(0, log.fullCopy(last, log.put(2, "later")));
         archive.drain();
         assertThat(read(log.group, 2, 2)).isEqualTo(Outcome.SUPERSEDED);
         assertThat(read(log.group, 3, 3)).isEqualTo(Outcome.READ);
-        assertThat(witness.scrubRequests().contradictions()).isEmpty();
+        assertThat(scrubReader.scrubRequests().contradictions()).isEmpty();
     }
 }

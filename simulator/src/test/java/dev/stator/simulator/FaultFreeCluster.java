@@ -39,7 +39,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** A simulated cluster with one table, to which nothing happens but what a test does. */
-abstract class CalmCluster {
+abstract class FaultFreeCluster {
     static final long MILLIS = 1_000_000;
     static final long SECOND = 1_000 * MILLIS;
     static final String TABLE = "accounts";
@@ -51,23 +51,23 @@ abstract class CalmCluster {
     final List<String> failures = new ArrayList<>();
 
     /** Writes without an answer. */
-    int underWay;
+    int inFlight;
 
     /** Of the writes that were answered. */
     long slowestNanos;
 
-    CalmCluster(int nodes) {
+    FaultFreeCluster(int nodes) {
         this(nodes, 0);
     }
 
     /**
      * @param latecomers machines that may join
      */
-    CalmCluster(int nodes, int latecomers) {
+    FaultFreeCluster(int nodes, int latecomers) {
         this(nodes, latecomers, 1);
     }
 
-    CalmCluster(int nodes, int latecomers, long seed) {
+    FaultFreeCluster(int nodes, int latecomers, long seed) {
         simulation = new Simulation(seed, new Trace(0, _ -> {}));
         cluster =
                 new SimulatedCluster(
@@ -170,14 +170,14 @@ abstract class CalmCluster {
 
     void write(SimulatedNode router, int item) {
         String key = "item" + item;
-        underWay++;
+        inFlight++;
         long sentNanos = simulation.nowNanos();
         boolean sent =
                 router.request(
                         new ClientCall() {
                             @Override
                             public void answered(ApiResponse response) {
-                                underWay--;
+                                inFlight--;
                                 slowestNanos =
                                         Math.max(slowestNanos, simulation.nowNanos() - sentNanos);
                             }

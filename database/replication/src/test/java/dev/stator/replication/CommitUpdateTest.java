@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** How a follower learns of the last commit where the news of it was lost. */
-class CommitNewsTest extends OneMember {
+class CommitUpdateTest extends OneMember {
     private static final Ballot LED = new Ballot(1, B);
     private static final long TICK_NANOS = 50 * MILLIS;
 
@@ -58,26 +58,26 @@ class CommitNewsTest extends OneMember {
     }
 
     @Test
-    void aLeaderRepeatsTheNewsToWhoAsks() {
+    void aLeaderResendsTheUpdateToAMemberThatAsks() {
         Ballot ballot = commitWithB();
         member.receive(B, new GroupMessage.Accepted(ballot, 0, 0, 0, 1));
         assertThat(member.takeSent(B, GroupMessage.Accept.class))
                 .singleElement()
-                .matches(news -> news.entries().isEmpty() && news.committedLsn() == 1);
+                .matches(update -> update.entries().isEmpty() && update.committedLsn() == 1);
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
         assertThat(member.takeSent(B, GroupMessage.Accept.class)).isEmpty();
     }
 
     /** Earlier versions do not ask, and nor do log replicas. */
     @Test
-    void aLeaderAsksOnlyAfterLongWhetherTheNewsHasArrived() {
+    void aLeaderAsksOnlyAfterLongWhetherTheUpdateHasArrived() {
         commitWithB();
-        long toldNanos = now;
+        long notifiedNanos = now;
         while (member.takeSent(B, GroupMessage.Accept.class).isEmpty()
-                && now - toldNanos < 2 * TIMING.stallNanos()) {
+                && now - notifiedNanos < 2 * TIMING.stallNanos()) {
             renewedBy(B, 1);
             member.group.onTick(now, true);
         }
-        assertThat(now - toldNanos).isEqualTo(TIMING.stallNanos());
+        assertThat(now - notifiedNanos).isEqualTo(TIMING.stallNanos());
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The store refuses one kind of object, and nothing may go that only this object would replace. */
-class ArchivistOrderTest {
+class ArchiverOrderTest {
     private final FaultyStore store = new FaultyStore(new Random(1));
     private final TestArchive archive =
             new TestArchive(store, BlockSeal.PLAIN, ArchiverOptions.of(1 << 20).withGraceMicros(0));
@@ -41,15 +41,15 @@ class ArchivistOrderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"layer", "manifest"})
-    void aLogObjectCountsAsFoldedAndGoesOnlyOnceAManifestNamesItsLayer(String stalled)
+    void aLogObjectCountsAsCompactedAndGoesOnlyOnceAManifestNamesItsSortedRun(String stalled)
             throws IOException {
         archive.drain();
         stall(stalled);
-        String name = archive.upload(0, log.put(1, "a"), log.mark(7));
+        String name = archive.upload(0, log.put(1, "a"), log.watermark(7));
         long micros = archive.nowMicros;
         workFor(20);
 
-        ArchiveStatus status = archive.archivist.status();
+        ArchiveStatus status = archive.archiver.status();
         assertThat(store.names(name)).containsExactly(name);
         assertThat(status.manifest().hasCompacted(TestArchive.node(0), archive.uploads.getFirst()))
                 .isFalse();
@@ -65,7 +65,7 @@ class ArchivistOrderTest {
     @ValueSource(strings = {"layer", "manifest"})
     void theInputsOfAMergeGoOnlyOnceAManifestNamesItsResult(String stalled) throws IOException {
         for (String text : List.of("a", "b")) {
-            archive.upload(0, log.put(text.charAt(0), text), log.mark());
+            archive.upload(0, log.put(text.charAt(0), text), log.watermark());
             archive.drain();
         }
         long micros = archive.nowMicros;
@@ -74,7 +74,7 @@ class ArchivistOrderTest {
         stall(stalled);
         workFor(90);
 
-        assertThat(archive.archivist.status().lastError()).isNotEmpty();
+        assertThat(archive.archiver.status().lastError()).isNotEmpty();
         assertThat(store.names(archive.epoch().sortedRunsPrefix())).containsAll(inputs);
         archive.pins.add(new ArchiveAssignment.Pin(log.table, micros));
         succeedWithAStoreThatWorks();

@@ -7,7 +7,7 @@ import dev.stator.replication.GroupCluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 
 /** How long a group is without a leader that serves, in simulated time. */
-class HandOverTest {
+class LeadershipTransferTest {
     private static final int SEEDS = 30;
 
     private static GroupCluster busyCluster(long seed) {
@@ -33,7 +33,7 @@ class HandOverTest {
     }
 
     @Test
-    void aPlannedHandOverTakesLessThanATenthOfASecond() {
+    void aPlannedLeadershipTransferTakesLessThanATenthOfASecond() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             GroupCluster cluster = busyCluster(seed);
             SimulatedNode leader = cluster.serving();

@@ -6,7 +6,7 @@ import dev.stator.replication.LogEntry;
 import dev.stator.storagenode.partition.History.Operation;
 
 /** Sees what happens in a {@link ScriptedCluster}, at the moment when it happens. */
-interface ClusterWatch {
+interface ClusterListener {
     default void invoked(Operation operation) {}
 
     /** A replica is about to evaluate a write: it has asked whether the caller still waits. */
@@ -25,7 +25,7 @@ interface ClusterWatch {
 
     default void stored(StoreBatch batch, ScriptedHost host) {}
 
-    default void settled(long micros, ScriptedHost host, long committedLsn) {}
+    default void timestampClosed(long micros, ScriptedHost host, long committedLsn) {}
 
     /** The read of this key fails in the present step. */
     default void readFails(byte[] key) {}

@@ -16,7 +16,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** What backups need of the archivist: how far it has a table, and pins that nothing changes. */
-class PinnedMomentsTest {
+class PinnedTimesTest {
     private static final long SECOND = TestArchive.SECOND;
     private static final long DAY = TestArchive.DAY;
     private static final int BOUND_BYTES = 400_000;
@@ -36,35 +36,35 @@ class PinnedMomentsTest {
         return pin;
     }
 
-    private TableProgress reach() {
+    private TableProgress progress() {
         return archive.drain().spans().progressOf(log.table);
     }
 
     @Test
-    void aDemandIsReachedOnceAllEntriesBelowItsMarkAreFolded() {
-        archive.upload(0, log.put(1, "a"), log.mark(3));
-        assertThat(reach()).isEqualTo(new TableProgress(3, archive.nowMicros));
+    void anUploadRequestIsReachedOnceAllEntriesBelowItsWatermarkAreCompacted() {
+        archive.upload(0, log.put(1, "a"), log.watermark(3));
+        assertThat(progress()).isEqualTo(new TableProgress(3, archive.nowMicros));
 
         ArchiveRecord.Entry second = log.put(2, "b");
-        archive.upload(0, log.mark(4));
-        assertThat(reach().uploadRequest()).isEqualTo(3);
+        archive.upload(0, log.watermark(4));
+        assertThat(progress().uploadRequest()).isEqualTo(3);
 
         ArchiveRecord.Entry third = log.put(3, "c");
-        archive.upload(0, second, log.mark(5));
-        assertThat(reach().uploadRequest()).isEqualTo(4);
+        archive.upload(0, second, log.watermark(5));
+        assertThat(progress().uploadRequest()).isEqualTo(4);
 
         archive.upload(0, third);
-        assertThat(reach()).isEqualTo(new TableProgress(5, archive.nowMicros));
+        assertThat(progress()).isEqualTo(new TableProgress(5, archive.nowMicros));
         archive.succeed();
-        assertThat(reach()).isEqualTo(new TableProgress(0, archive.nowMicros));
+        assertThat(progress()).isEqualTo(new TableProgress(0, archive.nowMicros));
     }
 
     @Test
-    void theLastMarkSettlesBeyondAWriteThatIsAheadOfIt() throws IOException {
+    void theLastWatermarkClosesBeyondAWriteThatIsAheadOfIt() throws IOException {
         ArchiveRecord.Entry ahead = log.put(1, "a");
         long stamped = archive.nowMicros;
         archive.nowMicros -= SECOND;
-        archive.upload(0, ahead, log.mark(ArchiveRecord.Watermark.LAST));
+        archive.upload(0, ahead, log.watermark(ArchiveRecord.Watermark.LAST));
         archive.drain();
 
         assertThat(log.textsAt(stamped + 999)).containsExactly("a");
@@ -72,12 +72,12 @@ class PinnedMomentsTest {
 
     @Test
     void aLateWriteIsNotDatedByClocksThatAreDaysBehind() throws IOException {
-        archive.upload(0, log.put(1, "a"), log.mark());
+        archive.upload(0, log.put(1, "a"), log.watermark());
         archive.drain();
         long rightMillis = archive.nowMicros / 1000;
 
         archive.jump(-3 * DAY);
-        archive.upload(0, log.put(1, "late"), log.mark());
+        archive.upload(0, log.put(1, "late"), log.watermark());
 
         assertThat(archive.drain().findings())
                 .filteredOn(finding -> finding.kind() == Kind.LATE_WRITE)
@@ -87,14 +87,14 @@ class PinnedMomentsTest {
 
     @Test
     void aWriteFromAClockThatIsBehindChangesNoPin() throws IOException {
-        archive.upload(0, log.put(1, "a"), log.put(2, "b"), log.mark());
+        archive.upload(0, log.put(1, "a"), log.put(2, "b"), log.watermark());
         Pin pin = pinNow();
 
         archive.nowMicros -= 30 * SECOND;
         ArchiveRecord.Entry overwrite = log.put(1, "late");
         ArchiveRecord.Entry insert = log.put(3, "new");
         archive.nowMicros += 60 * SECOND;
-        archive.upload(0, overwrite, insert, log.mark());
+        archive.upload(0, overwrite, insert, log.watermark());
 
         assertThat(archive.drain().findings())
                 .extracting(ArchiveStatus.Finding::kind)
@@ -105,15 +105,15 @@ class PinnedMomentsTest {
 
     @Test
     void writesAfterTheClocksWentBackChangeNoPin() throws IOException {
-        archive.upload(0, log.put(1, "a"), log.mark());
+        archive.upload(0, log.put(1, "a"), log.watermark());
         archive.drain();
         archive.jump(DAY / 2);
-        archive.upload(0, log.put(2, "b"), log.mark());
+        archive.upload(0, log.put(2, "b"), log.watermark());
         Pin pin = pinNow();
 
         archive.jump(-DAY / 2);
         archive.confirmClock();
-        archive.upload(0, log.mark(), log.put(1, "later"), log.put(3, "new"), log.mark());
+        archive.upload(0, log.watermark(), log.put(1, "later"), log.put(3, "new"), log.watermark());
         archive.drain();
 
         assertThat(log.window().latestMicros()).isEqualTo(archive.nowMicros);
@@ -122,15 +122,15 @@ class PinnedMomentsTest {
 
     @Test
     void aPinOutlastsClocksThatWereAheadByMoreThanTheWindow() throws IOException {
-        archive.upload(0, log.put(1, "a"), log.mark());
+        archive.upload(0, log.put(1, "a"), log.watermark());
         Pin pin = pinNow();
         archive.nowMicros += 30 * DAY;
-        archive.upload(0, log.mark());
+        archive.upload(0, log.watermark());
         archive.drain();
 
         archive.jump(-30 * DAY);
         archive.confirmClock();
-        archive.upload(0, log.mark());
+        archive.upload(0, log.watermark());
 
         assertThat(archive.drain().wantedFullCopies()).isEmpty();
         assertKeptThroughMerges(pin, "a");
@@ -141,7 +141,7 @@ class PinnedMomentsTest {
             assertThat(log.textsAt(pin.micros())).as("day %d", day).containsExactly(texts);
             archive.succeed();
             archive.nowMicros += DAY;
-            archive.upload(0, log.mark());
+            archive.upload(0, log.watermark());
             assertThat(archive.drain().spans().intactPins()).containsExactly(pin);
         }
     }
@@ -166,8 +166,8 @@ class PinnedMomentsTest {
     }
 
     @Test
-    void aDeletedTableOffersItsLastMomentAlsoIfThatIsOlderThanItsPeriod() throws IOException {
-        archive.upload(0, log.put(1, "a"), log.mark());
+    void aDeletedTableOffersItsLastTimeAlsoIfThatIsOlderThanItsPeriod() throws IOException {
+        archive.upload(0, log.put(1, "a"), log.watermark());
         long lastMicros = archive.nowMicros;
         archive.drain();
 
@@ -211,19 +211,19 @@ class PinnedMomentsTest {
     void aTableThatWasTooLargeGetsAWindowAgainThoughItsPinIsDatedAhead() throws IOException {
         log.fill(0, 20, 1000);
         archive.jump(40 * DAY);
-        archive.upload(0, log.put(0, "ahead"), log.laterMark());
+        archive.upload(0, log.put(0, "ahead"), log.laterWatermark());
         var _ = pinNow();
         archive.jump(-40 * DAY);
         archive.confirmClock();
-        archive.upload(0, log.laterMark());
+        archive.upload(0, log.laterWatermark());
         archive.drain();
         assertThat(log.fill(0, 600, 1000).spans().oversized()).containsExactly(log.table);
 
         archive.options = archive.options.withSizeBoundBytes(10 * BOUND_BYTES);
         archive.succeed();
         assertThat(archive.drain().wantedFullCopies()).containsExactly(log.group);
-        archive.upload(0, log.base(log.put(1, "a")));
-        archive.upload(0, log.laterMark());
+        archive.upload(0, log.fullCopy(log.put(1, "a")));
+        archive.upload(0, log.laterWatermark());
         archive.drain();
 
         assertThat(log.window().contains(archive.nowMicros)).isTrue();

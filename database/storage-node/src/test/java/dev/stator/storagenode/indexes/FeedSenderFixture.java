@@ -7,7 +7,7 @@ import dev.stator.protocol.messages.IndexMessage.ApplyChanges;
 import dev.stator.storagenode.indexes.IndexedTable.Envelope;
 
 /** An {@link IndexedTable}, and the steps that tests of its feed have in common. */
-abstract class PropagatorFixture {
+abstract class FeedSenderFixture {
     /** Of the colors, these two are in different partitions of the index. */
     static final String LOW = "c5";
 
@@ -27,9 +27,9 @@ abstract class PropagatorFixture {
     }
 
     /** The one piece that is under way. */
-    Envelope onlyPiece() {
-        assertThat(table.pieces()).hasSize(1);
-        return table.pieces().getFirst();
+    Envelope onlyRequest() {
+        assertThat(table.requests()).hasSize(1);
+        return table.requests().getFirst();
     }
 
     Replica electSource() {
@@ -46,13 +46,14 @@ abstract class PropagatorFixture {
 
     /** The new leader learns where the index is, and reads what to send. */
     void askOnly() {
-        while (table.pieces().isEmpty()) {
+        while (table.requests().isEmpty()) {
             table.deliver(table.wire.getFirst());
             commitAndRead();
         }
     }
 
     static boolean isFor(Envelope envelope, IndexedTable.Group group) {
-        return envelope.message() instanceof ApplyChanges piece && piece.group().equals(group.id);
+        return envelope.message() instanceof ApplyChanges request
+                && request.group().equals(group.id);
     }
 }

@@ -18,9 +18,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A node dies for good among nodes that have had new disks, are drained and restart. Every group
  * comes back to three storage replicas in three zones, although the dead one confirms nothing.
  */
-class HealingTest {
+class DeadNodeRepairTest {
     private static final int SEEDS = Integer.getInteger("stator.seeds", 30);
-    private static final long SECOND = CalmCluster.SECOND;
+    private static final long SECOND = FaultFreeCluster.SECOND;
 
     private static final class SixNodes extends OperatedCluster {
         /** Of the four machines that may join, one is in a fourth zone. */
@@ -40,7 +40,7 @@ class HealingTest {
             node.wipe();
             node.replaceDisk();
             node.start();
-            await("the disk is filled", () -> node.isRunning() && isWholeWithout(List.of()));
+            await("the disk is filled", () -> node.isRunning() && isIntactWithout(List.of()));
         }
 
         void restart(SimulatedNode node) {
@@ -82,7 +82,7 @@ class HealingTest {
             six.restart(six.any());
         }
 
-        six.await("all groups are whole", () -> six.isWholeWithout(gone));
+        six.await("all groups are whole", () -> six.isIntactWithout(gone));
         assertThat(six.failures).isEmpty();
     }
 }

@@ -48,7 +48,7 @@ import software.amazon.awssdk.services.dynamodb.model.ResourceInUseException;
 
 /** Exports and imports of the API, with the default buckets of an embedded cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class BucketTransferTest {
+class BucketImportExportTest {
     private static final String SOURCE = "source";
     private static final String PERIOD = "stator.incrementMillisMin";
     private static final Map<String, AttributeValue> ALL_TYPES =
@@ -80,7 +80,7 @@ class BucketTransferTest {
     private final Set<Map<String, AttributeValue>> items =
             new HashSet<>(List.of(ALL_TYPES, item("a", "1"), item("b", "2")));
 
-    BucketTransferTest(@TempDir Path directory) throws Exception {
+    BucketImportExportTest(@TempDir Path directory) throws Exception {
         this.directory = directory;
         stator = Stator.start(directory.resolve("data"));
         bucket = Files.createDirectories(directory.resolve("data/buckets/own"));

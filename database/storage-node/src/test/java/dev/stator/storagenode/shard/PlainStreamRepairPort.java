@@ -6,7 +6,7 @@ import dev.stator.storagenode.shard.port.StreamRepairPort;
 import java.util.List;
 
 /** A change log that lacks nothing. */
-public enum PlainHealingPort implements StreamRepairPort {
+public enum PlainStreamRepairPort implements StreamRepairPort {
     WITHOUT_GAPS;
 
     @Override

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the steps of a change of stream or time to live, from the request to the partitions. */
-class StreamWorkTest {
+class StreamWorkflowTest {
     private static final String TABLE = "orders";
     private static final int LONG_ENOUGH_MILLIS = 15_000;
     private static final int RETENTION_MILLIS = 100_000;
@@ -205,7 +205,7 @@ class StreamWorkTest {
     }
 
     @Test
-    void partitionsAreToldWhenItemsExpireWhileTheTableIsActive() {
+    void partitionsLearnWhenItemsExpireWhileTheTableIsActive() {
         begin();
         done(new CreateTable(wanted(TABLE)));
         world.knowsIndexes = false;

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Functions that move between processes, because one cannot reach them or another has started. */
-class TriggerHandoverTest extends TriggerFixture {
+class TriggerLeaseTransferTest extends TriggerFixture {
     private static final String ID = "mapping";
     private static final Invocation UNREACHABLE = new Invocation.NotStarted("unreachable");
 
@@ -173,7 +173,7 @@ class TriggerHandoverTest extends TriggerFixture {
     @Test
     void aFunctionWithAStalledCallStays() {
         concurrency = 2;
-        settings.lanes = 10;
+        settings.queueCount = 10;
         Host first = begin();
         callMillis = event -> event.numbers().contains(1) ? 60_000L : 5L;
         put(1);
@@ -227,9 +227,9 @@ class TriggerHandoverTest extends TriggerFixture {
     }
 
     @Test
-    void aCallThatStallsWhileItsFunctionLeavesHoldsUpNoOtherLane() {
+    void aCallThatStallsWhileItsFunctionLeavesHoldsUpNoOtherQueue() {
         concurrency = 2;
-        settings.lanes = 10;
+        settings.queueCount = 10;
         begin();
         callMillis = event -> event.numbers().contains(1) ? 900_000L : 5L;
         put(1);
@@ -264,7 +264,7 @@ class TriggerHandoverTest extends TriggerFixture {
     @Test
     void aBatchThatHangsEverywhereMovesNoFunctionThatAnswersOthers() {
         concurrency = 2;
-        settings.lanes = 10;
+        settings.queueCount = 10;
         Host first = begin();
         function =
                 event ->
@@ -284,7 +284,7 @@ class TriggerHandoverTest extends TriggerFixture {
     @Test
     void aProcessWhoseCallsHangStartsNoneAfterTheFirstHasTimedOut() {
         concurrency = 1;
-        settings.lanes = 10;
+        settings.queueCount = 10;
         Host first = begin();
         function =
                 event ->
@@ -302,7 +302,7 @@ class TriggerHandoverTest extends TriggerFixture {
 
     @Test
     void belowItsLevelNothingMovesAndNothingNewIsStored() {
-        featureLevel = FeatureLevel.TRIGGER_HANDOVERS - 1;
+        featureLevel = FeatureLevel.TRIGGER_LEASE_TRANSFERS - 1;
         Host first = begin();
         reaches = _ -> false;
         put(1);

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a leader's entries and marks tell the archive about its clock. */
-class DatingTest {
+class TimeRecordTest {
     private static final long SECOND = 1_000_000;
     private static final long HOUR = 3_600 * SECOND;
     private static final long START = 100 * HOUR;
@@ -40,10 +40,10 @@ class DatingTest {
     void setClock() {
         pass(0, 0);
         host.clockJumps = jumps;
-        assertThat(doubtOfMark()).isEqualTo(UncertainInterval.NONE);
+        assertThat(uncertaintyOfWatermark()).isEqualTo(UncertainInterval.NONE);
     }
 
-    private UncertainInterval doubtOfMark() {
+    private UncertainInterval uncertaintyOfWatermark() {
         return leader.partition.timeRecordOfWatermark().uncertainty();
     }
 
@@ -52,7 +52,7 @@ class DatingTest {
         host.wallClockMillis = (rightMicros + aheadMicros) / 1000;
     }
 
-    private TimeRecord datingOf(PartitionRequest<?> request) {
+    private TimeRecord timeRecordOf(PartitionRequest<?> request) {
         leader.call(request);
         BinaryReader reader = new BinaryReader(leader.log.getLast().payload());
         var _ = CommandCodec.read(reader);
@@ -71,22 +71,22 @@ class DatingTest {
 
     @Test
     void onlyALiftedWriteCarriesTheClockAfterAJump() {
-        assertThat(datingOf(put("a", 1))).isEqualTo(TimeRecord.NONE);
+        assertThat(timeRecordOf(put("a", 1))).isEqualTo(TimeRecord.NONE);
         pass(SECOND, HOUR);
-        assertThat(datingOf(put("a", 2)).uncertainty())
+        assertThat(timeRecordOf(put("a", 2)).uncertainty())
                 .isEqualTo(new UncertainInterval(rightMicros, rightMicros + HOUR, true));
         pass(SECOND, 0);
-        assertThat(datingOf(put("a", 3)))
+        assertThat(timeRecordOf(put("a", 3)))
                 .isEqualTo(
                         new TimeRecord(
                                 rightMicros,
                                 new UncertainInterval(START + SECOND, rightMicros, true)));
         pass(300 * SECOND, 0);
-        assertThat(datingOf(put("b", 1))).isEqualTo(TimeRecord.NONE);
+        assertThat(timeRecordOf(put("b", 1))).isEqualTo(TimeRecord.NONE);
     }
 
     @Test
-    void aLiftedWriteHoldsTheSettledTimeBelowItsDating() {
+    void aLiftedWriteHoldsTheClosedTimestampBelowItsTimeRecord() {
         pass(0, HOUR);
         leader.call(put("a", 1));
         pass(SECOND, 0);
@@ -97,24 +97,24 @@ class DatingTest {
     }
 
     @Test
-    void aJumpAheadDoubtsTheSkippedTimeForFiveMinutes() {
+    void aJumpAheadMakesTheSkippedTimeUncertainForFiveMinutes() {
         pass(SECOND, 5 * SECOND);
         UncertainInterval skipped =
                 new UncertainInterval(START + SECOND, START + 6 * SECOND, false);
-        assertThat(datingOf(put("a", 1)).uncertainty()).isEqualTo(skipped);
+        assertThat(timeRecordOf(put("a", 1)).uncertainty()).isEqualTo(skipped);
         pass(299 * SECOND, 5 * SECOND);
-        assertThat(doubtOfMark()).isEqualTo(skipped);
+        assertThat(uncertaintyOfWatermark()).isEqualTo(skipped);
 
         pass(SECOND, 5 * SECOND);
 
-        assertThat(datingOf(put("b", 1))).isEqualTo(TimeRecord.NONE);
+        assertThat(timeRecordOf(put("b", 1))).isEqualTo(TimeRecord.NONE);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {-120 * SECOND, 5 * SECOND})
     void aCorrectionWhileNothingIsLedCountsFromWhenItHappened(long aheadMicros) {
         pass(SECOND, aheadMicros);
-        assertThat(doubtOfMark()).isNotEqualTo(UncertainInterval.NONE);
+        assertThat(uncertaintyOfWatermark()).isNotEqualTo(UncertainInterval.NONE);
         pass(2 * SECOND, 0);
         jumps.onTick();
         long endMicros = rightMicros + Math.max(0, aheadMicros);
@@ -122,51 +122,53 @@ class DatingTest {
         pass(200 * SECOND, 0);
         jumps.onTick();
 
-        assertThat(doubtOfMark().toMicros()).isEqualTo(endMicros);
+        assertThat(uncertaintyOfWatermark().toMicros()).isEqualTo(endMicros);
         pass(299 * SECOND, 0);
-        assertThat(doubtOfMark().toMicros()).as("told for five minutes").isEqualTo(endMicros);
+        assertThat(uncertaintyOfWatermark().toMicros())
+                .as("told for five minutes")
+                .isEqualTo(endMicros);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {-HOUR, -3 * SECOND, HOUR})
-    void aWrongClockWhileNothingIsLedChangesNoDoubt(long offMicros) {
+    void aWrongClockWhileNothingIsLedChangesNoUncertainty(long offMicros) {
         pass(SECOND, 5 * SECOND);
-        UncertainInterval before = doubtOfMark();
+        UncertainInterval before = uncertaintyOfWatermark();
         pass(SECOND, offMicros);
         jumps.onTick();
         pass(SECOND, 5 * SECOND);
         jumps.onTick();
-        assertThat(doubtOfMark()).isEqualTo(before).isNotEqualTo(UncertainInterval.NONE);
+        assertThat(uncertaintyOfWatermark()).isEqualTo(before).isNotEqualTo(UncertainInterval.NONE);
     }
 
     @Test
-    void aFirstJumpDoubtsTheTimeOfTheEntryThatFindsIt() {
+    void aFirstJumpMakesTheTimeOfTheEntryThatFindsItUncertain() {
         pass(SECOND, 5 * SECOND);
         jumps.onTick();
         pass(100 * SECOND, 5 * SECOND);
-        assertThat(datingOf(put("a", 1)).uncertainty())
+        assertThat(timeRecordOf(put("a", 1)).uncertainty())
                 .isEqualTo(new UncertainInterval(rightMicros, rightMicros + 5 * SECOND, false));
     }
 
     @Test
-    void aJumpThatIsUndoneDoubtsNoEarlierTime() {
+    void aJumpThatIsUndoneMakesNoEarlierTimeUncertain() {
         pass(SECOND, 5 * SECOND);
         leader.call(put("a", 1));
         pass(100 * SECOND, 0);
 
-        assertThat(doubtOfMark())
+        assertThat(uncertaintyOfWatermark())
                 .isEqualTo(new UncertainInterval(START + SECOND, START + 106 * SECOND, false));
     }
 
     @Test
     void aClockThatIsSetBackInStepsMayHaveBeenAheadForAnHour() {
         pass(10 * SECOND, -3 * SECOND);
-        assertThat(doubtOfMark())
+        assertThat(uncertaintyOfWatermark())
                 .isEqualTo(
                         new UncertainInterval(
                                 START + 7 * SECOND - HOUR, START + 10 * SECOND, false));
         pass(SECOND, -8 * SECOND);
-        assertThat(doubtOfMark())
+        assertThat(uncertaintyOfWatermark())
                 .isEqualTo(
                         new UncertainInterval(
                                 START + 3 * SECOND - HOUR, START + 10 * SECOND, false));
@@ -175,54 +177,54 @@ class DatingTest {
     @Test
     void aLongJumpBackIsLeftToTheArchiveAndItsEndSkipsNothingThatALogHas() {
         pass(SECOND, -HOUR);
-        assertThat(doubtOfMark()).isEqualTo(UncertainInterval.NONE);
+        assertThat(uncertaintyOfWatermark()).isEqualTo(UncertainInterval.NONE);
         pass(SECOND, 0);
-        assertThat(doubtOfMark())
+        assertThat(uncertaintyOfWatermark())
                 .isEqualTo(new UncertainInterval(rightMicros - HOUR, rightMicros, true));
     }
 
     @Test
-    void aCorrectionLongAfterTheLastLeadershipLeavesNoDoubt() {
+    void aCorrectionLongAfterTheLastLeadershipLeavesNoUncertainty() {
         pass(HOUR, -3 * SECOND);
 
-        assertThat(doubtOfMark()).isEqualTo(UncertainInterval.NONE);
+        assertThat(uncertaintyOfWatermark()).isEqualTo(UncertainInterval.NONE);
     }
 
     @Test
-    void whatAClockDoesWhileNothingIsLedLeavesNoDoubt() {
+    void whatAClockDoesWhileNothingIsLedLeavesNoUncertainty() {
         leader.partition.stopLeading();
         pass(SECOND, -3 * SECOND);
         pass(SECOND, 0);
         leader.lead();
 
-        assertThat(doubtOfMark()).isEqualTo(UncertainInterval.NONE);
+        assertThat(uncertaintyOfWatermark()).isEqualTo(UncertainInterval.NONE);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {2 * SECOND, -2 * SECOND, HOUR, -HOUR})
-    void aLeaderDoubtsTheMomentsBetweenItsClockAndThatOfHalfTheNodes(long offMicros) {
+    void theTimesBetweenALeadersClockAndThatOfHalfTheNodesAreUncertain(long offMicros) {
         disputedMicros = offMicros;
         pass(SECOND, 0);
-        assertThat(datingOf(put("a", 1)).uncertainty())
+        assertThat(timeRecordOf(put("a", 1)).uncertainty())
                 .isEqualTo(UncertainInterval.between(rightMicros, rightMicros + offMicros));
 
         disputedMicros = 0;
         pass(SECOND, 0);
-        assertThat(datingOf(put("b", 1))).isEqualTo(TimeRecord.NONE);
+        assertThat(timeRecordOf(put("b", 1))).isEqualTo(TimeRecord.NONE);
     }
 
     @Test
-    void aTransactionThatIsAheadKeepsItsTimestampAndDoubtsTheMomentsBefore() {
-        TimeRecord dating =
+    void aTransactionThatIsAheadKeepsItsTimestampAndMakesEarlierTimesUncertain() {
+        TimeRecord timeRecord =
                 new TimeRecord(
                         START + 5 * SECOND,
                         new UncertainInterval(START, START + 5 * SECOND, false));
-        assertThat(datingOf(prepare(dating.micros()))).isEqualTo(dating);
-        assertThat(datingOf(new Finish(key("t"), ID, true))).isEqualTo(dating);
+        assertThat(timeRecordOf(prepare(timeRecord.micros()))).isEqualTo(timeRecord);
+        assertThat(timeRecordOf(new Finish(key("t"), ID, true))).isEqualTo(timeRecord);
     }
 
     @Test
-    void noMarkComesBeforeATransactionOfTheJumpHasEnded() {
+    void noWatermarkComesBeforeATransactionOfTheJumpHasEnded() {
         pass(0, HOUR);
         leader.call(prepare(START + HOUR));
         pass(SECOND, 0);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** How a leader chooses the settled time of a mark, and keeps that promise. */
-class SettledTimeTest {
+class ClosedTimestampTest {
     private static final long NOW_MICROS = 100_000_000;
     private static final TransactionId ONE = new TransactionId(1, 1);
     private static final TransactionId OTHER = new TransactionId(1, 2);
@@ -42,7 +42,7 @@ class SettledTimeTest {
                 false);
     }
 
-    private long settle(long wantedMicros) {
+    private long closeTimestamp(long wantedMicros) {
         return leader.partition.closeTimestamp(wantedMicros).orElseThrow();
     }
 
@@ -54,7 +54,7 @@ class SettledTimeTest {
 
     @Test
     void laterChangesLieAboveIt() {
-        assertThat(settle(NOW_MICROS)).isEqualTo(NOW_MICROS);
+        assertThat(closeTimestamp(NOW_MICROS)).isEqualTo(NOW_MICROS);
         host.wallClockMillis -= 5_000;
 
         assertThat(timestampOfPut()).isEqualTo(NOW_MICROS + 1);
@@ -68,16 +68,16 @@ class SettledTimeTest {
         leader.send(put("a", 1));
         host.completeReads();
         host.wallClockMillis += 1_000;
-        assertThat(settle(NOW_MICROS + 500)).isEqualTo(NOW_MICROS - 1);
+        assertThat(closeTimestamp(NOW_MICROS + 500)).isEqualTo(NOW_MICROS - 1);
 
         leader.applyAll();
-        assertThat(settle(NOW_MICROS + 500)).isEqualTo(NOW_MICROS + 500);
+        assertThat(closeTimestamp(NOW_MICROS + 500)).isEqualTo(NOW_MICROS + 500);
     }
 
     @Test
     void itStaysBelowAPreparedTransactionAlsoUnderANewLeader() {
         leader.call(prepare(ONE, NOW_MICROS - 70));
-        assertThat(settle(NOW_MICROS)).isEqualTo(NOW_MICROS - 71);
+        assertThat(closeTimestamp(NOW_MICROS)).isEqualTo(NOW_MICROS - 71);
 
         leader.partition.stopLeading();
         leader.lead();
@@ -85,10 +85,10 @@ class SettledTimeTest {
                 .as("before its rows are read")
                 .isEmpty();
         host.completeScans();
-        assertThat(settle(NOW_MICROS)).isEqualTo(NOW_MICROS - 71);
+        assertThat(closeTimestamp(NOW_MICROS)).isEqualTo(NOW_MICROS - 71);
 
         leader.call(new Finish(key("a"), ONE, true));
-        assertThat(settle(NOW_MICROS)).isEqualTo(NOW_MICROS);
+        assertThat(closeTimestamp(NOW_MICROS)).isEqualTo(NOW_MICROS);
     }
 
     @Test
@@ -98,13 +98,13 @@ class SettledTimeTest {
         leader.send(prepare(OTHER, NOW_MICROS - 10));
         host.completeReads();
 
-        assertThat(settle(NOW_MICROS)).isEqualTo(NOW_MICROS - 71);
+        assertThat(closeTimestamp(NOW_MICROS)).isEqualTo(NOW_MICROS - 71);
     }
 
     @Test
     void aNewLeaderKeepsWhatEarlierOnesMayHavePromised() {
         leader.partition.stopLeading();
-        host.maySettleMicros = NOW_MICROS - 30;
+        host.maxClosedMicros = NOW_MICROS - 30;
         leader.lead();
 
         assertThat(leader.call(prepare(ONE, NOW_MICROS - 30)))
@@ -112,7 +112,7 @@ class SettledTimeTest {
     }
 
     @Test
-    void nothingIsSettledWithoutALease() {
+    void noTimestampIsClosedWithoutALease() {
         host.serves = false;
         assertThat(leader.partition.closeTimestamp(NOW_MICROS)).isEmpty();
     }
@@ -120,7 +120,7 @@ class SettledTimeTest {
     @Test
     void aClockThatWasFarAheadDoesNotStopTransactions() {
         host.wallClockMillis += 3_600_000;
-        settle(host.wallClockMillis * 1000);
+        closeTimestamp(host.wallClockMillis * 1000);
         setClock();
 
         assertThat(leader.call(prepare(ONE, NOW_MICROS))).isInstanceOf(Written.class);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PeersTest {
+class RemoteRegionEntryTest {
     private static final String SECRET = "0123456789abcdef0123456789abcdef";
     private static final String FILE =
             """
@@ -27,7 +27,7 @@ class PeersTest {
     }
 
     @Test
-    void aPeerHasItsAccountsAndABugReportLacksItsSecret() {
+    void aRemoteRegionHasItsAccountsAndABugReportLacksItsSecret() {
         Settings settings = read(FILE);
 
         assertThat(settings.get(Setting.PEERS))

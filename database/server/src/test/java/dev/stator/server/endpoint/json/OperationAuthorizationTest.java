@@ -63,7 +63,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the requests of {@code bindings.txt} in a router, for keys with policies. */
-class OperationBindingsTest {
+class OperationAuthorizationTest {
     private static final String ACCOUNT = "111122223333";
     private static final String REGION = "eu-west-1";
     private static final String TABLES = "arn:aws:dynamodb:eu-west-1:111122223333:table";
@@ -90,18 +90,19 @@ class OperationBindingsTest {
                     ConditionKey.ENCLOSING_OPERATION,
                     ConditionKey.REQUESTED_REGION);
 
-    record Row(Operation operation, String body, List<String> bindings) {}
+    record Row(Operation operation, String body, List<String> checks) {}
 
     static List<Row> rows() throws IOException {
         String text;
-        try (InputStream in = OperationBindingsTest.class.getResourceAsStream("bindings.txt")) {
+        try (InputStream in =
+                OperationAuthorizationTest.class.getResourceAsStream("bindings.txt")) {
             text = new String(Objects.requireNonNull(in).readAllBytes(), UTF_8);
         }
         List<Row> rows = new ArrayList<>();
         for (String line :
                 text.replace("@", TABLES).replace("ITERATOR", iterator()).lines().toList()) {
             if (line.startsWith(" ")) {
-                rows.getLast().bindings().add(line.strip());
+                rows.getLast().checks().add(line.strip());
             } else if (!line.isEmpty() && !line.startsWith("#")) {
                 int blank = line.indexOf(' ');
                 rows.add(
@@ -143,28 +144,26 @@ class OperationBindingsTest {
                         Arrays.stream(Operation.values())
                                 .filter(it -> !it.isForReplicators() && !it.isOfSts())
                                 .toList());
-        assertThat(rows()).allMatch(row -> !row.bindings().isEmpty());
+        assertThat(rows()).allMatch(row -> !row.checks().isEmpty());
     }
 
     @ParameterizedTest
     @MethodSource("rows")
     void itNeedsTheActionsOfItsRowWithTheirConditionKeys(Row row) {
         String listed =
-                row.bindings().stream()
-                        .map(binding -> statement("Allow", binding))
-                        .collect(joining(","));
+                row.checks().stream().map(check -> statement("Allow", check)).collect(joining(","));
 
         Run run = new Run(row, listed, true);
 
-        assertThat(run.decided).isEqualTo(row.bindings());
+        assertThat(run.decided).isEqualTo(row.checks());
         assertThat(run.allowed).containsOnly(true);
     }
 
     @ParameterizedTest
     @MethodSource("rows")
     void eachDenialPrecedesEveryCallAndHidesWhetherTheTableExists(Row row) {
-        for (String binding : row.bindings()) {
-            String[] words = binding.split(" ", -1);
+        for (String check : row.checks()) {
+            String[] words = check.split(" ", -1);
             ApiError denied =
                     new ApiError.AccessDenied(
                             "User: arn:aws:iam::111122223333:user/ada is not authorized to perform: %s on resource: %s with an explicit deny in an identity-based policy"
@@ -173,10 +172,10 @@ class OperationBindingsTest {
                 continue; // The other statements run.
             }
             for (boolean hasTables : List.of(true, false)) {
-                Run run = new Run(row, ALLOW_ALL + "," + statement("Deny", binding), hasTables);
+                Run run = new Run(row, ALLOW_ALL + "," + statement("Deny", check), hasTables);
 
-                assertThat(run.firstDenials()).as(binding).containsExactly(denied);
-                assertThat(run.calls).as(binding).isEmpty();
+                assertThat(run.firstDenials()).as(check).containsExactly(denied);
+                assertThat(run.calls).as(check).isEmpty();
             }
         }
     }
@@ -235,16 +234,14 @@ class OperationBindingsTest {
                                 assertThat(denied.message())
                                         .endsWith(
                                                 "because no identity-based policy allows the "
-                                                        + row.bindings()
-                                                                .getFirst()
-                                                                .split(" ", -1)[0]
+                                                        + row.checks().getFirst().split(" ", -1)[0]
                                                         + " action"));
         assertThat(run.calls).isEmpty();
     }
 
     /** Returns a statement that matches no other action and no other resource. */
-    private static String statement(String effect, String binding) {
-        String[] words = binding.split(" ", -1);
+    private static String statement(String effect, String check) {
+        String[] words = check.split(" ", -1);
         return "{'Effect':'%s','Action':'%s','Resource':'%s'}"
                 .formatted(
                         effect,

@@ -16,16 +16,16 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A planned change of leader leaves a group without one for a moment only, and fails no write. */
-class PlannedHandOverTest {
-    private static final long MILLIS = CalmCluster.MILLIS;
-    private static final long SECOND = CalmCluster.SECOND;
+class LeadershipTransferTest {
+    private static final long MILLIS = FaultFreeCluster.MILLIS;
+    private static final long SECOND = FaultFreeCluster.SECOND;
 
     /** Half of the aim, and less than a member waits for the one whose turn comes before. */
     private static final long GAP_NANOS_MAX = 50 * MILLIS;
 
     private static final long WRITE_NANOS_MAX = 100 * MILLIS;
 
-    private static final class Busy extends CalmCluster {
+    private static final class Busy extends FaultFreeCluster {
         private static final int ITEMS = 100;
 
         /** For how long groups were served by nobody, each time that it has ended. */
@@ -82,7 +82,7 @@ class PlannedHandOverTest {
         void expectShortGaps(long count) {
             simulation.runFor(WRITE_NANOS_MAX);
             assertThat(failures).isEmpty();
-            assertThat(underWay).isZero();
+            assertThat(inFlight).isZero();
             assertThat(gapsNanos)
                     .hasSizeGreaterThanOrEqualTo((int) count)
                     .isNotEmpty()
@@ -110,7 +110,7 @@ class PlannedHandOverTest {
     }
 
     @Test
-    void moreGroupsThanAreHandedOverAtATimeHaveShortGapsEach() {
+    void moreGroupsThanAreTransferredAtATimeHaveShortGapsEach() {
         Busy busy = new Busy(3, 54);
         long led = busy.led(0);
         busy.node(0).stop(() -> {});
@@ -135,7 +135,7 @@ class PlannedHandOverTest {
         Busy busy = new Busy(3, 6);
         busy.node(1)
                 .setConditions(
-                        CalmCluster.USUAL
+                        FaultFreeCluster.USUAL
                                 .machines()
                                 .withApply(Latency.micros(100_000_000, 100_000_001)));
         busy.writeFor(8 * SECOND, 200 * MILLIS);

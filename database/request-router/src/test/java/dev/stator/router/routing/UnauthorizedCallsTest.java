@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** A router sends no call of an operation that the operation's bindings do not cover. */
-class UnboundCallsTest extends RouterFixture {
+class UnauthorizedCallsTest extends RouterFixture {
     private static final TableDescriptor ORDERS = active("orders", 7, 1);
     private static final TableReference TABLE = TableReference.named("orders");
     private static final IamResource INDEX = TABLE.orIndex(Optional.of("byColor"));

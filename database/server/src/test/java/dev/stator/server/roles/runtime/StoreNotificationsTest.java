@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** What the loop tells shards, held against what the store holds at that moment. */
-class StoreNewsTest {
+class StoreNotificationsTest {
     private static final long WAIT_SECONDS_MAX = 60;
 
     /** Between two looks at what another thread is to do. */
@@ -35,9 +35,9 @@ class StoreNewsTest {
 
     private final MemoryPartitionStore store = new MemoryPartitionStore();
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
-    private final Watch watch = new Watch();
+    private final Monitor monitor = new Monitor();
 
-    private final class Watch implements StoreLoop.Listener {
+    private final class Monitor implements StoreLoop.Listener {
         private final Queue<String> lies = new ConcurrentLinkedQueue<>();
         private final Map<GroupId, Long> applied = new ConcurrentHashMap<>();
         private final Map<Long, Long> flushed = new ConcurrentHashMap<>();
@@ -78,7 +78,7 @@ class StoreNewsTest {
                         "store",
                         StoreLoopTest.stores(store, StoreLoopTest.changes()),
                         StoreLoopTest.bounds(StoreLoop.GATHER_NANOS_MAX),
-                        watch,
+                        monitor,
                         failure::complete);
         loop.start();
         return loop;
@@ -99,17 +99,17 @@ class StoreNewsTest {
     }
 
     @Test
-    void whatIsToldToBeAppliedIsInTheStore() {
+    void whatIsReportedAsAppliedIsInTheStore() {
         long last = 300;
         try (StoreLoop loop = started()) {
             for (long lsn = 1; lsn <= last; lsn++) {
                 loop.apply(0, batch(GROUP, lsn, 10));
                 loop.apply(1, batch(OTHER, lsn, 10));
             }
-            await(() -> watch.applied.getOrDefault(GROUP, 0L) == last);
-            await(() -> watch.applied.getOrDefault(OTHER, 0L) == last);
+            await(() -> monitor.applied.getOrDefault(GROUP, 0L) == last);
+            await(() -> monitor.applied.getOrDefault(OTHER, 0L) == last);
         }
-        assertThat(watch.lies).isEmpty();
+        assertThat(monitor.lies).isEmpty();
         assertThat(failure).isNotDone();
     }
 
@@ -130,25 +130,25 @@ class StoreNewsTest {
                 assertThat(durable.get(GROUP.value()).appliedLsn()).isEqualTo(lsn);
             }
         }
-        assertThat(watch.lies).isEmpty();
+        assertThat(monitor.lies).isEmpty();
     }
 
     @Test
     void aStoreThatIsWrittenToIsFlushedUnasked() {
         try (StoreLoop loop = started()) {
             long lsn = 0;
-            while (watch.flushes.get() == 0) {
+            while (monitor.flushes.get() == 0) {
                 lsn++;
                 long applied = lsn;
                 loop.apply(0, batch(GROUP, lsn, 1 << 20));
                 loop.expedite(Urgency.NOW);
-                await(() -> watch.applied.getOrDefault(GROUP, 0L) == applied);
+                await(() -> monitor.applied.getOrDefault(GROUP, 0L) == applied);
                 assertThat(lsn).isLessThan(100);
             }
-            await(() -> watch.flushed.containsKey(GROUP.value()));
-            assertThat(watch.flushed.get(GROUP.value())).isPositive();
+            await(() -> monitor.flushed.containsKey(GROUP.value()));
+            assertThat(monitor.flushed.get(GROUP.value())).isPositive();
         }
-        assertThat(watch.lies).isEmpty();
+        assertThat(monitor.lies).isEmpty();
     }
 
     /** Positions do not come back after what was removed is gone. */
@@ -166,17 +166,17 @@ class StoreNewsTest {
     }
 
     @Test
-    void nothingIsToldOfAStoreThatFails() throws Exception {
+    void nothingIsReportedOfAStoreThatFails() throws Exception {
         try (StoreLoop loop = started()) {
             loop.apply(0, batch(GROUP, 1, 10));
             loop.expedite(Urgency.SOON);
-            await(() -> watch.applied.getOrDefault(GROUP, 0L) == 1);
+            await(() -> monitor.applied.getOrDefault(GROUP, 0L) == 1);
             store.close();
             loop.apply(0, batch(GROUP, 2, 10));
             assertThat(failure.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS))
                     .isInstanceOf(IllegalStateException.class);
         }
-        assertThat(watch.applied).containsEntry(GROUP, 1L);
-        assertThat(watch.flushed).isEmpty();
+        assertThat(monitor.applied).containsEntry(GROUP, 1L);
+        assertThat(monitor.flushed).isEmpty();
     }
 }
