@@ -24,8 +24,8 @@ class ArchivedHistoryTest {
             RunOptions.DEFAULT.withFaultSeconds(6).withClients(2).withOnly(Feature.ARCHIVE);
 
     /**
-     * The scrub has the archive as its witness. The search passes over histories whose faults let
-     * no restore write.
+     * The scrub compares the replicas with the archive. The search passes over histories whose
+     * faults let no restore write.
      */
     @Test
     void partitionsAreRebuiltAndTablesRestoredUnderFaults() {
@@ -41,7 +41,7 @@ class ArchivedHistoryTest {
         assertThat(hasMet).isTrue();
     }
 
-    /** The search passes over histories in which leaders hand over. */
+    /** The search passes over histories in which leaders transfer their leadership. */
     @Test
     void withoutFaultsEachEntryIsUploadedOnce() {
         RunOptions options = SHORT.withFaultSeconds(10).withFaults(List.of());

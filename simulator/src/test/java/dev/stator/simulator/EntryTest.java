@@ -35,7 +35,7 @@ class EntryTest {
     private static final int SEEDS = Integer.getInteger("stator.seeds", 30);
     private static final long SECOND = FaultFreeCluster.SECOND;
 
-    /** Three founders, and one machine that may join. */
+    /** Three initial nodes, and one machine that may join. */
     private static final class World {
         final Simulation simulation;
         final Checkers checkers;

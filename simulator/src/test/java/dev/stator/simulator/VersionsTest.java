@@ -7,7 +7,7 @@ import dev.stator.simulator.cluster.NodeVersions;
 import dev.stator.simulator.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 
-/** A history demands triggers and healed records exactly when their level has been reached. */
+/** A history requires triggers and repaired records exactly when their level has been reached. */
 class VersionsTest {
     @Test
     void theLevelDoesNotRiseWhileAMemberIsDown() {

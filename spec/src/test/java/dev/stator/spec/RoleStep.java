@@ -53,7 +53,7 @@ sealed interface RoleStep {
     /** A log replica goes on from there. */
     record StartedLog(NodeId replica, Ballot ballot, long lsn) implements RoleStep {}
 
-    /** A snapshot is whole in the store. */
+    /** A snapshot is complete in the store. */
     record Installed(NodeId replica, Ballot ballot, long lsn) implements RoleStep {}
 
     /** The replica had items, and has none any more. */

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Each measurement checks its own result. The groups are more than one page, sweep or step takes.
+ * Each measurement checks its own result. The groups are more than one page, scan or step takes.
  */
 class ScaleRunTest {
     @Test

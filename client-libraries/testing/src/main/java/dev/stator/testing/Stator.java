@@ -73,8 +73,8 @@ public final class Stator implements AutoCloseable {
     }
 
     /**
-     * Throttles every read and write of a table from now on, with the errors of the service. This
-     * sets the table's tag {@code stator:throttling}.
+     * Throttles every read and write of a table from now on, with the errors of DynamoDB. This sets
+     * the table's tag {@code stator:throttling}.
      *
      * @throws StatorException if there is no such table
      */

@@ -36,7 +36,7 @@ public final class AccountContents {
 
     private static final int ITEMS = 20;
 
-    /** What a restored table has anew. */
+    /** What a restored table does not inherit from its source. */
     private static final String NEW_MEMBERS =
             "(, )?(\\w*DateTime|TableId|LatestStream\\w+|ItemCount|\\w+SizeBytes|RevisionId)=[^,)]+";
 
@@ -173,7 +173,7 @@ public final class AccountContents {
     }
 
     /**
-     * Returns whether the archive has all tables up to a moment.
+     * Returns whether the archive has all tables up to a point in time.
      *
      * @param json what {@code stator admin archive --json} prints
      */

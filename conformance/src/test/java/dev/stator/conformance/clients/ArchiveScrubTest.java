@@ -78,7 +78,7 @@ class ArchiveScrubTest extends ScrubbedCluster {
             }
             assertThat(scrubNow(stator, 1))
                     .contains("object altered", " in the archive; ", "lost window-");
-            // Moments go on being lost until new bases have come.
+            // Points in time go on being lost until new full copies have come.
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> {
                         admin(stator, "accept-loss", "--all");

@@ -39,7 +39,8 @@ class DamagedArchiveTest {
             AccountContents.backUp(client, "small", "of-small");
             AccountContents.backUp(client, "large", "of-large");
         }
-        // Layers that a merge has replaced may still be there, so every large part gets the damage.
+        // Sorted runs that a merge has replaced may still be there, so every large run file gets
+        // the damage.
         Map<Path, byte[]> originals = new HashMap<>();
         try (Stream<Path> files = Files.walk(archive)) {
             for (Path part :

@@ -34,7 +34,7 @@ class FullDiskTest {
     private static final Map<String, AttributeValue> ITEM = Map.of("id", AttributeValue.fromS("1"));
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** Within it every store would write what it has in memory, which finds no room. */
+    /** Within it every store would write what it has in memory, which finds no free space. */
     private static final Duration FULL_FOR = Duration.ofSeconds(33);
 
     @TempDir private Path directory;

@@ -21,7 +21,9 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 
-/** What clients and operators are told while the objects of a deleted table's backup are away. */
+/**
+ * Tests what clients and operators see while the objects of a deleted table's backup are missing.
+ */
 class LostBackupTest {
     private static final String TABLE = "ledger";
     private static final String LOST = "stator_archive_lost_backups";
@@ -108,7 +110,7 @@ class LostBackupTest {
         awaitLong().until(() -> admin(stator, "alarms").text().contains("BackupsLost"));
 
         for (var object : removed.entrySet()) {
-            // The archivist may delete the folder of a replaced layer between the two calls.
+            // The archiver may delete the folder of a replaced sorted run between the two calls.
             awaitLong()
                     .ignoreExceptions()
                     .untilAsserted(() -> {

@@ -433,7 +433,7 @@ class MeteringTest {
                                 write -> write.transactItems(put("capped", item("hot", "3", 10))));
 
         transact.run();
-        // A router that has not heard of the debt, or not lately, begins one more.
+        // A router that has not learned of the debt, or not recently, begins one more.
         TransactionCanceledException canceled =
                 catchThrowableOfType(
                         TransactionCanceledException.class,

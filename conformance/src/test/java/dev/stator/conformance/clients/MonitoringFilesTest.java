@@ -48,7 +48,7 @@ class MonitoringFilesTest {
     private static final Pattern NAMED_LABELS = Pattern.compile("(?:by \\(|\\{\\{)([\\w, ]+)");
     private static final Set<String> LABELS_OF_PROMETHEUS = Set.of("job", "instance");
 
-    /** A sound embedded cluster has no series of these, so their declarations stand for them. */
+    /** A healthy embedded cluster has no series of these, so their declarations stand for them. */
     private static final Pattern UNSEEN =
             Pattern.compile(
                     "stator_(alarm|rpc_.*|wall_clock_.*|partition_timestamps_.*|index_.*|expired_.*|table_throttle.*|trigger_.*|replication_.*)");

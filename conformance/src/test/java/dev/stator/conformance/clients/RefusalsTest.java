@@ -20,8 +20,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Sends requests that are wrong in one way or in several, and compares which of it is told, and
- * how, with what the service has answered to others: see the files of requests and answers.
+ * Sends requests that are wrong in one way or in several, and compares which error is reported, and
+ * how, with what DynamoDB has answered to others: see the files of requests and answers.
  */
 class RefusalsTest {
     private static final JsonMapper JSON = new JsonMapper();

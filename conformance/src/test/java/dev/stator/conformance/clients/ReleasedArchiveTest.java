@@ -28,7 +28,7 @@ import software.amazon.awssdk.services.dynamodb.model.BackupSummary;
  * released   items 0-9 and 50, backup "first", 50 is deleted, 10-19 in a transaction
  * deleted    items 0-4, backup "kept", 5-7, the table is deleted and leaves a system backup
  * restored   from "kept"; then the server restarts
- * released   items 20-29, backup "second", 30-39 in log objects that are not folded; kill -9
+ * released   items 20-29, backup "second", 30-39 in log objects that are uncompacted; kill -9
  * </pre>
  *
  * The writer's clock was 400 days behind. So every period of retention is over, and the tests do

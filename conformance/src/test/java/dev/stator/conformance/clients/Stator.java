@@ -100,7 +100,7 @@ final class Stator implements AutoCloseable {
         }
     }
 
-    /** What the operator was told at the start. */
+    /** The messages to the operator at the start. */
     List<String> warnings() {
         return server.warnings();
     }

@@ -63,7 +63,7 @@ class ArchivedClusterTest {
             PointInTime before = write(client, 1);
 
             minio.kill();
-            cluster.kill("alpha"); // The first member runs the archivist.
+            cluster.kill("alpha"); // The preferred leader runs the archiver.
             PointInTime during = write(client, 2);
             write(client, 3);
             awaitLong().until(() -> cluster.tool("admin", "health").contains("beta cannot upload"));
@@ -201,7 +201,7 @@ class ArchivedClusterTest {
         assertThat(restored).isEqualTo(point.items());
     }
 
-    /** Fails until the table is whole. */
+    /** Fails until the table is complete. */
     private static Map<String, String> scan(DynamoDbClient client, String table) {
         return client
                 .scan(request -> request.tableName(table).consistentRead(true))

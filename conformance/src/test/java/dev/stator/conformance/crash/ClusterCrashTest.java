@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
 
 /**
  * Three processes under load, killed one by one and all at once. The bounds on time are wide, for
- * machines under strain.
+ * overloaded machines.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterCrashTest {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What load balancers and operators are told while nodes of an idle cluster fail. */
+/** Tests what load balancers and operators see while nodes of an idle cluster fail. */
 class ClusterHealthTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

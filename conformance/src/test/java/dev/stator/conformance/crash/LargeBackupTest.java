@@ -166,7 +166,7 @@ class LargeBackupTest {
         return jobs.stream().mapToLong(job -> job.path("Items").asLong()).sum();
     }
 
-    /** Kills the node that runs the archivist and the jobs, and starts it again. */
+    /** Kills the node that runs the archiver and the jobs, and starts it again. */
     private void restartLeader() throws IOException, InterruptedException {
         String leader =
                 awaitLong("a leader")

@@ -25,8 +25,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 /**
  * A cluster of the latest release is upgraded as the manual says, with its feature level held. It
  * goes back, and is upgraded for good. Meanwhile clients write, one reads the stream, and a trigger
- * calls a function. Each version restores the backups and moments of the other one. The release's
- * libraries are those of this version.
+ * calls a function. Each version restores the backups and points in time of the other one. The
+ * release's libraries are those of this version.
  */
 class RollingUpgradeTest {
     private static final String RELEASE = "1ba1ada7";

@@ -73,7 +73,7 @@ public abstract class S3Process implements AutoCloseable {
                                 .findFirst());
     }
 
-    /** Starts the server, and starts it anew if it does not answer. Prints its log then. */
+    /** Starts the server, and restarts it if it does not answer. Prints its log then. */
     void start() throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {

@@ -23,7 +23,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /** Makes backups at each stage of an upgrade, and knows what each of them must restore. */
 final class StagedBackups {
-    /** For the nodes, so that a moment is restorable soon. */
+    /** For the nodes, so that a point in time is restorable soon. */
     static final List<String> JAVA_OPTIONS =
             List.of("-Dstator.archiveUploadMillis=1000", "-Dstator.archiveSettleMillis=1000");
 
@@ -70,7 +70,7 @@ final class StagedBackups {
                 it.tableName(table.name()).item(Map.of(table.key(), AttributeValue.fromS(key))));
     }
 
-    /** Writes the item of a stage, and notes a backup and a moment that have it. */
+    /** Writes the item of a stage, and notes a backup and a point in time that have it. */
     void backUp(DynamoDbClient client, String stage) {
         put(client, STAGES, stage);
         stages.add(stage);

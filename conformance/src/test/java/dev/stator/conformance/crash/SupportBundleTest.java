@@ -32,7 +32,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** Every secret, key and value of an item has a mark, which no bundle may have. */
+/** Every secret, key and value of an item has a marker, which no bundle may have. */
 class SupportBundleTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String MARKER = "m4rked";

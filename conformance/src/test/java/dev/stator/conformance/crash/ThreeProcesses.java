@@ -48,8 +48,8 @@ final class ThreeProcesses {
     static final List<String> NAMES = List.of("alpha", "beta", "gamma");
 
     /**
-     * Addresses of this process of tests: at 127.0.0.1 a connection of anybody could take the port
-     * of a node that is away.
+     * Addresses of this process of tests: at 127.0.0.1 any other connection could take the port of
+     * a node that is down.
      */
     private static final String NETWORK = "127.1." + ProcessHandle.current().pid() % 256 + ".";
 

@@ -19,7 +19,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
  * A cluster of the release a3c292c0 has an archive. It is upgraded with feature level 9 held, goes
- * back, and is upgraded for good. Each version restores the backups and moments of the other one.
+ * back, and is upgraded for good. Each version restores the backups and points in time of the other
+ * one.
  */
 @Tag("soak")
 class UpgradeFromLevelNineTest {

@@ -37,7 +37,7 @@ final class Writers {
     private volatile boolean stopped;
     private volatile Optional<SdkException> lastFailure = Optional.empty();
 
-    /** What the writers through one node were told. */
+    /** The answers that the writers got through one node. */
     private static final class Tally {
         private final AtomicInteger acknowledged = new AtomicInteger();
         private final LongAccumulator longestWaitNanos = new LongAccumulator(Math::max, 0);

@@ -38,7 +38,7 @@ class PackagesTest {
 
     @TempDir private static Path packages;
 
-    /** Writable for whoever runs the program. */
+    /** Writable for any user who runs the program. */
     @TempDir private Path home;
 
     @BeforeAll

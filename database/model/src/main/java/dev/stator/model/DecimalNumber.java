@@ -11,7 +11,7 @@ import java.math.BigDecimal;
  * case cheap to add, compare and print), everything else has no trailing zeros.
  *
  * <p>Numbers from clients come from {@code Numbers.parse} and {@code Numbers.add}, which refuse
- * what the service refuses; the constructor only guards the invariant.
+ * what DynamoDB refuses; the constructor only guards the invariant.
  */
 public record DecimalNumber(BigDecimal value) implements Comparable<DecimalNumber> {
     public static final int MAX_SIGNIFICANT_DIGITS = 38;

@@ -55,7 +55,7 @@ public final class Item {
         return form;
     }
 
-    /** Returns the size as the service counts it; see {@link ItemSize}. */
+    /** Returns the size as DynamoDB counts it; see {@link ItemSize}. */
     int sizeBytes() {
         int size = sizeBytes;
         if (size < 0) {

@@ -6,12 +6,12 @@ import java.util.SequencedMap;
 import java.util.stream.LongStream;
 
 /**
- * Computes sizes in bytes as the service counts them for its limits and for capacity (developer
- * guide, "DynamoDB item sizes and formats"). They are unrelated to how Stator stores items.
+ * Computes sizes in bytes as DynamoDB counts them for its limits and for capacity (developer guide,
+ * "DynamoDB item sizes and formats"). They are unrelated to how Stator stores items.
  *
  * <p>A number takes one byte, one more if it is negative, and one for each two significant digits.
  * The digits before and after the decimal point are counted separately. This rule was derived from
- * the sizes at which the service refuses items; the guide's rule is coarser.
+ * the sizes at which DynamoDB refuses items; the guide's rule is coarser.
  */
 public final class ItemSize {
     /** 400 KB: an item of this size is accepted, one of a byte more is not. */

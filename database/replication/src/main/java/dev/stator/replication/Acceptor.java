@@ -67,7 +67,7 @@ final class Acceptor {
 
     /**
      * Whether the log is lost too, and with it all promises, entries and leases. The replica
-     * neither votes nor writes until a snapshot makes up for the loss.
+     * neither votes nor writes until it gets a snapshot or a log start.
      */
     private boolean logLost;
 
@@ -99,8 +99,8 @@ final class Acceptor {
         this.port = port;
         this.promised = durable.promised();
         this.log = durable.log();
-        // The members may have changed in the truncated part of the log. That configuration is no
-        // newer than the base, and neither is any removal notice that this replica may ignore.
+        // The members may have changed in the truncated part of the log, at an unknown LSN. So
+        // their configuration is dated to the log's base, and older removal notices are ignored.
         log.setBaseConfiguration(
                 new Configuration(log.baseLsn(), log.baseBallot(), origin.members(), List.of()));
         this.committedLsn = log.baseLsn();

@@ -1,8 +1,8 @@
 package dev.stator.replication;
 
 /**
- * Checks that are always on. A violated one is a bug: the replica stops rather than go on with
- * doubtful data.
+ * Checks that are always on. A violated one is a bug: the replica stops rather than continue with
+ * data that may be wrong.
  */
 public final class Invariants {
     private Invariants() {}

@@ -546,8 +546,8 @@ final class Leadership {
     /**
      * Begins to readmit a member that has lost its log. Its forgotten promises may still be in
      * flight. So all other voters must confirm this leader after the request, which shows that none
-     * is a candidate that relies on such a promise. An absent member need not confirm, because no
-     * holder of the configuration elects it.
+     * is a candidate that relies on such a promise. A member in the role {@code ABSENT} need not
+     * confirm, because no replica with this configuration elects it.
      *
      * <p>The member may also have lost entries that it had acknowledged, so it must get the
      * leader's whole log as of the confirmation.
@@ -649,7 +649,11 @@ final class Leadership {
         return quorums.grantsLease(nowNanos);
     }
 
-    /** New members grant a lease only once they hold the joint configuration, which takes time. */
+    /**
+     * Returns whether this leader holds its lease, or has recently made progress in a joint
+     * configuration. New members grant a lease only once they hold that configuration, which takes
+     * time.
+     */
     boolean isHealthy(long nowNanos) {
         boolean progresses = nowNanos - progressAtNanos < leases.timing().leaseNanos();
         return holdsLease(nowNanos) || (configuration().isJoint() && progresses);

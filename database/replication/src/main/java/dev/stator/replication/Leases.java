@@ -20,9 +20,10 @@ import java.util.function.BiConsumer;
  * ago.
  *
  * <p><b>Late messages are harmless.</b> A replica withdraws a group only after its lease has
- * expired. So an answer from before the withdrawal grants an expired lease, and a later answer
- * names the group. An answer that cannot name all withdrawn groups renews nothing. A new
- * incarnation of either node starts with no group covered.
+ * expired, or after the leader has given up the ballot or been replaced. So an answer from before
+ * the withdrawal grants nothing that the leader can still use, and a later answer names the group.
+ * An answer that cannot name all withdrawn groups renews nothing. A new incarnation of either node
+ * starts with no group covered.
  *
  * <p><b>A node that sends but does not receive</b> counts as unreachable. It still gets answers, or
  * two nodes that assumed this of each other would never recover.
@@ -202,7 +203,7 @@ public final class Leases {
 
     /**
      * Removes a group from the lease to its leader, because the promise no longer stands. The lease
-     * must have expired.
+     * must have expired, unless the leader has given up the ballot or been replaced.
      */
     void withdraw(NodeId leader, GroupId group, Ballot ballot) {
         PeerLink link = links.get(leader);

@@ -7,9 +7,10 @@ import java.util.concurrent.TimeUnit;
  * Decides how far a leader truncates its log. The log takes memory, and disk space on all members.
  *
  * <p>An entry may be dropped once two storage replicas have flushed it, so it survives the loss of
- * a disk. One of the two must be able to lead, because only a leader sends snapshots. An absent
- * member does not count, because it cannot take over. A lagging member delays truncation until this
- * log, or the sum of the node's logs, is too large. It then needs a snapshot.
+ * a disk. One of the two must be able to lead, because only a leader sends snapshots. A member in
+ * the role {@code ABSENT} does not count, because it cannot take over. A lagging member delays
+ * truncation until this log, or the sum of the node's logs, is too large. The member then catches
+ * up from the backlog in the leader's files, or from a snapshot.
  *
  * <p>The log above a snapshot is retained until the member has caught up. Otherwise the next
  * snapshot would be due when this one arrives. The log is also retained while the leader has the
@@ -41,7 +42,7 @@ final class LogRetention {
      */
     private boolean hasOnlyStore;
 
-    /** Whether a snapshot is under way to a follower for which no writer is slowed. */
+    /** Whether a snapshot is in flight to a follower for which no writer is slowed. */
     private boolean hasDispensableReceiver;
 
     private long updatedAtNanos;
@@ -160,7 +161,7 @@ final class LogRetention {
 
     private long flushedByTwo() {
         if (!acceptor.log().configuration().mayLead(leases.self())) {
-            return 0; // The next leader may hold only the entries that are truncated already.
+            return 0; // The next leader's log may end at the current truncation point.
         }
         long highest = acceptor.flushedLsn();
         long second = 0;

@@ -43,7 +43,7 @@ final class Progress {
     /** The LSN that the member's store has flushed. */
     long flushedLsn;
 
-    /** The highest LSN above which the member was told to start its log. */
+    /** The highest LSN above which the leader has asked the member to start its log. */
     private long logStartLsn;
 
     /** The member's incarnation whose lease covers this group, or zero. */
@@ -91,7 +91,7 @@ final class Progress {
     /** The LSN of the last snapshot, complete or not, or NONE. */
     private long resumeLsn = NONE;
 
-    /** When a snapshot was last seen under way; before that, when this leader first checked. */
+    /** When a snapshot was last seen in flight; before that, when this leader first checked. */
     private long resumableSinceNanos;
 
     private boolean wasChecked;

@@ -263,7 +263,7 @@ public final class ReplicationGroup {
                 && leadership.successors(electionTimer.inTurn(members()), nowNanos).size() > 1;
     }
 
-    /** Takes no more proposals, and resigns once those under way are committed. */
+    /** Takes no more proposals, and resigns once those in flight are committed. */
     public void transferLeadership(long nowNanos) {
         if (leadership != null) {
             leadership.transferLeadership();

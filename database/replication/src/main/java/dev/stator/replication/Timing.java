@@ -64,9 +64,9 @@ public record Timing(
 
     /**
      * How long a leader relies on a lease, on its own clock, from the moment when it sent the
-     * heartbeat. With rates within 1 ± d of real time, a granter keeps its word for at least {@code
-     * lease / (1 + d)} of real time, and a leader that measures {@code x} has used at most {@code x
-     * / (1 - d)}.
+     * heartbeat. With rates within 1 ± d of real time, a granter honours the lease for at least
+     * {@code lease / (1 + d)} of real time, and a leader that measures {@code x} has used at most
+     * {@code x / (1 - d)}.
      */
     public long leaderLeaseNanos() {
         return leaseNanos / (PPM + driftPpm) * (PPM - driftPpm);

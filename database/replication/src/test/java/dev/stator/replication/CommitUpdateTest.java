@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How a follower learns of the last commit where the news of it was lost. */
+/** Tests how a follower learns of the last commit if the update that reported it was lost. */
 class CommitUpdateTest extends OneMember {
     private static final Ballot LED = new Ballot(1, B);
     private static final long TICK_NANOS = 50 * MILLIS;
@@ -48,7 +48,7 @@ class CommitUpdateTest extends OneMember {
         assertThat(askedWithin(TIMING.stallNanos())).isEmpty();
     }
 
-    /** Returns the ballot in which B holds an entry, and was told that it is committed. */
+    /** Returns the ballot in which B holds an entry, and was notified that it is committed. */
     private Ballot commitWithB() {
         Ballot ballot = lead();
         renewedBy(B, 1);

@@ -9,17 +9,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what the members of a {@link GroupCluster} say and do with what their disks hold. A
+ * Compares what the members of a {@link GroupCluster} send and do with what their disks hold. A
  * mistake shows when it is made, and needs no crash at the right moment.
  *
  * <ul>
- *   <li>Promises, acceptances and a leader's entries leave only after the sync of what they vouch
- *       for. An acceptance is of the leader's entry, and of no other one at that LSN.
+ *   <li>Promises, acceptances and a leader's entries leave only after the sync of what they
+ *       confirm. An acceptance is of the leader's entry, and of no other one at that LSN.
  *   <li>A leader is a storage replica with items. It has the synced promises of a quorum, and all
  *       that earlier ballots have committed.
  *   <li>A quorum has synced an entry before it is committed, and keeps it afterwards.
- *   <li>A replica reports as flushed, and cuts off its log, only what its store has flushed.
- *   <li>A leader lets members cut only what two stores have flushed.
+ *   <li>A replica reports as flushed, and truncates from its log, only what its store has flushed.
+ *   <li>A leader lets members truncate only what two stores have flushed.
  * </ul>
  */
 final class DurabilityChecker {

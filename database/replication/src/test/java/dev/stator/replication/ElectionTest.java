@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How long a campaign goes on, what it asks again, and what binds those who are asked. */
+/** Tests how long an election lasts, which requests it retries, and what binds the voters. */
 class ElectionTest extends OneMember {
     private void startPreVote() {
         while (!member.group.isCandidate()) {

@@ -10,7 +10,7 @@ class ElectionTimerTest {
     private static final NodeId B = new NodeId(2, 2);
     private static final NodeId C = new NodeId(3, 3);
 
-    /** Who campaigns at once after a leader is lost. */
+    /** Tests which member starts an election at once after the leader is lost. */
     private static NodeId next(long group, NodeId lost, NodeId... members) {
         List<Member> all =
                 List.of(members).stream().map(id -> new Member(id, Member.Role.STORAGE)).toList();

@@ -177,7 +177,7 @@ final class GroupCluster {
         private double rate = 1;
         private long incarnation;
 
-        /** Time means nothing to the group until something happens, or the moment has come. */
+        /** Whether the group needs no ticks until an event or its wake-up time. */
         private boolean idle;
 
         private long wakeAtNanos;
@@ -217,7 +217,7 @@ final class GroupCluster {
         /** The replica has a log, and no items yet. */
         private boolean awaitsRebuild;
 
-        /** The members that its replica was told of at first. */
+        /** The members with which its replica was created. */
         private List<Member> hostedWith = members;
 
         /** Whether a replica of the group is here, durably. */
@@ -422,7 +422,7 @@ final class GroupCluster {
             }
         }
 
-        /** Whoever owns many groups wakes them all when a node is heard no more, or again. */
+        /** Wakes the group when a node becomes unreachable or reachable, as a shard does. */
         private void monitorPeers(Leases own) {
             for (SimulatedNode other : nodes) {
                 long run = own.reachableIncarnation(other.id, clock());
@@ -482,7 +482,7 @@ final class GroupCluster {
             group().loseStore();
         }
 
-        /** The node, which is down, gets an empty disk and is told of the present members. */
+        /** The node, which is down, gets an empty disk and is notified of the present members. */
         void loseDisk(List<Member> present) {
             forget();
             promisedBefore = Ballot.NONE;
@@ -560,7 +560,7 @@ final class GroupCluster {
             if (!up || replica != written) {
                 return;
             }
-            // What is written while the sync is under way waits for the next one.
+            // What is written while the sync is in flight waits for the next one.
             int count = wal.unsyncedRecords();
             after(
                     100_000 + random.nextLong(syncMaxNanos),
@@ -703,7 +703,7 @@ final class GroupCluster {
                 proposedPrefixHash = prefixHash;
                 proposedLsn = appliedLsn;
             }
-            while (proposedLsn < group().lastLsn()) { // Configurations stand in between.
+            while (proposedLsn < group().lastLsn()) { // Configuration entries lie between.
                 proposedPrefixHash = link(proposedPrefixHash, group().entry(++proposedLsn));
             }
             byte[] payload =

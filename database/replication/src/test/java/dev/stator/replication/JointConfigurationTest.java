@@ -89,7 +89,10 @@ class JointConfigurationTest extends OneMember {
         assertThat(answersThatItIsHealthy(ballot)).isFalse();
     }
 
-    /** A leads, B lacks its items, and D has caught up to stand in for C. Nobody grants yet. */
+    /**
+     * A leads, B lacks its items, and D has caught up to replace C as a log replica. No member
+     * grants a lease yet.
+     */
     private Ballot prepareLogReplica() {
         Ballot ballot = lead();
         member.receive(B, new GroupMessage.Accepted(ballot, 1, 1, 0, 1));
@@ -118,7 +121,7 @@ class JointConfigurationTest extends OneMember {
         assertThat(proposesLogReplica()).isTrue();
     }
 
-    /** The log may have been cut past the silent one. */
+    /** The log may have been truncated past the unresponsive member. */
     @Test
     void aMemberThatIsBackKeepsItsVoteWhileAnotherOneIsUnresponsive() {
         prepareLogReplica();
@@ -293,7 +296,7 @@ class JointConfigurationTest extends OneMember {
         assertThat(member.takeSent(C, GroupMessage.Readmission.class)).isEmpty();
     }
 
-    /** It may have campaigned since, and nobody has asked it. */
+    /** It may have started an election since, and no member has asked it. */
     @Test
     void whoIsAwaitedGetsItsVoteBackWhenItHasConfirmedThatItHasNone() {
         Ballot ballot = exchangeBoth();

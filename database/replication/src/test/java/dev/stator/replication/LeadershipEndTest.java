@@ -7,7 +7,7 @@ import dev.stator.replication.NodeMessage.GroupBallot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What must end together with something else: campaigns, and leaderships. */
+/** What must end together with something else: elections, and leaderships. */
 class LeadershipEndTest extends OneMember {
     private static GroupMessage.Promise promise(Ballot ballot) {
         return new GroupMessage.Promise(ballot, 0, Ballot.NONE, 0);
@@ -61,8 +61,8 @@ class LeadershipEndTest extends OneMember {
     }
 
     /**
-     * A node campaigns for a few groups at a time; those that can have no leader would be in the
-     * way.
+     * A node runs only a few elections at a time. Groups that can have no leader would block the
+     * others.
      */
     @Test
     void noElectionStartsWithoutAQuorum() {
@@ -90,8 +90,8 @@ class LeadershipEndTest extends OneMember {
     }
 
     /**
-     * C is gone, and B has promised a higher ballot and cannot campaign itself, for want of a
-     * store: nobody else brings about a ballot that both are in.
+     * C is gone. B has promised a higher ballot, but has no store and so cannot start an election.
+     * No other member brings about a ballot that both are in.
      */
     @Test
     void aLeaderWithoutALeaseAsksWhoHasWithdrawn() {

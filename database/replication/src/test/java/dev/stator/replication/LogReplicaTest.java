@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Members that have the log and no items, and those that are away. */
+/** Members that have the log and no items, and those that are down. */
 class LogReplicaTest extends OneMember {
     private static final NodeId D = new NodeId(0, 4);
 
@@ -139,7 +139,7 @@ class LogReplicaTest extends OneMember {
         assertThat(member.disk.lastLsn()).isEqualTo(3);
     }
 
-    /** Else no member could come back without its disk while another one is away. */
+    /** Else no member could come back without its disk while another one is down. */
     @Test
     void whoIsAwaitedNeedNotConfirmThatAnotherMemberComesBack() {
         leadsWith(storing(A), storing(B), as(C, Member.Role.LOG), as(D, Member.Role.ABSENT));

@@ -61,7 +61,7 @@ class MemberChangeTest {
         assertThat(nodes.get(2).takesPart()).as("the one that was replaced").isFalse();
     }
 
-    /** Its grant counts from the joint configuration on, and not anew when the old members go. */
+    /** Its lease counts from the joint configuration on, and not again when the old members go. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void aLeaderThatNeedsTheNewMemberGoesOnServingWhenTheOldOnesGo(long seed) {
@@ -80,7 +80,7 @@ class MemberChangeTest {
         assertThat(leader.group().configuration().members()).isEqualTo(wanted);
     }
 
-    /** It has the log alone, and makes way for the one that it stands in for. */
+    /** It has only the log, and makes way for the member that it replaces. */
     @Test
     void aLogReplicaReplacesAMemberThatIsDown() {
         GroupCluster cluster = new GroupCluster(4, 3, 0, 1, Timing.DEFAULT);

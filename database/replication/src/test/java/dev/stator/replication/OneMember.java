@@ -45,7 +45,7 @@ abstract class OneMember {
             group.startFrom(0, Ballot.NONE, FIRST);
         }
 
-        /** One that is still to be told what its store holds. */
+        /** A member that has yet to learn what its store holds. */
         MemberA(boolean recovered, long startedAtNanos, List<GroupRecord> records, Limits limits) {
             pages = new LogPages(limits, startedAtNanos);
             leases = new Leases(A, 2, List.of(A, B, C), TIMING, startedAtNanos);
@@ -200,7 +200,7 @@ abstract class OneMember {
         return new GroupMessage.Accept(ballot, previousLsn, previous, list, committed, 0, 1);
     }
 
-    /** Nobody campaigns who hears no quorum. */
+    /** A member starts no election unless a quorum is reachable. */
     private void hearB() {
         PeerLink link = member.leases.link(B);
         link.onContact(link.peerIncarnation(), now);

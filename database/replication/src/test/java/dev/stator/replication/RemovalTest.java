@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node is told that is no member any more, and when it believes that. */
+/** Tests what a former member is notified of, and when it believes that. */
 class RemovalTest extends OneMember {
     private static final NodeId NON_MEMBER = new NodeId(0, 4);
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplicationGroupTest extends OneMember {
     // ---- As a follower
 
-    /** News alone need no answer; entries do, whatever else the message says. */
+    /** A commit update alone needs no answer; entries do, whatever else the message says. */
     @Test
     void entriesAreConfirmedAlsoWhereTheyAreCommittedAlready() {
         Ballot led = new Ballot(1, B);
@@ -505,7 +505,7 @@ class ReplicationGroupTest extends OneMember {
                 .anyMatch(sent -> !sent.entries().isEmpty());
     }
 
-    /** A node that was away needs one for each of its groups, and they are sent a few at a time. */
+    /** A node that was down needs one for each of its groups, and they are sent a few at a time. */
     @Test
     void aSnapshotIsAskedForAsOftenHoweverLongItTakes() {
         Ballot ballot = lead();
@@ -679,7 +679,7 @@ class ReplicationGroupTest extends OneMember {
         assertThat(nextHeartbeatTo(B).steppedDown()).isEmpty();
     }
 
-    /** Whoever reads at a follower after a write was answered expects to find it there. */
+    /** A client that reads at a follower after a write was answered expects to find it there. */
     @Test
     void followersAreNotifiedOfTheLastCommitAtOnce() {
         Ballot ballot = lead();

@@ -114,7 +114,7 @@ class RoleChangeTest extends OneMember {
         member = new MemberA(false, 0, List.of(), Limits.DEFAULT);
         member.group.startFrom(0, Ballot.NONE, Configuration.first(members));
         Ballot ballot = lead();
-        now += 2 * TIMING.leaseNanos(); // B is silent.
+        now += 2 * TIMING.leaseNanos(); // B is unresponsive.
         member.leases.link(d).onContact(1, now);
         member.receive(C, confirmed(ballot, 1));
         member.receive(d, flushed(ballot, 1, 1));
@@ -173,7 +173,7 @@ class RoleChangeTest extends OneMember {
         return ballot;
     }
 
-    /** Its Unfilled may be lost. */
+    /** Its StoreEmpty may be lost. */
     @Test
     void aSuccessorThatReportsNoItemsAnyMoreEndsNoJointConfiguration() {
         Ballot ballot = handItemsToC();
@@ -243,7 +243,9 @@ class RoleChangeTest extends OneMember {
         assertThat(member.group.configuration().isJoint()).isTrue();
     }
 
-    /** Log replicas would commit a joint configuration that only the silent member could end. */
+    /**
+     * Log replicas would commit a joint configuration that only the unresponsive member could end.
+     */
     @Test
     void noChangeBeginsWhileItsOnlyStorageMemberIsUnresponsive() {
         NodeId d = new NodeId(0, 4);

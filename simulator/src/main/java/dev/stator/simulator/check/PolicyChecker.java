@@ -245,7 +245,7 @@ public final class PolicyChecker {
         simulation.after(COMMIT_NANOS, () -> check(write));
     }
 
-    /** To be called when the logs are whole. */
+    /** Checks all forbidden writes again. The logs must be complete by then. */
     public void checkForbiddenWrites() {
         forbidden.forEach(this::check);
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *       Consistency", 1999: the direct serialization graph).
  * </ul>
  *
- * <p>{@link LinearizabilityChecker} checks the real-time order of each single item. The service
+ * <p>{@link LinearizabilityChecker} checks the real-time order of each single item. DynamoDB
  * guarantees no such order between items, since its clocks may differ.
  */
 public final class SerializabilityChecker {

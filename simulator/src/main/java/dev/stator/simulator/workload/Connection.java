@@ -171,7 +171,7 @@ final class Connection {
                     happened(RareEvent.TRANSACTION_CANCELED);
                     end(RequestCounts.ResultKind.CANCELED, new Result.Canceled(reasons));
                 }
-                // Auto-admin turns away a change that has waited too long for its turn.
+                // Auto-admin refuses a change that has waited too long for its turn.
                 case ApiError.Throttling _
                         when mayBeRefused && ThrottlingErrors.reasonsOf(error).isEmpty() ->
                         end(RequestCounts.ResultKind.NOTHING_DONE, new Result.NothingDone());

@@ -131,7 +131,7 @@ final class BusyPartition implements ClusterObserver {
         return replica(node).anyMatch(ReplicaStatus::leads);
     }
 
-    /** The receiver is away until the log is cut, and comes back. */
+    /** The receiver is down until the log is truncated, and comes back. */
     void begin() {
         receiver.crash(SimulatedNode.Crash.POWER);
         for (int i = 0; i < ITEMS; i++) {

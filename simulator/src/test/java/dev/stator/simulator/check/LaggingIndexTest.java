@@ -45,7 +45,9 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Global indexes are told nothing while clients write, and the logs of their table are cut. */
+/**
+ * Global indexes receive nothing while clients write, and the logs of their table are truncated.
+ */
 class LaggingIndexTest {
     private static final long SECOND = 1_000_000_000;
     private static final long PAUSE_NANOS = SECOND / 50;
@@ -61,7 +63,7 @@ class LaggingIndexTest {
         private long writes;
 
         /**
-         * @param backlogs whether nodes have room for files
+         * @param backlogs whether nodes have space for files
          */
         Lagging(long seed, PlantedBug bug, boolean backlogs) {
             simulation = new Simulation(seed, new Trace(0, _ -> {}));

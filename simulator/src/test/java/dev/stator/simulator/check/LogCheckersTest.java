@@ -64,7 +64,7 @@ class LogCheckersTest {
         prefix.committed(new StoreWrite.Delete(PLACE));
     }
 
-    /** A version in the log, whoever asked for it. */
+    /** A version in the log, whichever client asked for it. */
     private void version(long writeId) {
         Item item = WorkloadItems.item(KEY, image(writeId, 0), writeId, 0);
         byte[] value = StoredItem.of(item, timestampMicros++, 10).bytes();

@@ -15,7 +15,7 @@ import java.util.Set;
 
 /**
  * Decides whether a table accepts a change while an earlier one is in progress. Rules and messages
- * are DynamoDB's (observed in October 2026).
+ * are DynamoDB's (observed in October 2026). A table that is CREATING or DELETING accepts none.
  *
  * <pre>
  * change                  is accepted
@@ -215,7 +215,7 @@ public final class ChangeAdmission {
         }
     }
 
-    /** Returns the indexes with a status. It omits a backfilling index, which blocks no change. */
+    /** Returns the indexes with a status, except one that is backfilling. */
     private List<String> notBackfilling(IndexStatus status) {
         List<String> names = new ArrayList<>();
         for (SecondaryIndex.Global index : table.schema().globalIndexes()) {

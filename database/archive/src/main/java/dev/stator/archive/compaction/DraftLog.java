@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  *       span.
  * </ul>
  *
- * <p>The invariant is that the sorted runs have every entry above the span's floor, up to {@link
- * #reachedLsn}. The span ends at the closed timestamp of the last watermark at or below that LSN.
+ * <p>The invariant is that the sorted runs have every entry above the span's floor (see {@link
+ * Rank}), up to {@link #reachedLsn}. The span ends at the closed timestamp of the last watermark at
+ * or below that LSN.
  */
 final class DraftLog {
     private static final int RANGES_MAX = 16;

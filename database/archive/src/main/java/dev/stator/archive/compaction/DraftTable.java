@@ -203,7 +203,10 @@ final class DraftTable {
         highestMicros = Math.max(highestMicros, micros);
     }
 
-    /** Returns the latest upload request that reached watermarks have answered for all keys. */
+    /**
+     * Returns the latest upload request that is answered for all keys. Only watermarks that the
+     * spans have reached count.
+     */
     TableProgress progress() {
         List<DraftLog.RequestedWatermark> watermarks =
                 logs.stream().flatMap(log -> log.requested().stream()).toList();
@@ -416,8 +419,9 @@ final class DraftTable {
             }
         }
         if (!added.isEmpty()) {
-            // Only restorable pins are frozen. Until then another partition can still get the rest
-            // of a transaction, and the pin needs this partition's share.
+            // Only restorable pins are frozen. Until a pin is restorable, another partition can
+            // still add its part of a transaction, and the pin then needs this partition's part
+            // too.
             List<Long> restorable = toHistory().without(List.of()).intactPins();
             added.stream().filter(pin -> restorable.contains(pin.micros())).forEach(frozen::add);
         }

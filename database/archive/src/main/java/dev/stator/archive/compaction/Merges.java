@@ -214,7 +214,7 @@ final class Merges {
                 Invariants.check(
                         !inputs.contains(gap.sortedRun())
                                 || !DamagedRunFiles.isNeeded(gap, table.toHistory()),
-                        "no pin or window needs the lost keys of a merged layer",
+                        "no pin or window needs the lost keys of a merged sorted run",
                         table.id(),
                         gap);
             }

@@ -38,13 +38,13 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>Two invariants hold. A group's closed timestamp only rises, unless an operator has confirmed
- * the clock. No version is visible at or below the closed timestamp of the watermarks before its
- * entry.
+ * the clock or this is a {@link FinalCompaction}. No version is visible at or below the closed
+ * timestamp of the watermarks before its entry.
  */
 final class WrongClocks {
     /**
      * How far a time may be ahead of this node's clock. A transaction's timestamp may be this far
-     * ahead, and a leader keeps a closed timestamp that is.
+     * ahead, and a leader still honours a closed timestamp that is this far ahead.
      */
     private static final long AHEAD_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
 

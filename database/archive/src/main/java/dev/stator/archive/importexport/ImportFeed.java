@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * count of its records; a compressed object allows no seek, so these records are read again and
  * skipped.
  *
- * <p>As in the service, a record that is no valid item is counted and left out, and one that cannot
- * be parsed ends its object.
+ * <p>As in DynamoDB, a record that is no valid item is counted and left out, and one that cannot be
+ * parsed ends its object.
  */
 final class ImportFeed implements Loader.Feed {
     /** The quota of DynamoDB. */

@@ -14,7 +14,7 @@ import java.util.SortedMap;
  *
  * @param firstBound the first key, shortened by {@link SortedRunKey#bound}
  * @param checkedMicros every file was read completely at this time or later. Unless the run {@link
- *     Id#isReadBack}, a file may only have been written then
+ *     Id#isReadBack}, a file's write counts as such a read
  */
 public record SortedRun(Id id, Bytes firstBound, List<RunFile> files, long checkedMicros) {
     public SortedRun {

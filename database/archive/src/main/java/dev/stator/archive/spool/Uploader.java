@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * named by the incarnation that uploads them, so a copy of the directory never takes the original's
  * names.
  *
- * <p>An object has only the entries of groups that the node led. The file then stays for the rest;
- * see {@link HeldCopies}.
+ * <p>Normally a file's first upload has only the entries of groups that the node led. The file then
+ * stays for the rest; see {@link HeldCopies}.
  *
  * <p>A full file is uploaded at once. In addition, each period and each upload request begin a
  * round:

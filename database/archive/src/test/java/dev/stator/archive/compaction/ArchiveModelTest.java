@@ -76,7 +76,7 @@ class ArchiveModelTest {
 
     private record Deposed(Archiver archiver, ArchiveAssignment assignment) {}
 
-    /** A read that goes on while the archivist merges and deletes. */
+    /** A read that goes on while the archiver merges and deletes. */
     private record SlowRead(
             ArchivedItems items, Deque<Map.Entry<PlacementKey, Bytes>> expected, Pin pin) {}
 
@@ -86,7 +86,7 @@ class ArchiveModelTest {
         private long retentionMicros;
         private boolean changesPeriods;
 
-        /** No period that an archivist could know has yet given up this moment of a table. */
+        /** No period that an archiver could know has yet given up this point in time of a table. */
         private final Map<TableId, Long> keptFromMicros = new HashMap<>();
 
         /** Without losses no entry is lost by all nodes, and no object by the store. */
@@ -344,7 +344,7 @@ class ArchiveModelTest {
                 case 2 -> spools.get(node).clear();
                 case 3, 4 -> damage(LogObjectName.prefix(TestArchive.CLUSTER));
                 case 5, 9 -> {
-                    // The check reads only what a manifest names, so no merge may be under way.
+                    // The check reads only what a manifest names, so no merge may be in flight.
                     quiet();
                     damage(archive.epoch().sortedRunsPrefix());
                     archive.checkRequest++;
@@ -369,7 +369,7 @@ class ArchiveModelTest {
             }
         }
 
-        /** Nothing shows that the first copy is wrong before the second one is folded. */
+        /** Nothing shows that the first copy is wrong before the second one is compacted. */
         private void uploadWrongCopy(ModelTable table, ModelTable.Group group, int node) {
             table.placeholder(group);
             PlacementKey key =
@@ -384,7 +384,7 @@ class ArchiveModelTest {
                             Bytes.wrap(new byte[] {2}));
             if (!quiet().manifest()
                     .hasCompacted(TestArchive.node(node), archive.uploads.get(node))) {
-                return; // The archivist waits for a bad object of this node.
+                return; // The archiver waits for a bad object of this node.
             }
             archive.upload(
                     node,
@@ -396,7 +396,7 @@ class ArchiveModelTest {
                                     && finding.group().equals(Optional.of(group.id)));
         }
 
-        /** Lets the archivist do all its work with a store that answers. */
+        /** Lets the archiver do all its work with a store that answers. */
         private ArchiveStatus quiet() {
             double rate = archive.store.failureRate;
             archive.store.failureRate = 0;
@@ -520,7 +520,7 @@ class ArchiveModelTest {
         private void endFaults() throws IOException {
             archive.store.failureRate = 0;
             archive.pins.clear();
-            // The archivist would wait for each of these for longer than the rounds below take.
+            // The archiver would wait for each of these for longer than the rounds below take.
             originals.keySet().removeIf(name -> !name.contains("/logs/"));
             originals.forEach(archive.store::replace);
             List<ModelTable> named = tables.stream().filter(this::isNamed).toList();
@@ -561,7 +561,7 @@ class ArchiveModelTest {
         }
 
         private void assertOnlyLiveItemsStay(List<ModelTable> named) throws IOException {
-            // The last tenure holds the pins that it has found for a week, and bad objects stay.
+            // The last term holds the pins that it has found for a week, and bad objects stay.
             archive.nowMicros += GarbageCollector.KEPT_MICROS;
             for (int round = 0; round < 3; round++) {
                 archive.nowMicros += TestArchive.DAY;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what the archivist reads back, and what it checks for a new backup. */
+/** Tests what the archiver reads back, and what it checks for a new backup. */
 class BackupCheckTest {
     private final FaultyStore store = new FaultyStore(new Random(1));
     private final TestArchive archive =
@@ -37,7 +37,7 @@ class BackupCheckTest {
         return archive.newBackups.request();
     }
 
-    /** Returns whether the table's last moment is whole after the check. */
+    /** Returns whether the table's last time is intact after the check. */
     private boolean backUp() {
         Pin pin = new Pin(log.table, archive.nowMicros);
         archive.pins.add(pin);
@@ -140,7 +140,10 @@ class BackupCheckTest {
         manifests.check(status.manifest().number());
     }
 
-    /** Returns the parts of the table, which lie in a layer whose name promises no reading. */
+    /**
+     * Returns the table's run files. They lie in a sorted run whose name does not promise that it
+     * was read back.
+     */
     private List<String> inheritUnreadSortedRuns() {
         archive.level = FeatureLevel.READ_BACK_RUNS - 1;
         log.fill(0, 200, 1_000);

@@ -136,8 +136,9 @@ class GoldenArchiveTest {
     }
 
     /**
-     * Has a base, a delete, a split, a gap, a pin and a finding. The parent's chain has a hole with
-     * a split, a mark and a partial base beyond it. A log object with every kind of record waits.
+     * Has a full copy, a delete, a split, a gap, a pin and a finding. The parent's archived log has
+     * a hole with a split, a watermark and a partial full copy beyond it. A log object with every
+     * kind of record waits.
      */
     private static TestArchive write(BlockSeal seal) {
         TestArchive archive =

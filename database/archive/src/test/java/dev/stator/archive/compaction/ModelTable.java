@@ -88,7 +88,7 @@ final class ModelTable {
                 .orElseThrow();
     }
 
-    /** Changes a key. Like a transaction, it may have any timestamp that is not settled yet. */
+    /** Changes a key. Like a transaction, it may have any timestamp that is not closed yet. */
     void write(long nowMicros) {
         PlacementKey key = keys.get(random.nextInt(keys.size()));
         Group group = groupOf(key);
@@ -141,7 +141,7 @@ final class ModelTable {
                 group.id, id, group.lsn(), group.range(), closedMicros, 0);
     }
 
-    /** Returns the pages and the end of a base. */
+    /** Returns the pages and the end of a full copy. */
     List<ArchiveRecord> fullCopy(Group group, long copyId) {
         List<ItemVersion> items = List.copyOf(versions(group.range(), _ -> true).values());
         List<ArchiveRecord> records = new ArrayList<>();

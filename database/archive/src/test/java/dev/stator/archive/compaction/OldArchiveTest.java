@@ -82,7 +82,7 @@ class OldArchiveTest {
     private final OneGroup songs = new OneGroup(archive, 1);
     private final Location location = new Location("place", objects, SEAL);
 
-    /** Uploads an item with a mark, and returns its moment. */
+    /** Uploads an item with a watermark, and returns its time. */
     private long upload(OneGroup table, long key, String text) {
         archive.upload(0, table.put(key, text), table.watermark());
         return archive.nowMicros;

@@ -64,7 +64,7 @@ final class OneGroup {
                 group, table, lsn, KeyRange.ALL, archive.nowMicros, request);
     }
 
-    /** Returns a mark with its leader's clock, a second later. */
+    /** Returns a watermark with its leader's clock, a second later. */
     ArchiveRecord.Watermark laterWatermark() {
         long micros = archive.nowMicros += TestArchive.SECOND;
         return new ArchiveRecord.Watermark(
@@ -77,7 +77,7 @@ final class OneGroup {
                 new TimeRecord(micros, TimeRecord.UncertainInterval.NONE));
     }
 
-    /** Returns a base that has the versions of these entries. */
+    /** Returns a full copy that has the versions of these entries. */
     ArchiveRecord[] fullCopy(ArchiveRecord.Entry... entries) {
         List<ItemVersion> items =
                 Stream.of(entries).flatMap(entry -> entry.versions().stream()).toList();
@@ -89,7 +89,7 @@ final class OneGroup {
         };
     }
 
-    /** Puts an item that does not compress under each key of a range, and folds that. */
+    /** Puts an item that does not compress under each key of a range, and compacts that. */
     ArchiveStatus fill(int from, int to, int itemBytes) {
         Random random = new Random(lsn);
         List<ArchiveRecord> records = new ArrayList<>();

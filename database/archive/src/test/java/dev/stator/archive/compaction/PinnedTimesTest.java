@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What backups need of the archivist: how far it has a table, and pins that nothing changes. */
+/** What backups need of the archiver: how far it has a table, and pins that nothing changes. */
 class PinnedTimesTest {
     private static final long SECOND = TestArchive.SECOND;
     private static final long DAY = TestArchive.DAY;

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the scrub is told of an archive that an archivist keeps. */
+/** Tests what the scrub reads from an archive that an archiver maintains. */
 class ScrubbedArchiveTest {
     private final TestArchive archive =
             new TestArchive(

@@ -60,7 +60,7 @@ class TableBoundsTest {
         table.log(group).add(new ArchivedLog.Watermark(lsn, micros));
     }
 
-    /** The next archivist knows only what the manifest has. */
+    /** The next archiver knows only what the manifest has. */
     private void handToSuccessor() {
         table = new DraftTable(table.toHistory());
     }
@@ -78,7 +78,7 @@ class TableBoundsTest {
         return isTaken;
     }
 
-    // ---- The latest moment
+    // ---- The latest time
 
     @ParameterizedTest
     @CsvSource({"10, 20, 10", "20, 10, 10"})
@@ -189,7 +189,7 @@ class TableBoundsTest {
         assertThat(window().latestMicros()).isEqualTo(10);
     }
 
-    // ---- Bases
+    // ---- Full copies
 
     @Test
     void aFullCopyEndsAGapAtItsHighestTimestamp() {
@@ -203,7 +203,7 @@ class TableBoundsTest {
         assertThat(fullCopy(LOWER, 5, 65)).as("a base that the span has reached").isFalse();
     }
 
-    /** A page is its node, its base and its number. The base of node 0 has two pages. */
+    /** A page is its node, its full copy and its number. The full copy of node 0 has two pages. */
     @ParameterizedTest
     @CsvSource({
         "010 011, true",

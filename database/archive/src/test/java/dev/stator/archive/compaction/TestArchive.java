@@ -32,7 +32,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** An archivist with what auto-admin and three nodes give it, and a clock that the test moves. */
+/** An archiver with what auto-admin and three nodes give it, and a clock that the test moves. */
 final class TestArchive {
     static final String CLUSTER = "cluster";
     static final long SECOND = 1_000_000;
@@ -91,7 +91,7 @@ final class TestArchive {
                         table, createdMillis, retentionMicros / 1000, partitions));
     }
 
-    /** Uploads a log object with a block for each list, and vouches for it. */
+    /** Uploads a log object with a block for each list, and confirms it. */
     String upload(int node, List<? extends List<? extends ArchiveRecord>> blocks) {
         Uploaded last = uploads.get(node).removeLast();
         LogObjectName name =
@@ -111,7 +111,7 @@ final class TestArchive {
         uploads.get(node).add(new Uploaded(uploads.get(node).getLast().incarnation() + 1, 0));
     }
 
-    /** Begins a tenure with an archivist of its own. */
+    /** Begins a term with an archiver of its own. */
     void succeed() {
         tokens.add(tokens.getLast() + 1_000_000);
         archiver = new Archiver(store, seal, CLUSTER, options);

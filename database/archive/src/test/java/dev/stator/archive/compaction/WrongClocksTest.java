@@ -53,7 +53,7 @@ class WrongClocksTest {
         return watermark(log.group, KeyRange.ALL);
     }
 
-    /** Folds the records and a mark, and returns the mark's moment. */
+    /** Compacts the records and a watermark, and returns the watermark's time. */
     private long compact(ArchiveRecord... records) {
         archive.upload(
                 0,
@@ -198,7 +198,7 @@ class WrongClocksTest {
         assertThat(log.textsAt(ahead)).containsExactly("b");
     }
 
-    /** Returns a moment with one item, and goes on for a time. */
+    /** Returns a point in time at which the table has one item, and then lets time pass. */
     private long timeBefore(long micros) {
         long pointInTime = compact(log.put(1, "a"));
         archive.nowMicros += micros;

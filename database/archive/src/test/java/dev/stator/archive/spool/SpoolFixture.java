@@ -112,7 +112,7 @@ abstract class SpoolFixture implements SpoolHost, Uploader.Shard {
         work();
     }
 
-    /** Returns the records of the objects that the node vouches for. */
+    /** Returns the records of the objects that the node confirms. */
     List<ArchiveRecord> uploaded() throws IOException {
         List<ArchiveRecord> records = new ArrayList<>();
         for (ArchiveReport.Uploaded each : uploader.report().uploads()) {

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * A node leads and follows some groups in turn, while its orders change, the store fails, and the
  * power is cut. Every entry must reach the archive, unless a manifest has it already, and before
- * any mark above it. A demand is served only when its marks are there.
+ * any watermark above it. An upload request is served only when its watermarks are there.
  */
 class SpoolPropertyTest extends SpoolFixture {
     private static final int STEPS = 400;
@@ -43,7 +43,7 @@ class SpoolPropertyTest extends SpoolFixture {
     private final Map<Long, Long> readSequences = new TreeMap<>();
     private final Set<Watermark> uploadedWatermarks = new HashSet<>();
 
-    /** The first marks that each demand has got in this run. */
+    /** The first watermarks that each upload request has got in this incarnation. */
     private final Map<Long, List<Watermark>> requestedWatermarks = new TreeMap<>();
 
     private Random random = new Random(0);

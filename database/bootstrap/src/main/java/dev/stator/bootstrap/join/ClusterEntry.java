@@ -55,7 +55,8 @@ public final class ClusterEntry {
     }
 
     /**
-     * Continues once the node may begin an incarnation. Nothing is written before it has passed.
+     * Continues once the node may begin an incarnation. Nothing is written before the start check
+     * has passed.
      */
     public void check(Continuation then) throws IOException {
         if (config.flags().diskReplaced() && directory.isUnused()) {

@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives an empty directory the identity of the member whose disk was lost, see {@link Replacement}.
  * Every other node has to report what it knows about the member, because a single node may know its
- * latest incarnation or group. There is nothing to rebuild if the other nodes belong to no cluster
- * yet, or do not know this node.
+ * latest incarnation or group. Drained nodes, and those that have lost their disks too, are exempt
+ * once the control plane has answered. There is nothing to rebuild if the other nodes belong to no
+ * cluster yet, or do not know this node.
  *
  * <p>The configuration may list only some nodes, or nodes that are gone. So, once a node has
  * reported the member's identity, the member asks to join, and the control plane answers with the

@@ -25,8 +25,8 @@ class FormationProtocolTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
 
     /**
-     * Nodes whose hellos are lost and reordered, which crash at any step, and some of whose disks
-     * are emptied.
+     * Nodes whose handshakes are lost and reordered, which crash at any step, and some of whose
+     * disks are emptied.
      */
     private static final class Nodes {
         final SplittableRandom random;

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replicates one table to one remote region: the stream brings the writes, and passes bring what it
- * cannot.
+ * cannot. A {@link Pass} compares all items; {@link TableReplication} explains rounds and epochs.
  *
  * <pre>
  * STARTING     it claims its item, and finds the cursors
  * SEEDING      the first pass
  * CATCHING_UP  a pass after the stream has lost records, or in a new epoch
- * ACTIVE       a pass in each round, and for each request, verifies the peer
+ * ACTIVE       a pass in each round, and for each request, verifies the remote region
  * </pre>
  *
  * Three rules make it safe, also for a process that has lost its lease:

@@ -355,7 +355,7 @@ public final class Membership {
     }
 
     /**
-     * Returns whether the handover of the last writes has yet to be recorded. Until it is, the
+     * Returns whether the delivery of the last writes has yet to be recorded. Until it is, the
      * answer {@code Removed} means that an operator has removed this replica.
      */
     private boolean mustRecordDelivery(TableDescriptor table) {

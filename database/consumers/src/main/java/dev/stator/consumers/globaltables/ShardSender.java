@@ -308,7 +308,7 @@ final class ShardSender {
         }
         Invariants.check(
                 acknowledgedLsn != Cursor.END || batches.isEmpty(),
-                "a shard ends when no batch is under way",
+                "a shard ends when no batch is in flight",
                 beforeLsn,
                 batches.size());
         if (acknowledgedLsn > beforeLsn) {

@@ -43,7 +43,7 @@ public interface FunctionPort {
     void store(Mapping mapping, FailedBatch batch, Consumer<Optional<String>> then);
 
     interface Encoder {
-        /** Returns a record as it stands in an event; empty if it does not pass the filter. */
+        /** Returns a record as it appears in an event; empty if it does not pass the filter. */
         Optional<Bytes> encode(StreamRecord record);
     }
 

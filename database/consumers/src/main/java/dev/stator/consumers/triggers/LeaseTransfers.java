@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A leaving function starts no call, and moves when its running calls have ended. One with a
- * stalled call stays, since all its mappings would wait for that call. A transfer is cancelled for
- * that reason only once, or a function whose calls are all slow would never move.
+ * stalled call that may yet succeed stays, since all its mappings would wait for that call. A
+ * transfer is cancelled for that reason only once, or a function whose calls are all slow would
+ * never move.
  */
 final class LeaseTransfers {
     private static final long FIRST_GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);

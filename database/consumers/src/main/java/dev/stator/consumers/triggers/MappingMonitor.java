@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Keeps a copy of all mappings, without tags. While none changes, a poll costs one small read. */
 final class MappingMonitor {
-    /** The list is read again after a change, which may have been under way the first time. */
+    /** The list is read again after a change, which may have been in progress the first time. */
     private static final long REREAD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**

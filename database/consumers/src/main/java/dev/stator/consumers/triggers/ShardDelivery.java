@@ -54,7 +54,7 @@ final class ShardDelivery {
      */
     private long untilLsn;
 
-    /** The highest position that a read has reached, and whether its page was full. */
+    /** The highest position that a read has reached. */
     private long headLsn;
 
     /**
@@ -156,7 +156,7 @@ final class ShardDelivery {
                     now.lowestLsn() >= cursor.lowestLsn(), "a cursor never goes back", cursor, now);
             Invariants.check(
                     !now.isAtEnd() || queues.stream().allMatch(DeliveryQueue::isIdle),
-                    "a shard ends when no record is queued or under way",
+                    "a shard ends when no record is queued or in flight",
                     cursor,
                     headLsn);
             cursor = now;

@@ -57,7 +57,7 @@ final class ModelRegion {
     /** The replicated writes that have changed an item, in order. */
     final List<VersionedItem> applied = new ArrayList<>();
 
-    /** The replicas whose versions the table was told to keep no longer. */
+    /** The replicas whose versions the table was ordered to drop. */
     final List<String> released = new ArrayList<>();
 
     GlobalTable global;
@@ -75,7 +75,7 @@ final class ModelRegion {
     /** The terms that each peer had when it last introduced itself. */
     private final Map<String, ReplicaProgress> admitted = new TreeMap<>();
 
-    /** The directories of a region at one moment. */
+    /** A copy of the data directories of a region at one point in time. */
     record Copy(
             NavigableMap<PlacementKey, VersionedItem> items,
             GlobalTable global,

@@ -88,7 +88,7 @@ abstract class ReplicatorFixture {
         }
     }
 
-    /** Is told what a region has served without an error, at that moment. */
+    /** Is notified at once of each call that a region has served without an error. */
     interface Observer {
         default void served(Call call) {}
 

@@ -105,7 +105,7 @@ class ReplicatorPropertyTest extends ReplicatorFixture {
         passUntil(60, () -> region("a").global.round() > round + 1);
     }
 
-    /** Writes of few keys come faster than the link answers, so several batches are under way. */
+    /** Writes of few keys come faster than the link answers, so several batches are in flight. */
     @ParameterizedTest(name = "-Dstator.seed={0} -Dstator.seeds=1")
     @MethodSource("busySeeds")
     void everyWriteOfABusyTableArrivesInOrder(long seed) {

@@ -228,7 +228,7 @@ final class DeliveryChecker {
         }
     }
 
-    /** Only the log tells of discarded records. The range may include those of other lanes. */
+    /** Only the log reports discarded records. The range may include those of other queues. */
     void warned(Host host, String message) {
         Matcher range = GIVEN_UP.matcher(message);
         Mapping mapping = lastRead.get(host);

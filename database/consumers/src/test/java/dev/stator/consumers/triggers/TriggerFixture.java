@@ -104,7 +104,7 @@ abstract class TriggerFixture {
 
     record Event(Mapping mapping, List<Integer> numbers, Host host) {}
 
-    /** Is told what the processes do, at the moment at which they do it. */
+    /** Is notified of each action of the processes as it happens. */
     interface Observer {
         default void read(Host host, Mapping mapping, int number) {}
 

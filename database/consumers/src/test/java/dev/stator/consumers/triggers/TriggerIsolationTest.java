@@ -47,7 +47,7 @@ class TriggerIsolationTest extends TriggerFixture {
                 .isLessThanOrEqualTo(heldBytes);
     }
 
-    /** Starts more stalled mappings than the memory has room for with one record each. */
+    /** Starts more stalled mappings than the memory can hold with one record each. */
     private Host stall(int functions, long millis) {
         memoryBytes = 1 << 20;
         recordBytes = 60_000;
@@ -109,7 +109,7 @@ class TriggerIsolationTest extends TriggerFixture {
         assertThat(bucket).isEmpty();
     }
 
-    /** As in a server of 512 MiB, the pool has room for ten of the large records. */
+    /** As in a server of 512 MiB, the pool can hold ten of the large records. */
     @Test
     void fortyFunctionsThatStopReadingTogetherDelayAnotherByLessThanASecond() {
         memoryBytes = 6_400_000;
@@ -269,7 +269,7 @@ class TriggerIsolationTest extends TriggerFixture {
         stall(30, 7_005);
         function = _ -> SUCCESS;
 
-        pass(300); // The pool has room for two of their events.
+        pass(300); // The pool can hold two of their events.
 
         for (int i = 0; i < 30; i++) {
             assertThat(progress("a" + i).delivered()).as("mapping %d", i).isPositive();

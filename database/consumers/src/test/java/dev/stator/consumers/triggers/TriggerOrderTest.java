@@ -14,7 +14,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Each test stalls one step of a mapping's change or hand-over, and shows that the next one waits.
+ * Each test stalls one step of a mapping's change or lease transfer, and shows that the next one
+ * waits.
  */
 class TriggerOrderTest extends TriggerFixture {
     private static final String ID = "mapping";
@@ -168,7 +169,7 @@ class TriggerOrderTest extends TriggerFixture {
         assertThat(givenUp()).containsExactlyInAnyOrderElementsOf(range(2, 11));
     }
 
-    /** Nothing else wakes the other shard: its lane is full, or has given its memory away. */
+    /** Nothing else wakes the other shard: its queue is full, or has released its memory. */
     @ParameterizedTest
     @ValueSource(ints = {100, 20_000})
     void aBacklogThatBecomesTooOldDuringAnotherShardsCallGoesToTheDestination(int bytes) {

@@ -29,11 +29,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A client changes every setting of some mappings while processes die, freeze, hand them on, and
- * miss their changes. The mappings share the memory. {@link DeliveryChecker} has the promises.
+ * A client changes every setting of some mappings while processes die, freeze, transfer their
+ * leases, and miss their changes. The mappings share the memory. {@link DeliveryChecker} checks the
+ * guarantees.
  *
- * <p>Each seed has its own mixture. A revision forgets the retries and replaces the lanes, so some
- * histories have few revisions, and the delivery must catch up without one after each phase.
+ * <p>Each seed has its own scenario. A revision forgets the retries and replaces the queues, so
+ * some histories have few revisions, and the delivery must catch up without one after each phase.
  */
 class TriggerPropertyTest extends TriggerFixture {
     private static final int PHASES = 3;

@@ -47,13 +47,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The control plane. Every node runs one auto-admin. The one beside the leader of the system group
- * acts; the others redirect clients to it. It stores every decision in the system group before it
- * acts, and it reads and writes only through the replica on its own node. So an auto-admin that was
- * deposed without knowing it can do no harm.
+ * acts; the others redirect clients to it. It stores every change of metadata in the system group
+ * before it acts, and it reads and writes only through the replica on its own node. So an
+ * auto-admin that was deposed without knowing it can do no harm.
  *
  * <pre>
  * IDLE      another node leads; this one only collects the reports that it is sent
- * LEADING   a {@link AdminTerm} reads all records, takes changes and resumes unfinished work
+ * LEADING   an {@link AdminTerm} reads all records, takes changes and resumes unfinished work
  * </pre>
  *
  * One thread owns it. All times in nanoseconds come from one monotonic clock.

@@ -682,7 +682,7 @@ class AutoAdminTest {
                 .isEqualTo(new AdminResponse.NotLeader(Optional.empty()));
     }
 
-    /** The news that the leadership has ended overtakes the answer to the write. */
+    /** The notification that the leadership has ended overtakes the answer to the write. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void aChangeThatMeetsALeadershipTransferIsDoneOrSentElsewhere(int afterMillis) {

@@ -31,12 +31,14 @@ class ControlPlaneChaosTest {
     private static final List<NodeId> NODES = List.of(NODE_A, NODE_B, NODE_C);
     private static final int CHAOS_MILLIS = 60_000;
 
-    /** Longer than all waits of auto-admin together, the reading of everything anew included. */
+    /**
+     * Longer than all waits of auto-admin together, including that for the reload of all records.
+     */
     private static final int RECOVERY_MILLIS = 90_000;
 
     private static final int CREATION_MILLIS = 5_000;
 
-    /** No write is in doubt, so nothing waits until everything is read anew. */
+    /** No write has an unknown outcome, so nothing waits for the reload of all records. */
     private static final int RECOVERY_AFTER_ONE_FAULT_MILLIS = 15_000;
 
     @ParameterizedTest(name = "seed {0}")

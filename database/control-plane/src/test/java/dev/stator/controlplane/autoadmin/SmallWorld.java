@@ -199,7 +199,7 @@ public final class SmallWorld {
     private final StreamPeriods streamPeriods;
     public final DefinedPartitions partitions = new DefinedPartitions();
 
-    /** The founders that auto-admins get when they start. */
+    /** The initial nodes that auto-admins get when they start. */
     public List<ClusterNode> initialNodes = SampleTables.NODES;
 
     /** The nodes whose replicas still fetch stream records. */
@@ -237,7 +237,7 @@ public final class SmallWorld {
 
     public Runnable interrupt = () -> {};
 
-    /** All groups that any node was told have ended. */
+    /** All groups that were reported to any node as ended. */
     public GroupRanges ended = GroupRanges.NONE;
 
     /** Gets the requests to split and to dismiss a former member, which a test carries out. */
@@ -562,7 +562,7 @@ public final class SmallWorld {
 
     // ---- The system group
 
-    /** The system group gets another leader; both auto-admins are told in their time. */
+    /** The system group gets another leader; both auto-admins are notified after a delay. */
     public void lead(NodeId node) {
         systemLeader.ifPresent(before -> tell(host(before), systemRound, false));
         systemLeader = Optional.of(node);
@@ -570,7 +570,9 @@ public final class SmallWorld {
         tell(host(node), systemRound, true);
     }
 
-    /** The system group gets another leader, and the auto-admin of the old one is never told. */
+    /**
+     * The system group gets another leader, and the auto-admin of the old one is never notified.
+     */
     public void deposeSilently(NodeId newLeader) {
         systemLeader = Optional.of(newLeader);
         systemRound++;

@@ -99,7 +99,7 @@ public enum CellType {
         }
     }
 
-    /** A set is an array, or stands in braces, as the AWS console writes it. */
+    /** A set is an array, or is enclosed in braces, as the AWS console writes it. */
     private AttributeValue set(String cell) throws BadCellException, TypedValues.NotTypedException {
         boolean isBraced = cell.startsWith("{") && cell.endsWith("}");
         return TypedValues.value(

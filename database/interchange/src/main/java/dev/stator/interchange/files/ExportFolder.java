@@ -31,8 +31,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The folder of an export as the service writes it ("DynamoDB table export output format",
- * developer guide). The data files may have been decompressed, or moved beside the manifests.
+ * The folder of an export as DynamoDB writes it ("DynamoDB table export output format", developer
+ * guide). The data files may have been decompressed, or moved beside the manifests.
  *
  * <pre>
  * AWSDynamoDB/EXPORT-ID/manifest-summary.json    what was exported, and how many items
@@ -219,9 +219,7 @@ final class ExportFolder {
         }
     }
 
-    /**
-     * Whether a text is the MD5 of a file, in Base64 as the service writes it or in hexadecimal.
-     */
+    /** Whether a text is the MD5 of a file, in Base64 as DynamoDB writes it or in hexadecimal. */
     private static boolean matchesMd5(String text, Path file) throws IOException {
         MessageDigest digest = md5();
         try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {

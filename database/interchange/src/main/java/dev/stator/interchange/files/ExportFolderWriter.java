@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
 
-/** Writes an export as the service does, see {@link ExportFolder}. */
+/** Writes an export as DynamoDB does, see {@link ExportFolder}. */
 public final class ExportFolderWriter {
     private final Path parent;
     private final ExportLayout layout;

@@ -6,9 +6,12 @@ import java.util.Arrays;
 
 /** How items are written in a file. */
 public enum Format {
-    /** An object on each line, plain or with types; also a data file of the service's export. */
+    /** An object on each line, plain or with types; also a data file of DynamoDB's export. */
     JSONL,
-    /** Objects that follow one another or stand in arrays: items, or documents that hold items. */
+    /**
+     * Objects that follow one another or are elements of arrays: items, or documents that hold
+     * items.
+     */
     JSON,
     /** The text form of Amazon Ion. */
     ION,

@@ -149,8 +149,8 @@ public record ItemFile(Path path, Options options, @Nullable Bytes content) {
     }
 
     /**
-     * Fails if the file may not be empty. JSON Lines and the service's data files have no bytes for
-     * an empty table.
+     * Fails if the file may not be empty. JSON Lines and DynamoDB's data files have no bytes for an
+     * empty table.
      */
     private void checkEmpty(Consumer<String> warnings) throws IOException {
         if (COMPRESSED_NAME.matcher(path.toString()).matches()

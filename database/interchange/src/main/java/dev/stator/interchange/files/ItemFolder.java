@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** A folder with items: an export of the service, a dynamodump, or any data files. */
+/** A folder with items: an export of DynamoDB, a dynamodump, or any data files. */
 public final class ItemFolder {
     private static final String PIPELINE_MANIFEST = "manifest";
 

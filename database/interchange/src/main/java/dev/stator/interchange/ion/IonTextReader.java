@@ -138,7 +138,7 @@ public final class IonTextReader implements RecordReader {
             return 0;
         }
         symbols = NO_SYMBOLS;
-        // A version marker stays with a struct on its line, as the service writes them.
+        // A version marker stays with a struct on its line, as DynamoDB writes them.
         return startsWith(" {", VERSION.length()) ? 0 : VERSION.length();
     }
 

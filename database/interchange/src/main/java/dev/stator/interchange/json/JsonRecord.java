@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * An item in plain or DynamoDB JSON, alone or in a wrapper.
  *
  * <table>
- *  <caption>Wrappers</caption> <tr><td>{@code {"Item":{…}}}</td><td>a line of the service's full export</td></tr> <tr><td>{@code {"Metadata":…,"Keys":{…},"NewImage":{…}}}</td><td>a line of an incremental export</td></tr> <tr><td>{@code {"PutRequest":{"Item":{…}}}}</td><td>a put of BatchWriteItem</td></tr> <tr><td>{@code {"DeleteRequest":{"Key":{…}}}}</td><td>a delete of BatchWriteItem</td></tr>
+ *  <caption>Wrappers</caption> <tr><td>{@code {"Item":{…}}}</td><td>a line of DynamoDB's full export</td></tr> <tr><td>{@code {"Metadata":…,"Keys":{…},"NewImage":{…}}}</td><td>a line of an incremental export</td></tr> <tr><td>{@code {"PutRequest":{"Item":{…}}}}</td><td>a put of BatchWriteItem</td></tr> <tr><td>{@code {"DeleteRequest":{"Key":{…}}}}</td><td>a delete of BatchWriteItem</td></tr>
  * </table>
  */
 public record JsonRecord(FilePosition position, byte[] text, TypeOverrides types)

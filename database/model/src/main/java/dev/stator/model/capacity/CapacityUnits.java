@@ -27,7 +27,7 @@ public final class CapacityUnits {
 
     /**
      * Throttling counts this many searched bytes as one byte read. A partition's 3,000 read units
-     * are then the 1 GB a second that the service allows.
+     * are then the 1 GB a second that DynamoDB allows.
      */
     public static final int SEARCHED_BYTES_PER_READ_BYTE = 40;
 

@@ -3,7 +3,7 @@ package dev.stator.model.error;
 import java.util.List;
 
 /**
- * The service's exact error messages, which clients match on. A message that only one class uses is
+ * DynamoDB's exact error messages, which clients match on. A message that only one class uses is
  * defined there.
  */
 public final class Messages {
@@ -103,7 +103,7 @@ public final class Messages {
     public static final String NULL_MUST_BE_TRUE =
             "Null attribute value types must have the value of true";
 
-    /** The two spaces are in the service's message too. */
+    /** The two spaces are in DynamoDB's message too. */
     public static final String EMPTY_STRING_SET =
             INVALID_PARAMETERS + "An string set  may not be empty";
 
@@ -214,7 +214,7 @@ public final class Messages {
         return INVALID_PARAMETERS + "Input collection " + members + " contains duplicates.";
     }
 
-    /** The service's message also lacks the space before "of". */
+    /** DynamoDB's message also lacks the space before "of". */
     public static String duplicateBinaries(List<String> base64Members) {
         return INVALID_PARAMETERS
                 + ("Input collection " + base64Members)

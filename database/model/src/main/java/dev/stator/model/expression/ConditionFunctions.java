@@ -46,7 +46,7 @@ final class ConditionFunctions {
             List.of("S", "SS", "N", "NS", "B", "BS", "BOOL", "NULL", "L", "M");
 
     /**
-     * The type that the service's messages give for a path. It includes the service's internal type
+     * The type that DynamoDB's messages give for a path. It includes DynamoDB's internal type
      * names.
      */
     private static final String ANY_TYPE =

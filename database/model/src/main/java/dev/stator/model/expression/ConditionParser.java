@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * operand   = path | :value | name "(" operand { "," operand } ")" | "(" operand ")"
  * </pre>
  *
- * What stands in parentheses may turn out to be a condition or an operand, so both are terms until
+ * Text in parentheses may turn out to be a condition or an operand, so both are terms until
  * something needs one of the two. Every check of the operands of an operator is made when its last
- * operand has been read, which gives the errors the order that the service gives them.
+ * operand has been read, which gives the errors the order that DynamoDB gives them.
  */
 final class ConditionParser {
     private final ExpressionReader reader;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that document paths do not collide. Two paths overlap if one is a prefix of the other.
  * They conflict if one treats as a map what the other treats as a list. Paths must be added from
- * last to first, the order in which the service looks for collisions.
+ * last to first, the order in which DynamoDB looks for collisions.
  */
 final class DisjointPaths {
     /** The item; null before the first path. */
@@ -17,7 +17,7 @@ final class DisjointPaths {
     /**
      * Adds a path unless it collides with one that is there.
      *
-     * @return what is wrong, in the words of the service, or null
+     * @return what is wrong, in the words of DynamoDB, or null
      */
     @Nullable String add(DocumentPath path) {
         if (root == null) {
@@ -48,9 +48,9 @@ final class DisjointPaths {
     }
 
     /**
-     * Returns the end of the message. As in the service, "path two" is the first path that reached
-     * the node above the collision. It may have no part in the collision: applications have
-     * received "path one: [createdAt], path two: [cost]".
+     * Returns the end of the message. As in DynamoDB, "path two" is the first path that reached the
+     * node above the collision. It may have no part in the collision: applications have received
+     * "path one: [createdAt], path two: [cost]".
      */
     private static String remedy(DocumentPath path, Node fork) {
         return " must remove or rewrite one of these paths; path one: "

@@ -140,8 +140,8 @@ public final class ExpressionContext {
     }
 
     /**
-     * Includes the size in the error for an oversized condition or filter. The service does so only
-     * in scans and transactions.
+     * Includes the size in the error for an oversized condition or filter. DynamoDB does so only in
+     * scans and transactions.
      */
     public ExpressionContext reportingSizes() {
         reportsSizes = true;

@@ -4,9 +4,9 @@ import dev.stator.model.error.ApiException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the errors of one expression, in the order in which the service reports them. Syntax
- * errors and redundant parentheses end the parsing where they are found. Other errors are thrown at
- * the end, since the service looks for them only in an expression that parses:
+ * Collects the errors of one expression, in the order in which DynamoDB reports them. Syntax errors
+ * and redundant parentheses end the parsing where they are found. Other errors are thrown at the
+ * end, since DynamoDB looks for them only in an expression that parses:
  *
  * <ul>
  *   <li>first <em>usage errors</em>: reserved words, unknown or misplaced functions, list indexes

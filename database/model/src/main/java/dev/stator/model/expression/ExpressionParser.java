@@ -4,10 +4,9 @@ import dev.stator.model.Utf8;
 import dev.stator.model.error.ApiException;
 
 /**
- * Parses the expressions of requests, with the errors of the service word by word. The service
- * checks the expressions of one request in the order update, condition, filter, projection, key
- * condition, and only then whether {@linkplain ExpressionContext#refuseUnused placeholders are
- * unused}.
+ * Parses the expressions of requests, with the errors of DynamoDB word by word. DynamoDB checks the
+ * expressions of one request in the order update, condition, filter, projection, key condition, and
+ * only then whether {@linkplain ExpressionContext#refuseUnused placeholders are unused}.
  *
  * <p>All methods throw {@link ApiException} (validation). Time and stack are bounded by the limits
  * on the length of an expression and on its operators.

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * How much an expression adds to the size of a write transaction, which has a limit. Not
- * documented; found by changing one thing at a time in transactions that the service refused with
+ * documented; found by changing one thing at a time in transactions that DynamoDB refused with
  * their size (October 2026):
  *
  * <pre>

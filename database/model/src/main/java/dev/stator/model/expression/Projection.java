@@ -77,7 +77,9 @@ public final class Projection {
         return "Projection" + paths;
     }
 
-    /** The paths as a tree. A node is whole, or has entries of a map, or elements of a list. */
+    /**
+     * The paths as a tree. A node selects a whole value, entries of a map, or elements of a list.
+     */
     private static final class Node {
         private boolean whole;
         private final SequencedMap<String, Node> entries = new LinkedHashMap<>();

@@ -66,7 +66,7 @@ final class ReservedWords {
     /** A power of two, a few times the number of words, so that most look-ups end at once. */
     private static final int SLOTS = 2048;
 
-    /** Open addressing: a word stands in the slot of its hash or in one of the next. */
+    /** Open addressing: a word is in the slot of its hash or in one of the next. */
     private static final @Nullable String[] TABLE = fillTable();
 
     private ReservedWords() {}

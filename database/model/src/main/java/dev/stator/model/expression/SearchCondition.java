@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A SearchConditionExpression (developer guide, "VectorSearchFilterReference"). The service checks
- * the expression, then the rules of the HASH attribute, then the attributes.
+ * A SearchConditionExpression (developer guide, "VectorSearchFilterReference"). DynamoDB checks the
+ * expression, then the rules of the HASH attribute, then the attributes.
  */
 public final class SearchCondition {
     private static final int TERMS_MAX = 50;

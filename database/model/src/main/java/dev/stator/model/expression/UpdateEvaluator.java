@@ -154,7 +154,7 @@ final class UpdateEvaluator {
                 yield value;
             }
             case UpdateOperand.IfNotExists(DocumentPath path, UpdateOperand otherwise) -> {
-                // The alternative must exist even if it is not needed, as in the service.
+                // The alternative must exist even if it is not needed, as in DynamoDB.
                 AttributeValue alternative = value(otherwise);
                 AttributeValue value = path.resolve(image);
                 yield value == null ? alternative : value;

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * operand = path | :value | name "(" operand { "," operand } ")" | "(" operand ")"
  * </pre>
  *
- * The service checks the meaning of the actions from the last to the first: all their paths, then
- * all their values.
+ * DynamoDB checks the meaning of the actions from the last to the first: all their paths, then all
+ * their values.
  */
 final class UpdateParser {
     private final ExpressionReader reader;

@@ -9,7 +9,7 @@ import dev.stator.model.Utf8;
  * the resulting item is small.
  *
  * <p>Each action counts the name of its attribute and each use of a constant; paths that are read
- * do not count. This is not documented. It was found by bisecting the size at which the service
+ * do not count. This is not documented. It was found by bisecting the size at which DynamoDB
  * refuses updates (November 2026).
  */
 public final class UpdateSize {

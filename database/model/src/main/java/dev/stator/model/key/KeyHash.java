@@ -12,10 +12,10 @@ import java.util.List;
 /**
  * The hash of keys: the first eight bytes of MD5 over the word "Outliers" and the values.
  *
- * <p>It is that of the service, and clients see it: a Scan goes through the partition keys in the
+ * <p>It is that of DynamoDB, and clients see it: a Scan goes through the partition keys in the
  * order of their hashes, a segment of a parallel Scan is a range of hashes, and entries of an index
  * with equal keys are in the order of the hashes of their items. Not documented; found by others in
- * the order of what the service answers.
+ * the order of what DynamoDB answers.
  *
  * <pre>
  * string, binary  the bytes

@@ -10,9 +10,9 @@ import java.util.List;
 /**
  * Rewrites key conditions that are compared with a boolean, as in {@code pk = 'a' = true}.
  *
- * <p>If the statement is read by key, the service ignores whether the operator is {@code =} or
- * {@code <>}. A comparison with true is the condition itself, and one with false matches nothing
- * (observed in November 2026). In other statements they have their usual meaning.
+ * <p>If the statement is read by key, DynamoDB ignores whether the operator is {@code =} or {@code
+ * <>}. A comparison with true is the condition itself, and one with false matches nothing (observed
+ * in November 2026). In other statements they have their usual meaning.
  */
 final class BooleanKeyComparisons {
     private static final Condition NEVER =

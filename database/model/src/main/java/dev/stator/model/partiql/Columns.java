@@ -48,8 +48,8 @@ public final class Columns {
     }
 
     /**
-     * Refuses columns that are not attributes. The service does so only when it has found the table
-     * or index.
+     * Refuses columns that are not attributes. DynamoDB does so only when it has found the table or
+     * index.
      *
      * @throws ApiException (validation)
      */

@@ -2,7 +2,7 @@ package dev.stator.model.partiql;
 
 import java.util.regex.Pattern;
 
-/** The type of a value between backticks, which the service reads only to refuse it. */
+/** The type of a value between backticks, which DynamoDB reads only to refuse it. */
 final class IonText {
     private static final Pattern TIMESTAMP = Pattern.compile("\\d{4}(T|-\\d).*", Pattern.DOTALL);
     private static final Pattern INTEGER = Pattern.compile("[-+]?(0[xXbB])?[0-9a-fA-F_]+");

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * Decides whether a WHERE clause can be read by key, and by which key ranges.
  *
- * <p>It expands the conditions on keys into alternatives, as the service does (observed in November
+ * <p>It expands the conditions on keys into alternatives, as DynamoDB does (observed in November
  * 2026): {@code pk IN [1, 2] AND (sk = 3 OR sk > 5)} has four. An OR that names no key attribute
  * stays a filter, and so does any negation.
  *
@@ -53,7 +53,7 @@ final class KeyBranches {
         KeyBranches branches = new KeyBranches(where, key);
         for (Alternative alternative : branches.clause.listed()) {
             if (!alternative.isKeyed()) {
-                break; // The service stops at the first that is not read by key.
+                break; // DynamoDB stops at the first that is not read by key.
             }
             branches.checkTypes(alternative);
         }
@@ -61,8 +61,8 @@ final class KeyBranches {
     }
 
     /**
-     * Refuses paths into key attributes: of a table wherever they are, of an index where it is read
-     * by key.
+     * Refuses document paths that lead into a key attribute. For a table it checks the whole
+     * clause. For an index it stops at the first alternative that is not read by key.
      *
      * @throws ApiException (validation)
      */
@@ -224,7 +224,7 @@ final class KeyBranches {
 
     /**
      * Returns a range with all matching items, for a clause that is not read by key; empty if they
-     * may be anywhere. The service scans everything for such a clause, with the same result.
+     * may be anywhere. DynamoDB scans everything for such a clause, with the same result.
      */
     Optional<KeyRange> narrowest() {
         if (!clause.namesPartition() || clause.partitions().size() != 1) {

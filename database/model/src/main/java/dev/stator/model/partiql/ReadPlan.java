@@ -77,7 +77,7 @@ public final class ReadPlan {
     }
 
     /**
-     * Refuses paths into key attributes, as the service does before all else that is about keys.
+     * Refuses paths into key attributes, as DynamoDB does before all else that is about keys.
      *
      * @throws ApiException (validation) if there is one that matters to the read
      */
@@ -172,13 +172,13 @@ public final class ReadPlan {
                 reads.add(new Read(branch.range(), Optional.empty(), isDenied));
             }
         }
-        // The service returns the items that it can read before the error.
+        // DynamoDB returns the items that it can read before the error.
         refusal.ifPresent(last -> reads.add(new Read(KeyRange.ALL, Optional.of(last), false)));
         return reads;
     }
 
     /**
-     * As in the service, an ORDER BY on the partition key alone reverses the order of the sort key.
+     * As in DynamoDB, an ORDER BY on the partition key alone reverses the order of the sort key.
      */
     private static boolean isForward(KeyAttributes key, List<Ordering> orderBy) {
         String partitionKey = key.partition().getFirst().name();

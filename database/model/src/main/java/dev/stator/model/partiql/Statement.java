@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Statement {
 
     /**
-     * Reads a statement as it may stand in a transaction.
+     * Reads a statement as it may appear in a transaction.
      *
-     * @throws ApiException (validation) if it is malformed, or of a kind that the service does not
+     * @throws ApiException (validation) if it is malformed, or of a kind that DynamoDB does not
      *     support
      */
     static Statement parse(String text) {

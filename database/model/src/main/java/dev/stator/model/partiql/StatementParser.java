@@ -38,7 +38,7 @@ final class StatementParser {
     private final TermParser terms;
     private final boolean isAlone;
 
-    /** What the service refuses only when it has read the whole statement. */
+    /** What DynamoDB refuses only when it has read the whole statement. */
     private @Nullable ApiException refusal;
 
     private StatementParser(TokenReader in, boolean isAlone) {

@@ -8,7 +8,7 @@ final class SyntaxErrors {
 
     private SyntaxErrors() {}
 
-    /** Returns the error for an invalid token, for which the service gives no details. */
+    /** Returns the error for an invalid token, for which DynamoDB gives no details. */
     static ApiException token() {
         return because("");
     }

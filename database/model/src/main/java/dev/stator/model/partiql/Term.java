@@ -14,7 +14,7 @@ public sealed interface Term {
     record Numeral(String text, Position position) implements Term {
 
         /**
-         * Returns the negated number. A negative decimal zero keeps its sign, since the service
+         * Returns the negated number. A negative decimal zero keeps its sign, since DynamoDB
          * refuses it even after two negations.
          */
         Numeral negated() {

@@ -17,7 +17,7 @@ public record Decision(Effect effect, Policy.Kind kind, String statement) {
         return effect == Effect.ALLOWED;
     }
 
-    /** Returns the message of a denial, in the service's words. */
+    /** Returns the message of a denial, in DynamoDB's words. */
     public String denial(AccessRequest request) {
         String why =
                 effect == Effect.EXPLICIT_DENY

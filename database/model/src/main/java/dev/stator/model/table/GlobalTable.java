@@ -46,10 +46,10 @@ public record GlobalTable(
 
     /**
      * A record that a replica stores before it asks another one for a change. The receiver reads it
-     * back from the sender's region, so it refuses requests from a copy of that region. It also
-     * promises that the replica accepts no deletion with a lower number.
+     * back from the sender's region, so it refuses requests from a copy of that region. If replicas
+     * try to delete each other, the one with the highest number survives.
      *
-     * @param digest of the call
+     * @param digest identifies the call
      */
     public record Intent(long number, String digest) {
         /** Shows a remote region that this one supports intents, but has stored none. */

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries that an index of a table holds for its items. An item without a usable value for
  * every key attribute of the index has none. Entries are ordered by the key of the index and, where
- * that is equal, by the hash of what makes the item unique, as they are in the service: of the
- * whole key of the table, or of the sort key alone among the items of one partition key.
+ * that is equal, by the hash of what makes the item unique, as they are in DynamoDB: of the whole
+ * key of the table, or of the sort key alone among the items of one partition key.
  *
  * <p>An entry of a vector index begins with the {@linkplain Vectors encoded} vector and the
  * attributes of the search schema, so that a search decodes nothing else.
@@ -79,9 +79,9 @@ public final class IndexEntries {
     }
 
     /**
-     * Where the entry of an item stands in the order of the index, or nothing if the item is not in
-     * it. Follows from the {@link #keyNames} of the item alone, so it does not tell whether the
-     * item has a vector.
+     * Returns the position of an item's entry in the order of the index, or nothing if the item is
+     * not in it. It follows from the {@link #keyNames} of the item alone, so it does not show
+     * whether the item has a vector.
      */
     public Optional<PlacementKey> placementOf(Item item) {
         List<AttributeValue> partitionKey =

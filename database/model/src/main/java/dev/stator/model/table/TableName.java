@@ -5,7 +5,7 @@ public final class TableName {
     public static final int MIN_LENGTH = 3;
     public static final int MAX_LENGTH = 255;
 
-    /** The pattern as the service's error messages quote it. */
+    /** The pattern as DynamoDB's error messages quote it. */
     public static final String PATTERN = "[a-zA-Z0-9_.-]+";
 
     private TableName() {}

@@ -48,7 +48,7 @@ public record TableSchema(
 
     /**
      * Whether an item is larger than allowed: its entries in local indexes count with it (observed
-     * on the service, October 2026).
+     * on DynamoDB, October 2026).
      *
      * @param itemBytes the size of the item alone
      */

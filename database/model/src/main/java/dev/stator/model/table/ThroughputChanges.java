@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * When provisioned throughput was changed, and how often it may still be lowered (developer guide,
- * "Quotas", decreasing provisioned throughput, and observed on the service): four decreases on a
- * UTC day, and after these one whenever the last one was an hour ago, which makes 27 a day at most.
+ * "Quotas", decreasing provisioned throughput, and observed on DynamoDB): four decreases on a UTC
+ * day, and after these one whenever the last one was an hour ago, which makes 27 a day at most.
  *
  * @param lastIncreaseMillis milliseconds since 1970; null if never
  * @param lastDecreaseMillis milliseconds since 1970; null if never

@@ -48,11 +48,11 @@ final class NumberText {
         return firstNonZero < 0 ? zero(exponent) : nonZero(negative, exponent);
     }
 
-    /** The service judges a zero by where its last digit stands: 0e126 is refused, 0.0e126 not. */
+    /** DynamoDB judges a zero by where its last digit stands: 0e126 is refused, 0.0e126 not. */
     private DecimalNumber zero(long exponent) {
         boolean isLowest = exponent < Long.MIN_VALUE + fractionDigits;
         long last = isLowest ? Long.MIN_VALUE : exponent - fractionDigits;
-        // This wraps around where the service's own addition does.
+        // This wraps around where DynamoDB's own addition does.
         checkMagnitude(last + 1);
         return DecimalNumber.ZERO;
     }

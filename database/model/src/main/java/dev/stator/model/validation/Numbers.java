@@ -6,8 +6,8 @@ import dev.stator.model.error.Messages;
 import java.math.BigDecimal;
 
 /**
- * Reads and computes numbers as the service does: by its grammar, exactly, and refusing whatever
- * does not fit 38 significant digits or the supported magnitudes. Nothing is ever rounded.
+ * Reads and computes numbers as DynamoDB does: by its grammar, exactly, and refusing whatever does
+ * not fit 38 significant digits or the supported magnitudes. Nothing is ever rounded.
  *
  * <p>All work is linear in the length of the text, whatever its exponent says.
  */
@@ -84,7 +84,7 @@ public final class Numbers {
         return new DecimalNumber(result);
     }
 
-    /** Too many digits are reported as overflow, as the service does for 1E50 + 1. */
+    /** Too many digits are reported as overflow, as DynamoDB does for 1E50 + 1. */
     private static boolean isTooSmall(BigDecimal result) {
         return result.precision() - result.scale() - 1 < DecimalNumber.MIN_EXPONENT;
     }

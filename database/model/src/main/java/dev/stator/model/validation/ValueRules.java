@@ -16,7 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 
-/** What the service refuses in values from clients, apart from numbers and keys. */
+/** What DynamoDB refuses in values from clients, apart from numbers and keys. */
 public final class ValueRules {
     /**
      * The number of levels of a value, the value itself being the first: 31 maps around a leaf are

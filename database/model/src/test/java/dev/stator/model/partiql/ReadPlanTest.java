@@ -218,7 +218,7 @@ class ReadPlanTest {
         assertRefused("WHERE pk = 'a' AND sk = {'a': 1}", types + "sk, Key type: M");
     }
 
-    /** Which of several refusals is told. */
+    /** Tests which of several refusals is reported. */
     @Test
     void readsAreCountedLast() {
         String type =

@@ -229,7 +229,7 @@ class StatementMessagesTest {
         assertRefused(statement, message);
     }
 
-    /** It is told only of a condition with which nothing else is wrong. */
+    /** This error is reported only for a condition that has no other error. */
     @Test
     void operatorsAreCountedLast() {
         String select = "SELECT * FROM \"Tab\" WHERE ";

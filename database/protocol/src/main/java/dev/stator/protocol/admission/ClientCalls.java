@@ -33,7 +33,7 @@ public final class ClientCalls {
     public static final PartitionResponse TOO_BUSY =
             new PartitionResponse.Unavailable("too many messages wait for the node");
 
-    /** All jobs together get this part of an account's share. */
+    /** All jobs together get an account's share divided by this. */
     public static final int JOBS_PART = 16;
 
     /** About 600 small writes, six of the largest, eight full pages, or 4,000 gets. */
@@ -45,7 +45,7 @@ public final class ClientCalls {
     /** A longer time to begin a call is more likely a pause of the thread than the call's work. */
     static final long MEASURED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** A call may wait for this part of the time that it has left. */
+    /** A call may wait for its remaining time divided by this. */
     public static final int WAIT_PART = 2;
 
     /**

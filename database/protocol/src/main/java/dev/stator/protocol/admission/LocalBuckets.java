@@ -68,7 +68,7 @@ public final class LocalBuckets {
     private final Map<Long, PendingCall> pending = new LinkedHashMap<>();
     private final Set<NodeId> suspects = new LinkedHashSet<>();
 
-    /** The suspects whose probe is under way. */
+    /** The suspects whose probe is in flight. */
     private final Set<NodeId> probed = new LinkedHashSet<>();
 
     private List<LocalBucket> due = new ArrayList<>();

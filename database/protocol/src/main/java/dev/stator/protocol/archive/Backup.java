@@ -92,7 +92,7 @@ public record Backup(
         }
     }
 
-    /** Returns an identifier in the service's form. That of a system backup has the number zero. */
+    /** Returns an identifier in DynamoDB's form. That of a system backup has the number zero. */
     public static String idOf(long createdMillis, int number) {
         return String.format(Locale.ROOT, "%014d-%08x", createdMillis, number);
     }

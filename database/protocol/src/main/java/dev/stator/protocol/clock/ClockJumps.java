@@ -10,13 +10,13 @@ import java.util.function.LongSupplier;
 /**
  * Computes the interval in which a shard's timestamps may be wrong. Its leaders add the interval to
  * their entries and watermarks, so that the archive refuses restores to it. It covers a recent jump
- * of the wall clock against the monotonic clock, and a present difference from half of all clocks.
- * The shard cannot know which clock is right, so the interval suits either.
+ * of the wall clock against the monotonic clock, and any current disagreement with the clocks of
+ * half the nodes. The shard cannot know which clock is right, so the interval covers both cases.
  *
- * <p>A jump is a difference between two readings by leaders. So a clock that goes wrong and is
- * corrected between two readings leaves no interval. A first jump counts as of its reading, since
- * the entry that is made then may have a wrong time. A further one may be the correction, and
- * counts as of the last step that {@link #onTick} has seen.
+ * <p>Jumps are detected only between two readings that leaders take. So a clock that goes wrong and
+ * is corrected between them leaves no interval. A first jump is dated to the reading that finds it,
+ * since the entry created then may have a wrong time. A further jump may be the correction, and is
+ * dated to when {@link #onTick} last saw the clock change.
  */
 public final class ClockJumps {
     /**

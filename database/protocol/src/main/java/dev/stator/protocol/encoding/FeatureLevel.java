@@ -211,8 +211,8 @@ public final class FeatureLevel {
     public static final int OBJECT_IMPORTS = 11;
 
     /**
-     * A mapping's item holds its retries and when it last discarded records, and routers hand
-     * functions to each other.
+     * A mapping's item holds its retries and when it last discarded records, and routers transfer
+     * the leases of functions to each other.
      */
     public static final int TRIGGER_LEASE_TRANSFERS = 11;
 

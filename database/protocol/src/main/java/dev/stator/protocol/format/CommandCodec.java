@@ -44,6 +44,9 @@ import java.util.SequencedMap;
  * prepared := key intent (0 | 1 change)                               kind 7
  * intent  := id(16) length(varint) ledger-key timestamp(8)
  * transaction-finished := key id(16) (0 | 1 length(varint) command) unchanged-at(varint)    kind 8
+ * tracked-change: see readTrackedChange                               kind 9
+ * expiries-changed: see ExpiryFields                                  kind 10
+ * table-with-stream := indexes-defined bounds                         kind 11; see StreamFields
  * split-off: see SplitFields                                          kind 12
  * split-declined := child(varint)                                     kind 13
  * records-in-log := nothing                                           kind 14

@@ -171,7 +171,10 @@ public final class StoreKey {
         return new StoreRange(row(group, METADATA), row(group, END));
     }
 
-    /** The rows that a leader must know before it evaluates anything: all but change records. */
+    /**
+     * Returns the rows that a leader must know before it evaluates anything: table metadata, feed
+     * positions and intents.
+     */
     public static StoreRange leadershipRowsOf(GroupId group) {
         return new StoreRange(row(group, METADATA), row(group, CHANGE));
     }

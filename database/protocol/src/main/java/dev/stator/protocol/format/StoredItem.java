@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * the disk in between.
  *
  * <p>In a global table an item has the {@link Version} of its timestamp and its own region. The
- * second format holds any other version. One without a region is of a table that was not global.
+ * second format holds any other version. A version without a region was written while the table was
+ * not global.
  *
  * <p>The item is encoded or decoded on first use. Owned by one thread.
  */

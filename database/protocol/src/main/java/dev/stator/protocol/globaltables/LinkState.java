@@ -15,12 +15,12 @@ import java.util.SequencedMap;
  * have passed has reached that region, or lies in a range that a seeding or catch-up has yet to
  * compare.
  *
- * @param cursors in the table's stream; none until they are found
+ * @param cursors the positions in the table's stream; none until they are found
  * @param round the table's round before this was saved
- * @param epoch the last one for which a pass has been ordered
+ * @param epoch the last {@linkplain ReplicaProgress#epoch epoch} for which a pass was scheduled
  * @param completed the round in which the last complete pass began
  * @param verified when the last verification ended
- * @param findings the latest ones
+ * @param findings the latest differences that were found
  */
 @Withers
 public record LinkState(

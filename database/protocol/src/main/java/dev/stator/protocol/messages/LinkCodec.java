@@ -22,9 +22,9 @@ import java.util.function.Consumer;
  * </pre>
  *
  * <p>The checksum is a {@link FrameChecksum} of four bytes. The version is independent of the
- * clusters' feature levels; a new call, answer or member of one needs a new version. Each has the
- * oldest version that knows it. A region that does not have that version sends the refusal, which
- * never changes.
+ * clusters' feature levels; a new call, answer or member of one needs a new version. Each is sent
+ * in the oldest version that knows it. A region that does not have that version sends the refusal,
+ * which never changes.
  */
 public final class LinkCodec {
     /** The oldest version that is read. */

@@ -12,11 +12,13 @@ import org.jspecify.annotations.Nullable;
  * UNREACHABLE  neither works, as at first
  * </pre>
  *
- * <p>A relay can name any sender, so relayed messages count only while the direct link is suspect.
- * The node sends through a relay only while its probes are answered over it. Those answers end
- * {@link #LOST_TICKS} before its messages are dropped.
+ * <p>A relay could forge the sender, so relayed messages are accepted only if the direct link was
+ * recently overdue or slow. The other node uses a relay only while its probes are answered over it.
+ * So this node stops answering relayed probes {@link #LOST_TICKS} before it begins to drop relayed
+ * messages.
  *
- * <p>Time is counted in ticks of this process. So its own pause is one tick, and fails no path.
+ * <p>Time is counted in ticks of this process. So a pause of the process counts as one tick, and
+ * fails no path.
  */
 final class PeerPath {
     /** After this many ticks a heartbeat's answer is overdue, and probes begin. */

@@ -150,7 +150,10 @@ public final class Relay {
         return envelope;
     }
 
-    /** Bad content closes the sender's connection here, and not the relay's at the receiver. */
+    /**
+     * Forwards a message as its relay. It is validated here, so that bad content closes the
+     * sender's connection, and not this node's connection to the receiver.
+     */
     private void forward(NodeId sender, NodeId receiver, Bytes content) {
         var _ = decodeRelayed(sender, receiver, content);
         send.accept(
@@ -275,7 +278,8 @@ public final class Relay {
 
     /**
      * Returns the nodes that answer directly. Those of a third zone come first, since a link
-     * between two zones fails for all their nodes. Each pair of nodes begins with another one.
+     * between two zones fails for all their nodes. Their order depends on the pair of nodes, which
+     * spreads the load.
      */
     private List<NodeId> relaysTo(NodeId node) {
         List<NodeId> third = new ArrayList<>();

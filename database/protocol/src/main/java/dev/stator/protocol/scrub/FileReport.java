@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param checkedMillis when the last check in this incarnation of the node began, or zero if none
  *     has ended
- * @param isRunning whether a check is under way or asked for
+ * @param isRunning whether a check is in progress or requested
  * @param damaged the files that have failed the last check, relative to the data directory
  */
 public record FileReport(long checkedMillis, boolean isRunning, List<String> damaged) {

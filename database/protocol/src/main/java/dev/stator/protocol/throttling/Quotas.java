@@ -9,7 +9,7 @@ import dev.stator.model.table.ProvisionedThroughput;
  * @param account bounds the sum over all provisioned tables and their global indexes
  */
 public record Quotas(ProvisionedThroughput table, ProvisionedThroughput account) {
-    /** The quotas with which an account of the service begins. */
+    /** The quotas with which an account of DynamoDB begins. */
     public static final Quotas DEFAULT =
             new Quotas(
                     new ProvisionedThroughput(40_000, 40_000),

@@ -11,7 +11,7 @@ public enum ThrottlingMode {
     /** The request is counted as throttled, and served. */
     REPORT,
 
-    /** The request is refused, as the service refuses it. */
+    /** The request is refused, as DynamoDB refuses it. */
     PROVISIONED;
 
     /** Returns the name that flags, keys and tags use. */

@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Properties of allowances and GAC together. {@code -Dstator.admission.seeds=N} tries more worlds.
+ * Properties of local buckets and GAC together. {@code -Dstator.admission.seeds=N} tries more
+ * worlds.
  */
 class GlobalAdmissionTest {
     private static final int SEEDS = Integer.getInteger("stator.admission.seeds", 4);

@@ -24,8 +24,9 @@ import java.util.function.BiPredicate;
 import java.util.function.DoubleSupplier;
 
 /**
- * The allowances of some routers and three GAC nodes, with one bucket. Time passes in milliseconds,
- * and messages take one to five. A request takes one unit, and learns its cost 5 ms later.
+ * The local buckets of some routers and three GAC nodes, with one bucket. Time passes in
+ * milliseconds, and messages take one to five. A request takes one unit, and learns its cost 5 ms
+ * later.
  */
 final class TokenWorld {
     private static final long MILLI = 1_000_000;
@@ -136,7 +137,7 @@ final class TokenWorld {
         return taskQueue.nowNanos();
     }
 
-    /** Sends requests at random moments. Returns the units that were served meanwhile. */
+    /** Sends requests at random times. Returns the units that were served meanwhile. */
     double offer(double requestsPerSecond, double seconds) {
         double before = servedUnits;
         double all = Arrays.stream(weights).sum();

@@ -60,7 +60,7 @@ class PartitionStateTest {
                                 + HexFormat.of().formatHex(STATE.encode()).substring(2)
                                 + "01" // Rows of its own.
                                 + "ac02" // Bytes recorded.
-                                + "07" // Trimmed up to this LSN,
+                                + "07" // Truncated up to this LSN,
                                 + "c801"); // and these bytes.
         assertThat(PartitionState.decode(bytes)).isEqualTo(state);
         assertThat(state.records().bytes()).isEqualTo(100);

@@ -148,7 +148,7 @@ public final class Described {
         return Map.entry(type, new Renamed(Void.class, name, List.of(members)));
     }
 
-    /** Reflection makes them anew for each call, which takes most of a test's time. */
+    /** Reflection creates them again for each call, which takes most of a test's time. */
     static RecordComponent[] components(Class<?> record) {
         return COMPONENTS.computeIfAbsent(record, Class::getRecordComponents);
     }

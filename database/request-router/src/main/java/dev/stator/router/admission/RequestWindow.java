@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
  * <p>The problem is to tell inherently slow requests from requests that queue in the cluster. Only
  * the latency of the latter depends on the <i>load</i>, the number in flight. So a full window is
  * doubled, and two latency samples are compared. If the latency has followed the load, the window
- * shrinks below both loads; otherwise it keeps growing. A request that a later one has overtaken is
- * not sampled, because no shared queue delayed it.
+ * shrinks below both loads; otherwise it keeps growing. A request that the last sample has
+ * overtaken is ignored, because no shared queue delayed it.
  *
  * <p>While the processors are saturated, more requests could only wait, so the window does not
  * probe.
@@ -32,7 +32,10 @@ final class RequestWindow {
      */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);
 
-    /** If all windows double at this latency, requests still meet their deadline. */
+    /**
+     * The highest latency that may count as inherent. If all windows double at it, requests still
+     * meet their deadline.
+     */
     private static final long INHERENT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2_400);
 
     /** While no request is answered, the window grows by its initial size at this interval. */

@@ -162,7 +162,11 @@ public final class MappingStore {
         }
     }
 
-    /** A reservation raises the version, and its change then raises only the revision. */
+    /**
+     * Returns a write that succeeds only if the mapping is unchanged. It checks two numbers: a
+     * reservation raises the item's version, and the change that follows raises only the mapping's
+     * revision.
+     */
     private static RowWrite ifUnchanged(
             Optional<StoredMapping> before,
             ItemKey key,
@@ -199,8 +203,9 @@ public final class MappingStore {
     }
 
     /**
-     * Admits a change if it fits beside all reservations. Otherwise it cancels pending
-     * reservations, since their routers may have died.
+     * Admits a change if it fits beside all reservations. If stored mappings rule it out, it
+     * cancels its own reservation. Otherwise it cancels all pending ones, since their routers may
+     * have died, and the caller may retry.
      */
     private void admit(
             Mapping mapping,

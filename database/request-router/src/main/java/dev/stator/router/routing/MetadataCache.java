@@ -37,9 +37,10 @@ import org.jspecify.annotations.Nullable;
  * ones, and no loss of caches can overwhelm it (ATC'22, section 6.6). Look-ups of one table share a
  * query that has not been sent yet, since its answer is newer than all of them.
  *
- * <p>A query goes to the nearest MemDS node first. It moves on if that node does not answer, or is
- * not ready because it has just started or is cut off. The last node that was ready comes second,
- * so a look-up waits for at most one failed node, however many there are.
+ * <p>A query goes to the nearest MemDS node first. It moves on if that node does not answer, or
+ * does not flag its answer as <i>ready</i>, because it has just started or has no lease from
+ * auto-admin. The last node that was ready comes second. While that node works, a look-up waits for
+ * at most one failed node, however many there are.
  *
  * <p>A table is <i>confirmed</i> if a ready node has returned it. If no node is ready, the last
  * known descriptor is used, and is <i>unconfirmed</i>.
@@ -152,8 +153,8 @@ final class MetadataCache {
     }
 
     /**
-     * Returns whether the descriptor is confirmed as the current table of its name. If not, callers
-     * must draw no conclusions from its contents.
+     * Returns false if this descriptor is cached as unconfirmed, and may be outdated. Callers must
+     * then draw no conclusions from its contents.
      */
     boolean isConfirmed(TableDescriptor table) {
         if (!hasUnconfirmed) {

@@ -158,7 +158,9 @@ final class RequestRun implements GatedRequest {
         }
     }
 
-    /** The deadline has passed. An operation that then has nothing left to wait for must end. */
+    /**
+     * Handles the deadline. It expires the pending calls, or refuses the request if there are none.
+     */
     void expire() {
         if (pending.isEmpty() && heldBack.isEmpty()) {
             refuse(

@@ -253,8 +253,8 @@ final class RoutedCall<R extends PartitionResponse.Served>
      * otherwise a replica in the router's zone. In the embedded cluster the leader always comes
      * first, so that a client reads its own writes.
      *
-     * <p>A suspect is tried only if there is no other replica, or another is too far behind for a
-     * read. Otherwise a node that is down would delay every round.
+     * <p>A suspect is tried only if all replicas are suspects, or another one is too far behind for
+     * a read. Otherwise a node that is down would delay every round.
      */
     private @Nullable NodeId nextTarget(PartitionRoute current) {
         NodeId suspect = null;

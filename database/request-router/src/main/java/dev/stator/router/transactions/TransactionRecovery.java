@@ -37,7 +37,8 @@ import java.util.function.Consumer;
  */
 final class TransactionRecovery {
     /**
-     * Bounds concurrent recoveries. Further transactions are skipped until they are found again.
+     * Bounds the concurrent recoveries that conflicts with intents start. Further transactions are
+     * skipped until they are found again.
      */
     private static final int RECOVERING_MAX = 256;
 
@@ -178,7 +179,10 @@ final class TransactionRecovery {
         nextScanNanos = idleAtNanos + SCAN_INTERVAL_NANOS;
     }
 
-    /** Returns the number of transactions that are being recovered. */
+    /**
+     * Returns the number of recoveries in flight that conflicts have started. Those of the scan are
+     * not counted.
+     */
     int recovering() {
         return recovering.size();
     }

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What is told of the key that a table is said to be encrypted with. */
+/** Tests how the key that a table names for its encryption is described. */
 class EncryptionTest {
     private static final String KEYS = "arn:aws:kms:eu-stator-1:123456789012:key/";
     private static final String KEY = KEYS + "6a6f2f6e-0001-4c6b-9d7e-2f6f9d1f0001";

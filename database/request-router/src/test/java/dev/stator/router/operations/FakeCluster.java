@@ -210,7 +210,7 @@ public final class FakeCluster {
         return table(tableName).descriptor;
     }
 
-    /** Cuts a table into partitions anew; it must be empty. */
+    /** Repartitions a table, which must be empty. */
     void partition(String tableName, List<PlacementKey> bounds) {
         FakeTable table = table(tableName);
         if (!table.items().isEmpty()) {

@@ -24,7 +24,7 @@ final class FakeTransactions {
     /** Keys that another transaction holds. */
     final Set<PlacementKey> held = new HashSet<>();
 
-    /** Tokens of transactions that are under way. */
+    /** Tokens of transactions that are in flight. */
     final Set<WriteTransaction.Token> inFlight = new HashSet<>();
 
     private final Map<WriteTransaction.Token, Done> done = new HashMap<>();

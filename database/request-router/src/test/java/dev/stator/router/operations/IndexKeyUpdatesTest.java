@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What an update copies into a key of a secondary index can only be told where the item is. */
+/** Only the item's partition can know what an update copies into a key of a secondary index. */
 class IndexKeyUpdatesTest {
     private static final String UPDATE = "The update expression attempted to update ";
     private static final Item KEY = item("a", "k", "b", "1");

@@ -189,7 +189,7 @@ class StatementsTest {
                 .isEmpty();
     }
 
-    /** An update by an expression needs some room beside the item; one by a statement does not. */
+    /** An update by an expression needs some space beside the item; one by a statement does not. */
     @Test
     void anUpdatedItemMayBeAsLargeAsAnyItem() {
         cluster.put(HASH, KEY);

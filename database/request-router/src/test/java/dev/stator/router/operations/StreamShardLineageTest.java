@@ -94,7 +94,7 @@ class StreamShardLineageTest {
         return cluster.run(new GetRecordsRequest(iterator, 2), GetRecordsResponse.class);
     }
 
-    /** The keys of what is told until the shard ends, or until a page is empty. */
+    /** Returns the keys of the records that are read until the shard ends or a page is empty. */
     private List<String> read(String iterator) {
         List<String> keys = new ArrayList<>();
         Optional<String> next = Optional.of(iterator);
@@ -292,7 +292,7 @@ class StreamShardLineageTest {
             paged.addAll(page.shards());
             last = page.lastEvaluatedShardId();
             if (paged.size() == 4) {
-                rollOver(); // New shards come behind those that were told.
+                rollOver(); // New shards come behind those that were already listed.
             }
         } while (last.isPresent());
 

@@ -266,7 +266,7 @@ final class LittleCluster {
         return TimeUnit.MILLISECONDS.toNanos(nowMillis);
     }
 
-    /** Delivers all that is under way. */
+    /** Delivers all messages in flight. */
     void settle() {
         router.flush();
         while (!network.isEmpty()) {

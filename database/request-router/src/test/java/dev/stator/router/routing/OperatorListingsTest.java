@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The lists of groups and nodes show what the nodes answer. The control plane here always remembers
- * a sound group that a leads.
+ * a healthy group whose leader is node a.
  */
 class OperatorListingsTest {
     private static final GroupId GROUP = new GroupId(7);

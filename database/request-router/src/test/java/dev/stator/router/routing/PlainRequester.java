@@ -5,7 +5,7 @@ import dev.stator.model.policy.Decision;
 import dev.stator.model.table.TableDescriptor;
 import org.jspecify.annotations.Nullable;
 
-/** A client that waits, and has room for every answer. */
+/** A client that waits, and has memory for every answer. */
 public interface PlainRequester extends Router.Requester {
     @Override
     default void uses(String tableName, @Nullable TableDescriptor found) {}

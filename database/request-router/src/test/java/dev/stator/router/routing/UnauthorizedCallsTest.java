@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** A router sends no call of an operation that the operation's bindings do not cover. */
+/** A router sends no call of an operation that the operation's access checks do not cover. */
 class UnauthorizedCallsTest extends RouterFixture {
     private static final TableDescriptor ORDERS = active("orders", 7, 1);
     private static final TableReference TABLE = TableReference.named("orders");

@@ -533,7 +533,7 @@ final class TransactedCluster {
         return arrivals;
     }
 
-    /** From now on there is trouble. */
+    /** Starts to inject faults. */
     void disturb() {
         isFaultFree = false;
     }
@@ -568,7 +568,7 @@ final class TransactedCluster {
         }
     }
 
-    /** Nothing is under way: time passes until then, or until something is due. */
+    /** Nothing is in flight: time passes until then, or until something is due. */
     private void idle(long untilNanos) {
         Timer next = timers.peek();
         long dueNanos = next == null ? untilNanos : Math.min(untilNanos, next.atNanos());
@@ -605,7 +605,10 @@ final class TransactedCluster {
         }
     }
 
-    /** Lets time pass in which all that is under way ends, and the coordinators look around. */
+    /**
+     * Lets enough time pass for all calls in flight to end and for the coordinators to scan the
+     * ledger.
+     */
     void pass(long millis) {
         long untilNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(millis);
         while (nowNanos < untilNanos) {
@@ -618,8 +621,8 @@ final class TransactedCluster {
     }
 
     /**
-     * What coordinators are about that have something under way, or do not look after the ledger
-     * any more; none where all is at rest.
+     * Describes the coordinators that have work in flight or no longer scan the ledger. The result
+     * is empty if all are idle.
      */
     List<Transactions.Activity> unsettled() {
         return coordinators.stream()

@@ -32,7 +32,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever partitions say, a client is told once, and what has ended is under way no more. */
+/**
+ * Whatever partitions answer, a client gets one outcome, and an ended transaction is no longer in
+ * flight.
+ */
 class TransactionAnswersTest {
     private static final long NOW_MILLIS = 1_700_000_000_000L;
     private static final long HOUR_MILLIS = 3_600_000;

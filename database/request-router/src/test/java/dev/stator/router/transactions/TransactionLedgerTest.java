@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Which steps of a record the ledger lets happen, whoever comes late. */
+/** Tests which transitions of a record the ledger allows, whichever coordinator comes late. */
 class TransactionLedgerTest {
     private static final long NOW = 1_700_000_000_000L;
     private static final ChangeResult DONE = new ChangeResult.Done();

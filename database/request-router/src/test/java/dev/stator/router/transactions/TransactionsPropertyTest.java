@@ -34,10 +34,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * Transfers between accounts, and a coin that is in one of two places, while everything goes as
- * badly as it may. Whoever reads all sees the sum, one coin, and every transfer whole or not at
- * all; what a client was told of a transfer is so in the end; nothing stays prepared. Replay one
- * seed with {@code ./build -pl database/request-router -am test -Dtest=TransactionsPropertyTest
+ * Transfers between accounts, and a coin that is in one of two places, under all kinds of faults. A
+ * read of all items sees the sum, one coin, and every transfer whole or not at all; the outcome
+ * that a client got holds in the end; nothing stays prepared. Replay one seed with {@code ./build
+ * -pl database/request-router -am test -Dtest=TransactionsPropertyTest
  * -Dsurefire.failIfNoSpecifiedTests=false -Dstator.seed=N}, try more by {@code -Dstator.seeds=N}.
  */
 class TransactionsPropertyTest {
@@ -61,7 +61,7 @@ class TransactionsPropertyTest {
         for (long next = 1; next <= SEEDS; next++) {
             run(next);
         }
-        // A test that never got into trouble would say nothing.
+        // A test that never met a fault would prove nothing.
         assertThat(outcomes)
                 .containsKeys("Canceled", "Committed", "Failed", "InProgress", "Repeated", "Read");
     }
@@ -74,7 +74,7 @@ class TransactionsPropertyTest {
         }
     }
 
-    /** A transfer, and what its clients were told of it. */
+    /** A transfer, and the outcomes that its clients got. */
     private static final class Transfer {
         private final WriteTransaction transaction;
         private final List<String> accounts;
@@ -242,7 +242,7 @@ class TransactionsPropertyTest {
                             });
         }
 
-        /** A read by itself sees what a client was told to be done, whatever is prepared. */
+        /** A single read sees every acknowledged transaction, whatever is prepared. */
         private void readAlone() {
             List<Transfer> done = done();
             if (done.isEmpty()) {

@@ -94,7 +94,10 @@ final class KeySpan {
         return lineage.isEmpty() ? Optional.empty() : Optional.of(lineage.getLast());
     }
 
-    /** Returns whether no write can have been acknowledged without one of the directories. */
+    /**
+     * Returns whether every quorum that can have acknowledged a write includes one of the given
+     * directories.
+     */
     boolean isConfirmed() {
         return owner().filter(KnownGroup::isConfirmed).isPresent();
     }

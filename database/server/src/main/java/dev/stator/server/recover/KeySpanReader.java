@@ -16,7 +16,7 @@ import java.util.SequencedMap;
  * Reads the items of a key span in key order, from copies that may each be damaged in different
  * places.
  *
- * <p>Each key comes from the first of these sources that has it:
+ * <p>Each range of keys comes from the first of these sources in which it is readable:
  *
  * <ol>
  *   <li>the store copies, newest first, each with an overlay of the log entries above it;

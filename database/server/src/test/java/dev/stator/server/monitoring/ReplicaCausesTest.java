@@ -154,7 +154,7 @@ class ReplicaCausesTest {
         return fired;
     }
 
-    /** Each node is away, and then catches up. The partition has no leader after each stop. */
+    /** Each node is down, and then catches up. The partition has no leader after each stop. */
     private static Scene rollingRestart(int second, int down, int pause, int catchUp) {
         IntFunction<Integer> sinceStop =
                 node -> node == 0 ? -1 : second - (node - 1) * (down + pause);

@@ -56,7 +56,8 @@ import org.slf4j.LoggerFactory;
  * new process may continue, since it reads the files again.
  *
  * <p>Memory holds the unflushed entries, about 100 bytes for each group, and {@value
- * BlockIndex#BLOCK_BYTES} bytes for each block. A file has a block for each group and 64 KiB.
+ * BlockIndex#BLOCK_BYTES} bytes for each block. A sealed file has about one block for each 64 KiB
+ * of a group's entries, and at least one for each of its groups.
  */
 public final class ChangeLog implements AutoCloseable {
     /** Returned instead of an LSN if the log does not know the group. */

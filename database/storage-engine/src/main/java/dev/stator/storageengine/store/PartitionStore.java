@@ -128,7 +128,7 @@ public interface PartitionStore extends StoreReader, AutoCloseable {
     default void onAllReplicasIntact() throws IOException {}
 
     /**
-     * Flushes and closes. Waits for reads under way and for open views.
+     * Flushes and closes. Waits for reads in flight and for open views.
      *
      * @throws StoreException if views stay open for longer than {@link #CLOSE_MILLIS_MAX}
      */

@@ -226,7 +226,7 @@ public final class ReplaceableStore implements PartitionStore {
 
     @Override
     public void forget(StoreRanges damage) throws IOException {
-        // A copy that is under way keeps these unreadable ranges, which are then forgotten once
+        // A copy that is in progress keeps these unreadable ranges, which are then forgotten once
         // more.
         change(present -> present.forget(damage));
     }

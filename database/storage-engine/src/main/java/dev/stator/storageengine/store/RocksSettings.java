@@ -33,13 +33,13 @@ import org.rocksdb.WriteOptions;
  *   <li>No flush at shutdown: {@link RocksPartitionStore#close} flushes and reports a failure.
  *   <li>One flush at a time, and as many compactions as the options say.
  *   <li>bytes_per_sync of 1 MiB: files reach the device as they are written; otherwise the file
- *       system writes them all at once, and the WAL's sync waits after that.
+ *       system writes them all at once, and the WAL's sync has to wait for them.
  *   <li>A {@linkplain RocksThrottle rate limiter} for what flushes and compactions write and read.
  *       It grants every 5 ms, and files are written by 64 KiB: between two waits lies less than a
  *       millisecond of work.
  *   <li>Old files get the suffix .trash and are truncated by 1 MiB at a time, at the same rate: the
- *       deletion of a whole one holds the WAL's syncs up for 30 ms or more. A start continues with
- *       it.
+ *       deletion of a whole one holds the WAL's syncs up for 30 ms or more. The next start resumes
+ *       an unfinished deletion.
  *   <li>Two memtables, so that writes continue while one becomes a file; when both are full they
  *       wait. Larger ones make each insertion slower (three times with 64 MiB instead of 16), as
  *       its skip list outgrows the caches of the processor.

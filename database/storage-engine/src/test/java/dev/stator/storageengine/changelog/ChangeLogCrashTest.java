@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What was flushed is there after any crash, and nothing is told that was not given. */
+/** Flushed entries survive any crash, and the log returns no entry that it was not given. */
 class ChangeLogCrashTest {
     private static final int SEEDS = 1_000;
     private static final int LIVES = 6;

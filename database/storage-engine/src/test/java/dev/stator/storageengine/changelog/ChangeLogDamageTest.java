@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Damage to what was flushed costs the block that it hits, and readers are told. */
+/** Damage to what was flushed costs the block that it hits, and readers are notified. */
 class ChangeLogDamageTest {
     private static final ChangeLogOptions NEVER_SEALED =
             new ChangeLogOptions(1 << 20, Long.MAX_VALUE, Long.MAX_VALUE, 1 << 20);
@@ -106,7 +106,7 @@ class ChangeLogDamageTest {
         assertThat(history.check(log, 2, 0, history.lastLsn(2))).isZero();
     }
 
-    /** The damaged file is the only witness until then. */
+    /** The damaged file is the only evidence until then. */
     @ParameterizedTest
     @EnumSource(Fault.class)
     void thatSomethingIsMissingIsKnownAfterACrashAtAnyWrite(Fault fault) throws IOException {

@@ -473,7 +473,7 @@ class ChangeLogTest {
         }
     }
 
-    /** Reads from one LSN on to the next, and counts; what was deleted before is told. */
+    /** Reads from one LSN on to the next, and counts; what was deleted before is reported. */
     private static CompletableFuture<Long> follow(ChangeLog shared, long last) {
         CompletableFuture<Long> counted = new CompletableFuture<>();
         Thread.ofPlatform()

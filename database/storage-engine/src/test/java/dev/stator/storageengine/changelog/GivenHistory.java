@@ -82,7 +82,7 @@ final class GivenHistory {
     }
 
     /**
-     * Reads a stretch and checks it: nothing but what was given, in its order and once, and all of
+     * Reads a range and checks it: nothing but what was given, in its order and once, and all of
      * that from the LSN on that the log names, which is returned.
      */
     long check(ChangeLog log, long group, long afterLsn, long toLsn) throws IOException {

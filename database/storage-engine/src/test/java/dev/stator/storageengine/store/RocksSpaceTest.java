@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store on a disk that is short of room. The first byte of a key is its group. */
+/** A store on a disk that is short of space. The first byte of a key is its group. */
 @Timeout(120)
 class RocksSpaceTest {
     private static final RocksStoreOptions OPTIONS = new RocksStoreOptions(8 << 20, 8 << 20);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bits flip in the table files of a real store, which keeps all that is sound. */
+/** Bits flip in the table files of a real store, which keeps all that is intact. */
 @Timeout(60)
 class SalvageTest {
     private static final RocksStoreOptions OPTIONS = new RocksStoreOptions(8 << 20, 32 << 20);
@@ -293,7 +293,7 @@ class SalvageTest {
                                 && frame.getMethodName().equals("exchange"));
     }
 
-    /** Checks that a write is refused as on any full disk, and is taken with the room. */
+    /** Checks that a write is refused as on any full disk, and is accepted once there is space. */
     private void assertWritesReturnWithTheSpace(PartitionStore store) throws IOException {
         assertThat(store.flush()).isEqualTo(store.appliedPositions());
         assertThat(store.fitInto(0)).isEqualTo(StoreSpace.NONE);
@@ -313,7 +313,7 @@ class SalvageTest {
             StoreFile incoming = store.newFile();
             incoming.append(List.of(put(ROWS + 1)));
             incoming.finish();
-            // The exchange waits for a scan that is under way.
+            // The exchange waits for a scan that is in flight.
             store.scan(
                     ALL,
                     (_, _) -> {

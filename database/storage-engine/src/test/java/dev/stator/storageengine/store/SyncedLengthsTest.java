@@ -36,7 +36,7 @@ class SyncedLengthsTest {
         assertThat(directory.resolve("c")).hasContent("0123456789");
     }
 
-    /** What follows the synced part of a file stands for writes that were under way. */
+    /** What follows the synced part of a file stands for writes that were in flight. */
     @Test
     void aStoreKeepsWhatWasFlushed() throws IOException {
         Path store = directory.resolve("store");

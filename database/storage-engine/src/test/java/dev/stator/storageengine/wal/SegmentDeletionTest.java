@@ -111,7 +111,7 @@ class SegmentDeletionTest {
 
     /**
      * A record that ends where a page does is written without what follows it, and so is followed
-     * by whatever stood there: only the cut keeps that away, since it is of this very segment.
+     * by whatever stood there: only truncation removes that, since it is of this very segment.
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -228,7 +228,7 @@ class WalDamageTest {
         assertThat(WalHistory.replay(disk, SMALL)).isEqualTo(written);
     }
 
-    /** What recovery gave away is durable, and so a later flip of its bits is damage. */
+    /** What recovery returned is durable, and so a later flip of its bits is damage. */
     @Test
     void whatWasRecoveredIsKnownToHaveBeenDurable() throws IOException {
         WalOptions roomy = new WalOptions(4096, 256, 1024);

@@ -27,7 +27,9 @@ final class WalHistory implements WalVisitor {
         return payload(number, (int) (Long.BYTES + number * 7 % 60));
     }
 
-    /** One without zeros at its end, which could not be told from the padding of a page. */
+    /**
+     * One without zeros at its end, which could not be distinguished from the padding of a page.
+     */
     static byte[] payload(long number, int length) {
         byte[] payload = new byte[length];
         Arrays.fill(payload, (byte) (1 + number % 100));

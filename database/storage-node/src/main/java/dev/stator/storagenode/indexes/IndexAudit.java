@@ -31,11 +31,11 @@ import java.util.stream.Stream;
  * that writes nothing. A page of items shows missing and stale entries, and a page of entries shows
  * those that are left over.
  *
- * <p><b>Why a difference is no lag.</b> The audit begins at a committed LSN, and notes the items
- * that later entries write. It reads nothing before the store and the index both have that LSN. At
- * the end this replica still serves, so the index has applied no change that the audit has not
- * noted. An item that was not written is therefore the same in all that was read, and its entry
- * must follow from it.
+ * <p><b>Why the index's lag is never reported as a difference.</b> The audit begins at a committed
+ * LSN, and notes the items that later entries write. It reads nothing before the store and the
+ * index both have that LSN. At the end this replica still serves, so the index has applied no
+ * change that the audit has not noted. An item that was not written is therefore the same in all
+ * that was read, and its entry must follow from it.
  */
 public final class IndexAudit {
     /** An audit gives up once this many keys were written meanwhile. */
@@ -92,7 +92,8 @@ public final class IndexAudit {
     private AuditState state = AuditState.WAITING;
 
     /**
-     * @param range of the side's keys; the page is its start
+     * @param range the keys of items or of entries, depending on the side; only its first page is
+     *     compared
      */
     IndexAudit(
             FeedHost host, IndexFeed feed, SecondaryIndex.Global index, Side side, KeyRange range) {

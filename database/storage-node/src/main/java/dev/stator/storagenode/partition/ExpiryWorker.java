@@ -41,8 +41,9 @@ final class ExpiryWorker {
     static final long DELETES_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /**
-     * On a fully busy shard, the pause after a round is this many times its duration, which leaves
-     * most of the time to clients. The pause shrinks with the square of the load.
+     * On a fully busy shard, the time from one round's start to the next is this many times the
+     * round's duration, which leaves most of the time to clients. The factor shrinks with the
+     * square of the load.
      */
     static final int PAUSE_FACTOR = 150;
 

@@ -43,7 +43,7 @@ public final class ItemCache {
      */
     static final int ADMITTED_EVERY = 11;
 
-    /** The cache is full if less than this part of it is free. */
+    /** The cache is full if its free space is below its size limit divided by this number. */
     private static final int FULL_MARGIN_PART = 16;
 
     private final long bytesMax;

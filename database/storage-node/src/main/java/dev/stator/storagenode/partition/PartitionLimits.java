@@ -29,7 +29,7 @@ public final class PartitionLimits {
     static final int SCANS_MAX = 64;
 
     /**
-     * A page ends with the item that makes it this long, whatever was asked for. The service also
+     * A page ends with the item that makes it this long, whatever was asked for. DynamoDB also
      * returns that item (dynalite, test/query.js).
      */
     static final int PAGE_BYTES_MAX = 1 << 20;
@@ -42,7 +42,7 @@ public final class PartitionLimits {
 
     /**
      * Bytes of change records that an index of the table has not applied. From here on writes are
-     * throttled, as the service does where an index cannot keep up.
+     * throttled, as DynamoDB does where an index cannot keep up.
      */
     public static final long RECORD_BYTES_MAX = 64L << 20;
 
@@ -60,7 +60,7 @@ public final class PartitionLimits {
 
     /**
      * The age at which an intent counts as stalled, so that a router recovers its transaction.
-     * Clients of the service are advised to wait as long (API reference,
+     * Clients of DynamoDB are advised to wait as long (API reference,
      * TransactionInProgressException).
      */
     static final long STALLED_MILLIS = 5_000;

@@ -40,7 +40,7 @@ final class Refusals {
                             "A stored item cannot be decoded. Nothing was done"),
                     0);
 
-    /** The service's message for an index that cannot keep up with its table. */
+    /** DynamoDB's message for an index that cannot keep up with its table. */
     static final Refused INDEXES_TOO_FAR_BEHIND =
             new Refused(
                     new ApiError.ProvisionedThroughputExceeded(

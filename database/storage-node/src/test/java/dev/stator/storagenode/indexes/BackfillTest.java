@@ -147,7 +147,7 @@ class BackfillTest extends FeedSenderFixture {
         assertThat(table.table.leader().feedSender.backfilled()).isEmpty();
     }
 
-    /** A page with the item is under way while the item is deleted. */
+    /** A page with the item is in flight while the item is deleted. */
     @Test
     void anItemThatIsDeletedDuringBackfillIsNotInTheIndex() {
         table.put("k", LOW);
@@ -221,7 +221,7 @@ class BackfillTest extends FeedSenderFixture {
     }
 
     /**
-     * It does not know that it was deposed, and is told how far the index has got with records that
+     * It does not know that it was deposed, and learns how far the index has got with records that
      * it does not have; the items in its store are older than that.
      */
     @Test
@@ -248,7 +248,7 @@ class BackfillTest extends FeedSenderFixture {
         assertThat(table.indexed()).isEmpty();
     }
 
-    /** The new leader delivers the record of the deletion, and falls silent. */
+    /** The new leader delivers the record of the deletion, and becomes unresponsive. */
     private void takeOnlyTheRecord() {
         askOnly();
         table.requests().forEach(table::deliver);

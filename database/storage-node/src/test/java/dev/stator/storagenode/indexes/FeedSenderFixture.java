@@ -26,7 +26,7 @@ abstract class FeedSenderFixture {
         table.settle();
     }
 
-    /** The one piece that is under way. */
+    /** The one request that is in flight. */
     Envelope onlyRequest() {
         assertThat(table.requests()).hasSize(1);
         return table.requests().getFirst();

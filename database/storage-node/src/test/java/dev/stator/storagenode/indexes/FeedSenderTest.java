@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a propagator feeds an index, step by step; see {@link IndexedTable}. */
+/** How a feed sender feeds an index, step by step; see {@link IndexedTable}. */
 class FeedSenderTest extends FeedSenderFixture {
     @Test
     void theTwoColorsAreInDifferentPartitions() {
@@ -160,7 +160,7 @@ class FeedSenderTest extends FeedSenderFixture {
         assertThat(table.indexed()).isEmpty();
     }
 
-    /** It took a piece of a leader that was deposed, which ends before the one under way. */
+    /** It took a request of a leader that was deposed, which ends before the one in flight. */
     @Test
     void whereTheIndexIsElsewhereWhatFollowsFromThereIsSent() {
         defineActive();
@@ -181,7 +181,7 @@ class FeedSenderTest extends FeedSenderFixture {
         assertThat(table.indexed()).hasSize(2);
     }
 
-    /** In place of a piece that was just proposed, an earlier one is taken: that one is lost. */
+    /** In place of a request that was just proposed, an earlier one is taken: that one is lost. */
     private Envelope lastWins(Envelope early) {
         IndexedTable.Group target = table.groupOf(early);
         target.loseTail();
@@ -285,7 +285,7 @@ class FeedSenderTest extends FeedSenderFixture {
         assertThat(table.indexed()).isEmpty();
     }
 
-    /** Its partitions are others, so what was under way to the old ones cannot reach them. */
+    /** Its partitions are others, so what was in flight to the old ones cannot reach them. */
     @Test
     void anIndexOfTheSameNameIsSentNothingOfTheOldOne() {
         defineActive();
@@ -522,7 +522,7 @@ class FeedSenderTest extends FeedSenderFixture {
         assertThat(table.table.leader().records().bytes()).isZero();
     }
 
-    /** As where the index was split, and the other part has all that is left to be swept. */
+    /** As where the index was split, and the other part has all that is left to be cleaned up. */
     @Test
     void aRepairEndsAtAPartitionThatHasNoKeysLeftToCleanUp() {
         table.define(IndexStatus.ACTIVE);
@@ -593,7 +593,7 @@ class FeedSenderTest extends FeedSenderFixture {
         assertThat(lag.bytes()).isPositive();
     }
 
-    /** There is always something under way, and never anything old. */
+    /** There is always something in flight, and never anything old. */
     @Test
     void theLagOfATableInUseDoesNotGrow() {
         defineActive();

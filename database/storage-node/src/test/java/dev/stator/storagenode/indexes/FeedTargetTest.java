@@ -91,7 +91,7 @@ class FeedTargetTest {
         assertThat(table.asked).endsWith(NODE_D);
     }
 
-    /** A sweep would pass over the entries that it has asked for. */
+    /** A cleanup would pass over the entries that it has asked for. */
     @Test
     void answersToEarlierMessagesDoNotCount() {
         target.list(KeyRange.ALL, List.of());

@@ -53,9 +53,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition of a table and the partitions of an index of it: the real ones, with the real
- * propagator, each on a log that commits when it is told to, and a wire whose messages arrive when
- * they are told to, twice or never.
+ * A partition of a table and the partitions of an index of it: the real ones, with the real feed
+ * sender, each on a log that commits on request, and a wire whose messages arrive on request, twice
+ * or never.
  *
  * <p>Items are {@code {pk, color, note}}, and the index is by color. A leader that was deposed goes
  * on as if it led: it reads its own store and sends, and nothing that it proposes is taken.
@@ -76,7 +76,7 @@ final class IndexedTable {
     private final TableSchema plain;
     final SequencedMap<GroupId, Group> groups = new LinkedHashMap<>();
 
-    /** Messages under way, in the order in which they were sent. */
+    /** Messages in flight, in the order in which they were sent. */
     final List<Envelope> wire = new ArrayList<>();
 
     /** To whom they were sent. */
@@ -89,7 +89,7 @@ final class IndexedTable {
     /** Whether the table's partition knows what is wanted. */
     private boolean known = true;
 
-    /** Whether the stores take what is committed only when they are told to. */
+    /** Whether the stores take what is committed only when they are asked to. */
     boolean storesLag;
 
     /** Whether the feature level lets change records do without rows. */
@@ -170,7 +170,7 @@ final class IndexedTable {
 
     // ---- Indexes
 
-    /** The table's partition is told of the index; ACTIVE: it was there before any item. */
+    /** The table's partition is notified of the index; ACTIVE: it was there before any item. */
     void define(IndexStatus status) {
         define(List.of(index.withState(new SecondaryIndex.State(status, false))));
     }
@@ -216,7 +216,7 @@ final class IndexedTable {
         table.leader().feedSender.advance();
     }
 
-    /** The table is to have the index; its partition is told when it is asked. */
+    /** The table is to have the index; its partition is notified when it is asked. */
     void want(IndexStatus status) {
         want(List.of(index.withState(new SecondaryIndex.State(status, false))));
     }
@@ -249,7 +249,7 @@ final class IndexedTable {
         return group(new GroupId(index.placement().partitions().get(number).groupId()));
     }
 
-    /** The group that a piece is for. */
+    /** The group that a request is for. */
     Group groupOf(Envelope request) {
         return group(((ApplyChanges) request.message()).group());
     }
@@ -368,7 +368,7 @@ final class IndexedTable {
         assertThat(wire).isEmpty();
     }
 
-    /** Everything that is under way happens; then some time passes. */
+    /** Everything that is in flight happens; then some time passes. */
     void step() {
         commit();
         while (!wire.isEmpty()) {
@@ -467,7 +467,7 @@ final class IndexedTable {
                 });
     }
 
-    /** The pieces under way, questions for a position left out. */
+    /** Returns the requests in flight, without the queries for a position. */
     List<Envelope> requests() {
         return wire.stream()
                 .filter(envelope ->

@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever messages are lost, late or repeated, whatever records are lost, and whoever leads on
- * either side, or goes on as if it led: in the end an index holds exactly the entries of the
- * table's items. So it does whenever the leader says that the index has caught up, since a later
- * write or repair would hide a wrong entry.
+ * Whatever messages are lost, late or repeated, whatever records are lost, and whichever replica
+ * leads on either side, or goes on as if it led: in the end an index holds exactly the entries of
+ * the table's items. So it does whenever the leader reports that the index has caught up, since a
+ * later write or repair would hide a wrong entry.
  *
  * <p>A failure names its seed. Replay it by {@code ./build -pl database/storage-node -am test
  * -Dtest=PropagationPropertyTest -Dsurefire.failIfNoSpecifiedTests=false -Dstator.seed=N}, try more

@@ -223,7 +223,7 @@ class RepairTest {
         assertWhole(0);
     }
 
-    /** Lets enough time pass for a trim, in which these messages are lost. */
+    /** Lets enough time pass for a truncation, in which these messages are lost. */
     private void stepWithout(Predicate<IndexMessage> isLost) {
         long untilNanos = table.nowNanos + 2 * FeedSender.TRUNCATE_NANOS;
         while (table.nowNanos < untilNanos) {
@@ -260,7 +260,7 @@ class RepairTest {
                 .allMatch(position -> position.isInRepair() && !position.backfilled());
     }
 
-    /** Only what this replica says and is told arrives; returns that. */
+    /** Delivers only the messages from and to this replica, and returns them. */
     private List<IndexMessage> goOn(Replica replica) {
         List<IndexMessage> delivered = new ArrayList<>();
         for (int i = 0; i < 100; i++) {

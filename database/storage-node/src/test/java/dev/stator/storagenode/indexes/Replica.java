@@ -44,7 +44,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
     final ArrayDeque<Runnable> scans = new ArrayDeque<>();
     private long takenLsn;
 
-    /** What the index that was told of last has not taken. */
+    /** What the most recently reported index has not applied. */
     long lacksBytes;
 
     private final List<StoreBatch> unstored = new ArrayList<>();

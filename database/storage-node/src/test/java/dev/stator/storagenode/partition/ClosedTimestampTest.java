@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How a leader chooses the settled time of a mark, and keeps that promise. */
+/** How a leader chooses the closed timestamp of a watermark, and keeps that promise. */
 class ClosedTimestampTest {
     private static final long NOW_MICROS = 100_000_000;
     private static final TransactionId ONE = new TransactionId(1, 1);

@@ -304,7 +304,7 @@ class ExpiryWorkerTest {
         assertThat(exists("a")).isFalse();
     }
 
-    /** What was under way then tells nobody that it has ended. */
+    /** Work that was in flight then does not report its end. */
     @Test
     void aReelectedLeaderGoesOnWhateverWasInFlight() {
         enable(1);

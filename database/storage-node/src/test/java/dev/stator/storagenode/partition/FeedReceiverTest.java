@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/** What a partition of an index makes of the pieces that it is sent. */
+/** Tests how a partition of an index handles the feed requests that it is sent. */
 class FeedReceiverTest {
     private static final GroupId SOURCE = new GroupId(70);
     private static final GroupId OTHER_SOURCE = new GroupId(71);
@@ -30,7 +30,7 @@ class FeedReceiverTest {
 
     private final LeaderFixture leader = new LeaderFixture();
 
-    /** In the order in which they came; empty where nothing could be told. */
+    /** The answers in their order of arrival; empty where no position could be reported. */
     private final List<Optional<FeedPosition>> answers = new ArrayList<>();
 
     private long calls;

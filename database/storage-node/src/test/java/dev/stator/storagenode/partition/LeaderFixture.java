@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** A partition that leads, on a log that commits and applies when it is told to. */
+/** A partition that leads, on a log that commits and applies when it is asked to. */
 final class LeaderFixture {
     static final NodeId SELF = new NodeId(0, 1);
     static final long TABLE_ID = 7;
@@ -89,7 +89,7 @@ final class LeaderFixture {
         return caller;
     }
 
-    /** Hands over the writes of a batch, and lets nothing happen. */
+    /** Submits the writes of a batch, and lets nothing happen. */
     List<TestCaller> sendBatch(PartitionRequest.Write... writes) {
         List<TestCaller> all = new ArrayList<>();
         for (PartitionRequest.Write write : writes) {

@@ -30,10 +30,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever is written, lost and repeated, and whoever leads: at every replica the entries of local
- * indexes are those of its items, each entry of the log carries the size of its item collection as
- * exactly the log below it makes it, no collection grows beyond its limit, and a consistent read of
- * an index sees what was committed when it came.
+ * Whatever is written, lost and repeated, and whichever replica leads: at every replica the entries
+ * of local indexes are those of its items, each entry of the log carries the size of its item
+ * collection as exactly the log below it makes it, no collection grows beyond its limit, and a
+ * consistent read of an index sees what was committed when it came.
  *
  * <p>A failure names its seed. Replay it by {@code ./build -pl database/storage-node -am test
  * -Dtest=LocalIndexesHistoryTest -Dsurefire.failIfNoSpecifiedTests=false -Dstator.seed=N}, try more

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** At each bound the next request is answered Unavailable, and room is made again afterwards. */
+/**
+ * At each bound the next request is answered Unavailable, and capacity is free again afterwards.
+ */
 class PartitionBoundsTest {
     private final LeaderFixture leader = new LeaderFixture();
     private final ScriptedHost host = leader.host;

@@ -93,7 +93,7 @@ record PlainTable(
         }
     }
 
-    /** The leader's clock, and the time that it has settled. */
+    /** The leader's clock and its closed timestamp. */
     record LeaderTimes(long clockMicros, long closedMicros) {}
 
     /**

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Three replicas of one partition on one log, which behaves as a replication group may: entries are
  * refused, committed late or, after a change of leader, never; replicas take, store and report them
  * each in its own time; reads come back in any order, or fail; leases and deadlines run out; a
- * leader that has been replaced is told so late; clocks differ; nodes restart. Everything is drawn
+ * leader that has been replaced is notified late; clocks differ; nodes restart. Everything is drawn
  * from one source of randomness.
  */
 final class ScriptedCluster {
@@ -87,7 +87,10 @@ final class ScriptedCluster {
     private final long collectionBytesMax;
     private final long itemCacheBytes;
 
-    /** With an archive leaders settle times and date entries. Without one, clocks jump far. */
+    /**
+     * With an archive, leaders close timestamps and add time records to entries. Without one,
+     * clocks jump far.
+     */
     private final boolean hasArchive;
 
     /** Whether the oldest read stays behind for long. */
@@ -129,7 +132,7 @@ final class ScriptedCluster {
         private ItemCache cache = new ItemCache(itemCacheBytes);
         private Partition partition;
 
-        /** Whether the partition has been told that it leads. */
+        /** Whether the partition has been notified that it leads. */
         private boolean askedToLead;
 
         /** The end of the log as a replaced leader sees it. */
@@ -382,7 +385,7 @@ final class ScriptedCluster {
         leader.partition.metadata().defineTable(version, definition, () -> {});
     }
 
-    /** Orders a split, unless one is under way. The cluster goes on as one of the two parts. */
+    /** Orders a split, unless one is in flight. The cluster goes on as one of the two parts. */
     void split(PlacementKey key, boolean followsChild) {
         if (split == null) {
             split = new Split(new GroupId(++lastChild), key, followsChild);
@@ -564,7 +567,7 @@ final class ScriptedCluster {
         }
     }
 
-    /** Lets everything happen that is under way, without further trouble. */
+    /** Completes everything that is in flight, without further faults. */
     void finish() {
         leader.host.serves = true;
         for (Node node : nodes) {

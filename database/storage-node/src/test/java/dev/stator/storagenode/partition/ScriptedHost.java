@@ -60,7 +60,7 @@ final class ScriptedHost implements PlainPartitionHost {
     byte[] state = {};
     long storedLsn;
 
-    /** The scans, the gets or the completion of each search that is under way. */
+    /** The scans, the gets or the completion of each search that is in flight. */
     final List<Runnable> searchSteps = new ArrayList<>();
 
     int rowsSearched;
@@ -81,7 +81,7 @@ final class ScriptedHost implements PlainPartitionHost {
                 throw new IllegalStateException("no log");
             };
 
-    /** Told of each answer. */
+    /** Is called with each answer. */
     Consumer<TestCaller> answered = caller -> {};
 
     int featureLevel = FeatureLevel.HIGHEST;

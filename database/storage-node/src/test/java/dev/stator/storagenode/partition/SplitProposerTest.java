@@ -96,7 +96,7 @@ class SplitProposerTest {
                 false);
     }
 
-    /** Gives an index a piece; returns where the index says that it is. */
+    /** Sends an index a feed request, and returns the position that the index reports. */
     private static Optional<FeedPosition> feed(LeaderFixture index, FeedPosition from, String pk) {
         Item entry = item(pk, 1);
         var change = new Command.Change.Put(key(pk), StoredItem.of(entry, 1, ItemSize.of(entry)));

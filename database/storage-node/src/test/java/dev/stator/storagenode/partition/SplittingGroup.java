@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The replication group of a leader that is told to split.
+ * The replication group of a leader that is asked to split.
  *
  * @param undrained what the split has to wait for
  */

@@ -147,7 +147,7 @@ class StreamTest {
                 });
     }
 
-    /** The next leader gives their LSNs away once more. */
+    /** The next leader assigns their LSNs again. */
     @Test
     void entriesThatWereLostWithALeadershipDoNotDelayTheBeginningOfAStream() {
         for (String pk : List.of("a", "b", "c")) {
@@ -245,7 +245,7 @@ class StreamTest {
         assertThat(table.shard()).contains(last);
     }
 
-    /** Whoever leads next may not have the entry. */
+    /** The next leader may not have the entry. */
     @Test
     void aShardGoesOnUntilItsEndIsCommitted() {
         table.stream(StreamViewType.NEW_IMAGE);
@@ -283,7 +283,7 @@ class StreamTest {
         assertThat(leader.call(readingAfter(first.sinceLsn()))).isEqualTo(new StreamShardEnded());
     }
 
-    /** It has never been told of it, but by its store. */
+    /** It knows of it only from its store. */
     @Test
     void aLeaderThatHasJustStartedGoesOnWithTheStream() {
         table.stream(StreamViewType.NEW_IMAGE);
@@ -294,7 +294,7 @@ class StreamTest {
         assertThat(table.changes()).hasSize(1);
     }
 
-    /** Else it would never be told of an index, either. */
+    /** Else it would never be notified of an index, either. */
     @Test
     void aDefinitionThatWasLostWithItsLeaderMayComeAgain() {
         table.stream(StreamViewType.NEW_IMAGE);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a leader's entries and marks tell the archive about its clock. */
+/** Tests what a leader's entries and watermarks report to the archive about its clock. */
 class TimeRecordTest {
     private static final long SECOND = 1_000_000;
     private static final long HOUR = 3_600 * SECOND;

@@ -66,7 +66,7 @@ final class TrackedTable {
     /**
      * Asks for the end of a shard.
      *
-     * @return whether the partition has told of another one, once everything has happened
+     * @return whether the partition has reported another one, once everything has happened
      */
     boolean endStreamShard(StreamBounds shard) {
         boolean[] known = {false};

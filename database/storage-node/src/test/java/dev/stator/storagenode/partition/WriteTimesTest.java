@@ -404,7 +404,7 @@ class WriteTimesTest {
         assertThat(state().timestampBoundMicros()).isEqualTo(104_857_599);
     }
 
-    // ---- The settled time
+    // ---- The closed timestamp
 
     private long closeTimestamp() {
         return leader.partition.closeTimestamp(100_000_000).orElseThrow();

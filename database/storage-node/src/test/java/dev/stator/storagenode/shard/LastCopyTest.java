@@ -135,7 +135,7 @@ class LastCopyTest {
         group.check(lagging);
     }
 
-    /** A compaction has met the damage, and no read. Without room the salvage never ends. */
+    /** A compaction has met the damage, and no read. Without space the salvage never ends. */
     @Test
     void noReplicaIsReportedWholeWhileItsStoreIsSalvaged() {
         ModelNode node = new ModelGroup(1, FeatureLevel.HIGHEST).nodes.get(2);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class ModelArchive {
     private static final long UPLOAD_MILLIS = 3_000;
 
-    /** The rows in which the archive differs from the model, until it gets a base. */
+    /** The rows in which the archive differs from the model, until it gets a full copy. */
     final List<StoreWrite> wrong = new ArrayList<>();
 
     /** The outcome of every read, if any. */
@@ -34,7 +34,7 @@ final class ModelArchive {
     int urgentUploads;
     boolean uploads = true;
 
-    /** Runs when a leader asks for a base, before that is taken. */
+    /** Runs when a leader asks for a full copy, before that is taken. */
     Runnable whenContradicted = () -> {};
 
     private final ModelGroup group;

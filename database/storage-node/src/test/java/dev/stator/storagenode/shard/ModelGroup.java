@@ -344,7 +344,7 @@ final class ModelGroup {
         assertThat(found.position.state()).isEqualTo(model.position.state());
     }
 
-    /** Ends all faults; then all three replicas must come to be whole, and equal to the model. */
+    /** Ends all faults; then all three replicas must come to be intact, and equal to the model. */
     void endFaults() {
         hasFaults = false;
         cutOff.clear();

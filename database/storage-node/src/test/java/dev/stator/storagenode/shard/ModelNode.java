@@ -174,7 +174,7 @@ final class ModelNode implements PlainShardPort {
     public void repairStore(StoreBatch batch) {
         group.count("repairs");
         group.whenRepairing.accept(this, batch);
-        write(batch, !group.scrubs); // A healing may leave further wrong rows.
+        write(batch, !group.scrubs); // A repair may leave further wrong rows.
     }
 
     private void write(StoreBatch batch, boolean isChecked) {

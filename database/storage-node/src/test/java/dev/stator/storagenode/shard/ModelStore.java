@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * flush, and every ingested file.
  */
 final class ModelStore {
-    /** The content at one moment. */
+    /** The content at one point in time. */
     static final class State {
         final NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
         StorePosition position = StorePosition.NONE;

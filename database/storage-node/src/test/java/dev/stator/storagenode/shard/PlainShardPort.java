@@ -17,7 +17,7 @@ import dev.stator.storagenode.vector.VectorCache;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A sound node without an archive, for tests that replace only some answers. */
+/** A healthy node without an archive, for tests that replace only some answers. */
 public interface PlainShardPort extends ShardPort {
     @Override
     default void repairStore(StoreBatch batch) {

@@ -128,7 +128,7 @@ class ReplicaLossTest extends ShardFixture {
         assertThat(takeSentTo(B)).containsExactly(new GroupMessage.LogLost(LED, 1));
     }
 
-    /** Whoever was elected by it would lack what the others have committed. */
+    /** A leader elected by it would lack what the others have committed. */
     @Test
     void aReplicaThatJoinsIsNoVoterEither() {
         shard.start(Map.of(), 0);
@@ -257,7 +257,7 @@ class ReplicaLossTest extends ShardFixture {
         assertThat(answer.response()).isInstanceOf(PartitionResponse.Unavailable.class);
     }
 
-    /** It may have been away for long. */
+    /** It may have been down for long. */
     @Test
     void nothingIsRememberedOfTheItemsOfAFormerReplica() {
         host();
@@ -300,7 +300,7 @@ class ReplicaLossTest extends ShardFixture {
         return (SnapshotMessage.SnapshotChunk) effects.sent.getLast().message();
     }
 
-    /** A receiver that has a piece of one would else go on with the other. */
+    /** A receiver that has a chunk of one would else go on with the other. */
     @Test
     void everySnapshotHasItsOwnNumber() {
         SnapshotMessage.SnapshotChunk first = nextChunk(sendSnapshot());
@@ -415,7 +415,7 @@ class ReplicaLossTest extends ShardFixture {
         assertThat(shard.status(0)).isEmpty();
     }
 
-    /** Whoever reads them there knows by that up to where they are complete. */
+    /** That shows a reader there up to where they are complete. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theChangeLogLearnsWhereTheChangesEndThatAReplicaHad(boolean removed) {

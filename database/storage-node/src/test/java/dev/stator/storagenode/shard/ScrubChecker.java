@@ -209,7 +209,7 @@ final class ScrubChecker {
         }
     }
 
-    /** A base is read from one replica, and replaces the archive's evidence. */
+    /** A full copy is read from one replica, and replaces the archive's evidence. */
     private void checkFullCopy() {
         assertThat(group.findings).extracting(ScrubFinding::kind).contains(Kind.ARCHIVE);
         if (logged.lastPass() > earlierPass) {

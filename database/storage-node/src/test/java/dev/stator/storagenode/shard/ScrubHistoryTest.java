@@ -124,7 +124,7 @@ class ScrubHistoryTest {
 
         void plant() {
             checker.mayOutvote = group.archive == null || random.nextInt(3) == 0;
-            // Neighbours share a range, and so a healing.
+            // Neighbours share a range, and so a repair.
             chooseKeys(random.nextInt(3) == 0 ? 12 : ModelGroup.ITEMS / 2);
             for (int left = random.nextInt(6); left > 0; left--) {
                 checker.spoil(anyNode(), random.nextInt(8) == 0 ? strayRow() : wrongItem());
@@ -227,7 +227,7 @@ class ScrubHistoryTest {
                 case 8 -> anyNode().flushesByItself = random.nextBoolean();
                 case 9, 10 -> stall(STALLED.get(random.nextInt(STALLED.size())));
                 default -> {
-                    // A base overtakes the steps, and has the archive's wrong rows again.
+                    // A full copy overtakes the steps, and has the archive's wrong rows again.
                     archive.fullCopyLsn = group.committedLsn();
                     archive.reachedLsn = archive.fullCopyLsn;
                 }
@@ -296,7 +296,7 @@ class ScrubHistoryTest {
         void checkOutcome() {
             afterNextPass();
             if (checker.canBeRepaired()) {
-                // A leader that has handed over has not asked for the base.
+                // A leader that has stepped down has not asked for the full copy.
                 afterNextPass();
                 assertThat(archive.wrong).as("the archive's wrong rows").isEmpty();
             } else {

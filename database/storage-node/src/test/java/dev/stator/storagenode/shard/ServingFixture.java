@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 public abstract class ServingFixture extends ShardFixture {
     public Ballot led = Ballot.NONE;
 
-    /** Nothing is under way, and the clock stands still from then on. */
+    /** Nothing is in flight, and the clock stands still from then on. */
     @BeforeEach
     void serve() {
         shard.start(Map.of(), 0);

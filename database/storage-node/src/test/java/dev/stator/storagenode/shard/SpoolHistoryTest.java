@@ -30,8 +30,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Orders bases and marks of any node, while items are put and deleted, leaders change and spools
- * are full or lose records. What the spools then hold must be true of the committed entries.
+ * Orders full copies and watermarks of any node, while items are put and deleted, leaders change
+ * and spools are full or lose records. What the spools then hold must be true of the committed
+ * entries.
  */
 class SpoolHistoryTest {
     private static final int STEPS = 500;
@@ -99,7 +100,7 @@ class SpoolHistoryTest {
 
         void live() {
             group.hasFaults = true;
-            // So marks fall into every phase of an election, and of a write.
+            // So watermarks fall into every phase of an election, and of a write.
             group.whenSent =
                     envelope -> {
                         if (random.nextInt(8) == 0) {
@@ -145,7 +146,7 @@ class SpoolHistoryTest {
             group.call(ModelGroup.delete(item));
         }
 
-        /** The mark has no lag, so that a write under way or a lapsed lease decides it. */
+        /** The watermark has no lag, so that a write in flight or a lapsed lease decides it. */
         private void collectWatermarks(ModelNode node) {
             node.after(
                     0,

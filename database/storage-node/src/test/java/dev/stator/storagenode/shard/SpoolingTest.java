@@ -37,7 +37,7 @@ class SpoolingTest {
     private final ModelGroup group = new ModelGroup(1, FeatureLevel.HIGHEST);
     private final long firstLsn = group.committedLsn() + 1;
 
-    /** Whether each base that has ended was whole. */
+    /** Whether each full copy that has ended was complete. */
     private final List<Boolean> ended = new ArrayList<>();
 
     SpoolingTest() {

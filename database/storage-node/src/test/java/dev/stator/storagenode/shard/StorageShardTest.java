@@ -537,7 +537,7 @@ class StorageShardTest extends ShardFixture {
         assertThat(effects.readsDamaged).as("it reads").hasSize(1);
     }
 
-    /** What was under way for long may come after a restart, when much more is committed. */
+    /** What was in flight for long may come after a restart, when much more is committed. */
     @Test
     void aWordOfALeaderThatIsNotHeardMakesNoReplicaFresh() {
         shard.start(Map.of(), 0);
@@ -564,7 +564,7 @@ class StorageShardTest extends ShardFixture {
 
     private static final GroupMessage NEEDS_SNAPSHOT = new GroupMessage.StoreEmpty(LED_BY_B);
 
-    /** Its entries in between are gone; a store that began anew is such a one. */
+    /** Its entries in between are gone; a store that started empty is such a one. */
     @Test
     void aReplicaWhoseStoreIsBehindItsLogNeedsASnapshot() {
         ShardSetup setup =

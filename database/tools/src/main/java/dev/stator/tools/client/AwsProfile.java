@@ -16,8 +16,8 @@ import java.util.Set;
 
 /**
  * A profile of the AWS tools, in their shared files {@code config} and {@code credentials} (AWS
- * SDKs and Tools Reference Guide). Its key stands in these files or comes from its
- * credential_process. No other service is asked for one.
+ * SDKs and Tools Reference Guide). Its key is in these files or comes from its credential_process.
+ * No other service is asked for one.
  */
 public final class AwsProfile implements KeySource {
     public static final String DEFAULT = "default";

@@ -50,9 +50,7 @@ public record Endpoint(String name, URI uri, @Nullable Proxy proxy) {
         return new Endpoint(name, uri, Proxy.of(uri, environment).orElse(null));
     }
 
-    /**
-     * Returns the URL of the streams of its tables. The service has hosts of their own for them.
-     */
+    /** Returns the URL of the streams of its tables. DynamoDB has hosts of their own for them. */
     public String streamsUrl() {
         Matcher host = AWS_HOST.matcher(uri.getHost().toLowerCase(Locale.ROOT));
         if (!host.matches()) {

@@ -8,7 +8,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
  * @param number determines the case, together with the seed
  * @param operation of the request that it was made from
  * @param framed whether it is clear where it ends, so that another one may follow on the connection
- * @param inflates false where the body is not what its Content-Encoding says, to which the service
+ * @param inflates false where the body is not what its Content-Encoding says, to which DynamoDB
  *     itself answers with an internal error
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.

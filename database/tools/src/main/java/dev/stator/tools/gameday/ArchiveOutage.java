@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 
-/** The directory of the archive goes away, as a file system does that is no longer mounted. */
+/** Makes the archive's directory disappear, as if its file system were unmounted. */
 final class ArchiveOutage implements Fault {
     /** Several periods of uploads. */
     private static final int SPOOL_AGE_SECONDS_MIN = 8;

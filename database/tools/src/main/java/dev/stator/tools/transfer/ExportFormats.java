@@ -39,7 +39,7 @@ final class ExportFormats {
     /**
      * Returns a line for each item.
      *
-     * @param wrapped whether each is the member Item of an object, as in the service's export
+     * @param wrapped whether each is the member Item of an object, as in DynamoDB's export
      */
     static byte[] lines(List<Item> items, boolean wrapped) {
         ByteArrayOutputStream lines = new ByteArrayOutputStream();

@@ -46,7 +46,7 @@ final class RetryTimeout {
         lastSuccessNanos = nowNanos();
     }
 
-    /** The service charges a page after reading it, and throttles until the page is paid for. */
+    /** DynamoDB charges a page after reading it, and throttles until the page is paid for. */
     synchronized void charged(long readUnits) {
         long now = nowNanos();
         long debtNanos =

@@ -25,7 +25,7 @@ import tools.jackson.core.JsonGenerator;
  * Follows the stream of a table: writes each record as one line of JSON, as GetRecords gives it, in
  * the order of its shard. A shard is read once its parent was read to its end.
  *
- * <p>The service may list the children of a shard some time after that has ended, and one after the
+ * <p>DynamoDB may list the children of a shard some time after that has ended, and one after the
  * other. So the shards are listed when one ends, and then again after pauses that double.
  */
 public final class Tail {

@@ -2,7 +2,7 @@ package dev.stator.tools.load;
 
 import java.util.concurrent.TimeUnit;
 
-/** Tallies for tests. */
+/** Builds request statistics for tests. */
 public final class SampleStats {
     private SampleStats() {}
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Transfers with a server that throttles, lets keys expire, or stands behind a proxy. */
+/** Imports and exports with a server that throttles, lets keys expire, or stands behind a proxy. */
 class ServiceBehaviourTest implements ImportExportProgress {
     private static final Credentials ANY = new Credentials("any", "any", "us-east-1", "dynamodb");
     private static final String TABLE =

@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Directs the archive for one term, on a node that has one. With each tick it polls the nodes'
- * spools and updates the archiver's assignment.
+ * Directs the archive for one term, on a node that has one. It polls the nodes' spools
+ * periodically, and updates the archiver's assignment.
  *
  * <p>A cluster may have been started from copies of its data directories, and two diverging
  * histories must never be written into one epoch. So the term first {@linkplain EpochClaim claims}
@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Otherwise the directories are copies, and a new epoch begins. A new epoch also begins if the
- * object store lacks the current one, or has only a stale copy of it.
+ * object store lacks the current one, has only a stale copy of it, or its manifest is damaged.
  */
 final class ArchiveControl {
     private static final int SCRUB_WATERMARKS_MAX = 16_384;

@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
  * BUSY       a task reads the record, or commits a token
  * UNCLAIMED  the cluster has never archived, and no table needs it
  * CLAIMED    the token is committed; the archiver may read the epoch
- * CONFIRMED  no node is behind the latest manifest; the archiver may write
+ * CONFIRMED  no reachable node is behind the latest manifest; the archiver may write
  * </pre>
  */
 final class EpochClaim {

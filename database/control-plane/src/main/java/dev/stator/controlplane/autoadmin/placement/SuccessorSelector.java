@@ -101,7 +101,10 @@ final class SuccessorSelector {
         candidates = nodes.all().stream().filter(node -> nodes.mayHost(node.node())).toList();
     }
 
-    /** Returns the next change of a group's members; empty if it needs none. */
+    /**
+     * Returns the next change of a group's members; empty if it needs none, or there is no
+     * successor.
+     */
     Optional<MemberChange> next(List<Member> current) {
         return restoreThirdVoter(current)
                 .or(() -> addLogReplica(current))

@@ -32,7 +32,7 @@ final class EndedGroups {
     /** No unfinished task holds a group identifier below this one. */
     private long finishedBelow = START;
 
-    /** The value of {@link #taskFinished} before the leadership was last confirmed. */
+    /** The value of {@link #finishedBelow} before the leadership was last confirmed. */
     private long confirmedBelow = START;
 
     /** Groups of tables whose creation may yet take effect. */

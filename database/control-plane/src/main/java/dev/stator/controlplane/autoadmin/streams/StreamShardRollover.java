@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * most one shard ahead of the record, even if messages are lost.
  *
  * <p>If the clock goes back before the report has arrived, the shard is no longer old, and its
- * readers would wait until it is again. So a reader's request about a partition is passed on to it.
+ * readers would wait until it is again. So a reader's request also asks the partition for its last
+ * shard.
  */
 final class StreamShardRollover {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

@@ -150,7 +150,8 @@ final class HostingWorkflow implements Workflow {
     }
 
     /**
-     * Returns the record without the replicas hosted since. Those added meanwhile stay unhosted.
+     * Removes the replicas that are now hosted from the record's unhosted ones. Returns empty if
+     * that changes nothing.
      */
     private Optional<TableRecord> withHosted(TableRecord record) {
         List<GroupReplica> unhosted = creator.notHosted(record.unhosted());

@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What auto-admin makes of the reports of spools and archivist. */
+/** Tests how auto-admin handles the reports of the spools and the archiver. */
 class ArchiveAdminTest {
     private static final long RUN = 77;
 

@@ -17,15 +17,15 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The spool and the archivist of one node, which say what a test has set. */
+/** The spool and the archiver of one node, which report what a test has set. */
 final class ScriptedArchive implements ArchivePort {
-    /** What the archivists of all nodes find in the object store. */
+    /** What the archivers of all nodes find in the object store. */
     static final class Store {
         private final Random tokens = new Random(1);
         boolean archivesAll = true;
         ArchiveStatus.State state = ArchiveStatus.State.OPEN;
 
-        /** The epoch that the state and the folded objects belong to; all others are empty. */
+        /** The epoch that the state and the compacted objects belong to; all others are empty. */
         long epoch;
 
         List<CompactedUploads> compacted = List.of();

@@ -138,7 +138,7 @@ abstract class BackupFixture {
                 backup.key(), RestoredTables.copyOf(backup.table(), target, 0));
     }
 
-    /** Lets the archive have a table up to a demand that begins after this call. */
+    /** Lets the archive have a table up to an upload request that begins after this call. */
     void reach(TableId table, long highestMicros) {
         long before = leader().uploadRequest;
         for (int i = 0; i < 100 && leader().uploadRequest == before; i++) {

@@ -153,7 +153,7 @@ class BackupHistoryTest {
             return new Pin(backup.table().id(), backup.restorePoint().orElseThrow().atMicros());
         }
 
-        /** An archivist may thin a moment out as soon as one assignment lacks its pin. */
+        /** An archiver may drop a point in time as soon as one assignment lacks its pin. */
         private void checkPins() {
             List<Pin> owed =
                     available.values().stream()

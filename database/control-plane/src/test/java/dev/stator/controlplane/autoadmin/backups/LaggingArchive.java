@@ -53,7 +53,7 @@ final class LaggingArchive {
     /** The highest timestamp of the writes that were acknowledged. */
     long highestMicros;
 
-    /** Whether the next upload of the table's marks follows a hole. */
+    /** Whether the next upload of the table's watermarks follows a hole. */
     boolean hasHole;
 
     private final ArchivedCluster cluster;

@@ -119,7 +119,7 @@ class SystemBackupTest extends BackupFixture {
         assertThat(now(backup)).matches(Backup::isAvailable).matches(whole -> !whole.isShort());
     }
 
-    /** The archive wants bases of so many of the table's groups, and of so many others. */
+    /** The archive wants full copies of so many of the table's groups, and of so many others. */
     private void wantFullCopies(int own, int others) {
         var table = world.store.table(ACCOUNT, SOURCE).orElseThrow().table();
         List<GroupId> groups =
@@ -133,7 +133,9 @@ class SystemBackupTest extends BackupFixture {
         nodes.values().forEach(node -> node.wantedFullCopies = groups);
     }
 
-    /** The archive has an early moment of the table, and needs bases for later ones. */
+    /**
+     * The archive has an early point in time of the table, and needs full copies for later ones.
+     */
     private void deleteBeforeItsFullCopy(int others) {
         windows = List.of(new Window(source, 0, 1, List.of()));
         deleteWantingFullCopies(others);

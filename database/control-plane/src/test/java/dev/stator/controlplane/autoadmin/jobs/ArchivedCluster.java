@@ -78,8 +78,8 @@ public final class ArchivedCluster {
     }
 
     /**
-     * Gives the lead to a node that has no tenure. The old leader is told, or crashes, or goes on
-     * as if it led until it notices.
+     * Gives the leadership to a node that has no term. The old leader is notified, or crashes, or
+     * goes on as if it led until it notices.
      */
     public void changeLeader() {
         if (world.nowMillis - ledMillis < TERM_MILLIS_MIN) {

@@ -318,7 +318,7 @@ class JobHistoryTest {
             }
         }
 
-        /** An archivist that lacks a pin for a moment may thin it out at once. */
+        /** An archiver may drop a point in time as soon as it lacks a pin for it. */
         private void checkPinned(long id, long atMicros) {
             if (inherited.containsKey(id) && !Objects.requireNonNull(jobs.get(id)).hasEnded()) {
                 Pin pin = new Pin(cluster.source.id(), atMicros);

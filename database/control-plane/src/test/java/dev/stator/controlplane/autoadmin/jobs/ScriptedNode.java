@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The archivist and the worker of one node. */
+/** The archiver and the worker of one node. */
 public final class ScriptedNode implements ArchivePort, JobWorker {
     private final SmallWorld world;
     private final Supplier<Optional<List<Window>>> windows;
@@ -44,7 +44,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     List<JobWorker.Report> reports = List.of();
 
     /**
-     * @param windows empty while the archive's store is away
+     * @param windows empty while the archive's store is down
      */
     public ScriptedNode(SmallWorld world, Supplier<Optional<List<Window>>> windows) {
         this.world = world;

@@ -223,7 +223,7 @@ class SuccessorSelectorTest {
         assertThat(next()).as("two nodes have them").contains(new Member(C1, Role.ABSENT));
     }
 
-    /** No node can stand in for the second absent member. */
+    /** No node can host a log replica for the second member that is down. */
     @Test
     void aLogReplicaGetsTheItemsWhereTheOtherStoreIsDownAndHasNoLogReplica() {
         down.add(C1);

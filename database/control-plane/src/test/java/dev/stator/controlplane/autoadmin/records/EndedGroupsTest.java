@@ -53,7 +53,7 @@ class EndedGroupsTest {
         world.ask(new DeleteTable(ACCOUNT, "first"));
         long last = 0;
         for (int i = 0; i < 4; i++) {
-            world.lead(i % 2 == 0 ? NODE_B : NODE_A); // Each tenure leaves identifiers unused.
+            world.lead(i % 2 == 0 ? NODE_B : NODE_A); // Each term leaves identifiers unused.
             last = create("brief").last().value();
             world.ask(new DeleteTable(ACCOUNT, "brief"));
         }

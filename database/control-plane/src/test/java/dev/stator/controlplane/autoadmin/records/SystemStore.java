@@ -44,7 +44,7 @@ public final class SystemStore {
     private final TreeSet<TableId> everCreated = new TreeSet<>();
     private final TreeSet<GroupId> everGiven = new TreeSet<>();
 
-    /** The creations of tables whose outcome the writer was not told. */
+    /** The creations of tables whose outcome the writer has not learned. */
     private final Set<PartitionRequest<?>> unconfirmed = new HashSet<>();
 
     /** Called when a table is made active. */

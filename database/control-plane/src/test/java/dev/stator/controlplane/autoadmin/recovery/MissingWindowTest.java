@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which tables may be restored and exported before the archive has any moment of them. */
+/**
+ * Tests which tables may be restored and exported before the archive has any point in time of them.
+ */
 class MissingWindowTest {
     private static final String OLDER = "older";
     private static final String OLDER_DATED_AHEAD = "ahead";

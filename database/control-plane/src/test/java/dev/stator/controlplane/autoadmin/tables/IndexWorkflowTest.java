@@ -53,7 +53,7 @@ public class IndexWorkflowTest {
     private static final String INDEX = "by-day";
     private static final int LONG_ENOUGH_MILLIS = 15_000;
 
-    /** How long routers use what they were told. */
+    /** How long routers use cached metadata. */
     private static final long AGE = TimeUnit.NANOSECONDS.toMillis(TableCaching.MAX_TABLE_AGE_NANOS);
 
     /** An index is ACTIVE within this time after the partitions have it. */

@@ -45,7 +45,7 @@ class StreamWorkflowTest {
     private static final int LONG_ENOUGH_MILLIS = 15_000;
     private static final int RETENTION_MILLIS = 100_000;
 
-    /** Everything is read anew by then, and what is too old forgotten. */
+    /** By then all records are reloaded, and those that are too old are forgotten. */
     private static final int FORGOTTEN_MILLIS = RETENTION_MILLIS + 70_000;
 
     private static final int LEADERLESS_MILLIS =
@@ -258,7 +258,7 @@ class StreamWorkflowTest {
         world.checkSettled();
     }
 
-    /** What routers were told is written goes into the stream before it ends. */
+    /** Writes that were acknowledged to routers go into the stream before it ends. */
     @Test
     void theStreamEndsWhenNoRouterWritesAnyMoreAndBeforeReplicasAreDropped() {
         begin();
@@ -304,7 +304,7 @@ class StreamWorkflowTest {
         assertThat(dropped.bounds().get(0).untilLsn()).isLessThan(StreamBounds.UNKNOWN_END);
     }
 
-    /** Otherwise the records on the nodes that are away would be lost. */
+    /** Otherwise the records on the nodes that are down would be lost. */
     @Test
     void theEndOfAStreamWaitsForTheNodesThatCanTellIt() {
         begin();

@@ -17,7 +17,7 @@ import java.util.SequencedMap;
 
 /**
  * Builds conditions from Expected, QueryFilter and ScanFilter, and key conditions from
- * KeyConditions. All methods throw {@link ApiException} (validation) for what the service refuses.
+ * KeyConditions. All methods throw {@link ApiException} (validation) for what DynamoDB refuses.
  */
 public final class LegacyConditions {
     private LegacyConditions() {}
@@ -60,8 +60,8 @@ public final class LegacyConditions {
     }
 
     /**
-     * A ConditionalOperator needs two conditions at least. The service looks at this before it
-     * looks at the conditions.
+     * A ConditionalOperator needs two conditions at least. DynamoDB looks at this before it looks
+     * at the conditions.
      *
      * @param conditions how many there are
      */

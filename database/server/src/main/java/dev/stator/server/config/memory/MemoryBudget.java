@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * collector, the virtual machine, the buffers of sockets and the memtables take what they need for
  * such a heap. The block caches get the rest.
  *
- * <p>Every queue and cache in the heap has a share of it, in 64ths. The shares add up to three
- * quarters of the heap; the collector works in the rest. A share stops growing at a size beyond
- * which it would only add latency to its queue.
+ * <p>Queues and caches have shares of the heap, in 64ths, except for a few that are noted below.
+ * The shares add up to three quarters of the heap; the collector works in the rest. A share stops
+ * growing at a size beyond which it would only add latency to its queue.
  *
  * @param totalBytes the limit of the process's resident memory
  * @param heapBytes the maximum heap size

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * waits for the responses to earlier requests. If the connection closes first, the exchange is
  * discarded.
  *
- * <p>A later answer is not sent. It still reaches the audit log and frees the request's memory and
- * permit, because the work has gone on until then.
+ * <p>A later answer is not sent. If the client has left, the first answer still reaches the audit
+ * log and frees the request's memory and permit, because the work has continued until then.
  *
  * <p>The event loop owns the exchange. Any thread may call {@link #answer} and {@link #fail}, and
  * the threads of {@link LargeBodies} read it.

@@ -58,8 +58,8 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>It holds the body of at most one request. While that request is queued or parsed on another
- * thread, later parts wait behind it and reading stops. Reading also stops while too many requests
- * are pending, or the client does not read its responses.
+ * thread, later parts wait behind it, and reading stops as soon as one does. Reading also stops
+ * while too many requests are pending, or the client does not read its responses.
  */
 final class HttpConnection extends ChannelInboundHandlerAdapter
         implements RequestScheduler.QueuedConnection {

@@ -83,8 +83,8 @@ public final class Measurements {
     }
 
     /**
-     * Adds failures that alarms attribute to an account. The history counts them like any other
-     * failures.
+     * Adds failures that only their account's alarm should see. An account's counts go to the
+     * alarms only, and those of other subjects to the history only.
      */
     synchronized void addAccountFailures(Subject subject, RequestCounts counts, long nowMillis) {
         if (subject.isAccount()) {

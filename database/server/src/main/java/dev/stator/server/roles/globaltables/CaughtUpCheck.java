@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * use it.
  */
 final class CaughtUpCheck {
-    /** An answer is reused for this long, plus the time that its listing took. */
+    /**
+     * An answer is reused for this long, plus the time that its listing took, of which at most two
+     * seconds count.
+     */
     private static final long REUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final RequestPort requests;

@@ -27,16 +27,16 @@ import org.jspecify.annotations.Nullable;
  * completion. A task that throws ends the loop.
  */
 public final class EventLoop implements AutoCloseable {
-    /** The most tasks in a batch. Their effects are written and sent together. */
+    /** A batch is full after this many tasks. Their effects are written and sent together. */
     private static final int BATCH_MAX = 512;
 
     /**
-     * A batch starts no further task after this time. The thread's other loops are waiting, and may
-     * have heartbeats to send.
+     * After this time a batch is full, and starts only a few more client calls. The thread's other
+     * loops are waiting, and may have heartbeats to send.
      */
     private static final long BATCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** The number of client calls that a batch runs even if other tasks have filled it. */
+    /** A full batch continues with client calls until it has run this many, if time allows. */
     private static final int CALLS_MIN = 16;
 
     /** The memory that a message takes besides its bytes on the wire. */

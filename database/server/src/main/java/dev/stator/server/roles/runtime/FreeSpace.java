@@ -95,8 +95,8 @@ public final class FreeSpace {
     }
 
     /**
-     * Adds one compaction and the missing part of the reserve to the margin. So releasing the
-     * reserve does not let writes resume.
+     * Adds to the margin the size of one compaction, and the bytes that the {@code SpaceReserve}
+     * lacks. So the space that is freed by releasing that reserve does not let writes resume.
      */
     void setExtraMargin(long compactionBytes, long missingReserveBytes) {
         this.compactionBytes = compactionBytes;

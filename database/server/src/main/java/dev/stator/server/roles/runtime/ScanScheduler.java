@@ -19,8 +19,9 @@ import java.util.function.LongSupplier;
  *       last scan took long counts as slow, and admits fewer. The partitions bound how many scans
  *       wait.
  *   <li>Once admitted, it gets a thread through a {@link FairQueue}, which charges each account for
- *       the time of its scans. Within an account, the slow tables together keep one thread, or
- *       every other turn. Beyond that, the quick tables go first.
+ *       the time of its scans. Within an account, quick tables go first. But a slow table's scan
+ *       goes first if none is running and the account's previous scan was of a quick table, so slow
+ *       tables do not starve.
  * </ol>
  *
  * <p>No account ever holds all threads. Any thread may use this class.

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Runs a shard's reads of single keys from the store.
  *
  * <p>The shard first probes the memtables and the block cache on its own thread, since passing a
- * get to another thread costs more than such a read. A miss costs as much again, so the shard
- * probes only occasionally while most probes miss.
+ * get to another thread costs more than such a read. After a miss the reader repeats that work, so
+ * the shard probes only occasionally while most probes miss.
  *
  * <p>The remaining gets of a batch of tasks go to the {@link StoreReaders} together. While the page
  * cache answers them, one reader takes many in a row and is woken once. The longer gets wait for

@@ -59,8 +59,9 @@ import java.util.function.Consumer;
  * disk causes back pressure: the store blocks once its memory is full, and {@link #keepsUp} then
  * returns false.
  *
- * <p>Damage that belongs to no shard's replica is forgotten. The files of a damaged store can be
- * deleted once every shard has started, and a flush has neither a no-store position nor damage.
+ * <p>The store forgets its unreadable ranges once every shard reports that they lie outside its
+ * replicas. The files of a replaced, damaged store are deleted after a flush, if every shard has
+ * started, no range is unreadable, and no replica lacks its items (has a no-store position).
  */
 public final class StoreLoop implements AutoCloseable {
     /** The time after which a store that is written to seldom is flushed. */

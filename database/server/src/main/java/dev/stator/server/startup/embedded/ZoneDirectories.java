@@ -74,8 +74,8 @@ final class ZoneDirectories {
     private final Set<String> rebuilding = new LinkedHashSet<>();
 
     /**
-     * Whether the zones have recorded their new incarnations. Until then a start has written
-     * nothing.
+     * Whether the zones have recorded their new incarnations. Until then, the start's writes to a
+     * lost zone are undone.
      */
     private boolean haveIncarnationsBegun;
 

@@ -17,7 +17,7 @@ public final class Certificates {
 
     private Certificates() {}
 
-    /** A certificate that vouches for itself, for localhost. The options go to keytool. */
+    /** A self-signed certificate for localhost. The options go to keytool. */
     public static TlsFiles make(Path directory, String name, String algorithm, String... options)
             throws Exception {
         Path store = directory.resolve(name + ".p12");

@@ -80,7 +80,7 @@ class PipeliningTest {
         }
         client.send(many.toString());
         List<ApiCall> first = List.of(next(), next(), next(), next());
-        // A fifth would have come with the same read. One answer makes room for one request.
+        // A fifth would have come with the same read. One answer frees a slot for one request.
         assertThat(calls.poll(50, TimeUnit.MILLISECONDS)).isNull();
         answer(first.get(0));
         ApiCall fifth = next();

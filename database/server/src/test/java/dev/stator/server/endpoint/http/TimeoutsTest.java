@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Whoever takes too long is not waited for. */
+/** The server does not wait for a client that takes too long. */
 @ExtendWith(LeakCheck.class)
 class TimeoutsTest {
     private static final Duration LONG = Servers.LONG;
@@ -148,7 +148,7 @@ class TimeoutsTest {
             Thread closing = Thread.ofPlatform().start(server::close);
             assertThat(idle.isClosed()).isTrue();
             assertThat(halfway.isClosed()).isTrue();
-            // The event loops are told one after the other; then it waits for the answer.
+            // The event loops are notified one after the other; then it waits for the answer.
             await().until(() -> closing.getState() == Thread.State.TIMED_WAITING);
             call.answer(new ListTablesRequest.Response(List.of("answer"), Optional.empty()));
             Response response = busy.read();

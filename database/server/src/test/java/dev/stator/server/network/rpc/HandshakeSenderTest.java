@@ -42,7 +42,7 @@ class HandshakeSenderTest {
         try (Socket socket = listener.accept()) {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             DataInputStream in = new DataInputStream(socket.getInputStream());
-            frame(in); // The greeting.
+            frame(in); // The connection's handshake.
             return frame(in);
         }
     }

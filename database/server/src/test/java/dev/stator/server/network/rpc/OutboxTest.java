@@ -19,7 +19,7 @@ class OutboxTest {
 
     private final Outbox outbox = new Outbox(new SendBudget(64 << 20));
 
-    /** A message that can be told by its first byte. */
+    /** A message that can be recognized by its first byte. */
     private static byte[] message(int name, int length) {
         byte[] content = new byte[length];
         content[0] = (byte) name;

@@ -272,7 +272,7 @@ class RpcTlsTest {
         expectRefusal(transport(server, Optional.of(own)), own);
     }
 
-    /** What a stranger has, and what the log says of it. */
+    /** The credentials of each unknown client, and the reason that is logged for it. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -168,7 +168,7 @@ class RpcTransportTest {
             transport.send(message(0));
             return !received.isEmpty();
         });
-        // What was sent last may still be under way; a marker is the last to arrive.
+        // What was sent last may still be in flight; a marker is the last to arrive.
         transport.send(message(-1));
         await().until(() -> received.contains(message(-1)));
         received.clear();
@@ -243,7 +243,7 @@ class RpcTransportTest {
         assertThat(undelivered).containsExactly(strange);
     }
 
-    /** One that was taken out of the cluster is told so, unless many have gone after it. */
+    /** A removed node is notified of its removal, unless many nodes were removed after it. */
     @Test
     void theLastFormerNodesCanBeReached() throws IOException {
         RpcTransport transport = transport(server(ANY_PORT, CLUSTER, TWO).address(), LONG_TIMEOUT);
@@ -552,7 +552,7 @@ class RpcTransportTest {
         }
     }
 
-    /** Reads the greeting and accepts it, by hand. */
+    /** Reads the handshake and accepts it, by hand. */
     private static void accept(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         in.skipNBytes(in.readInt() + (long) RpcFrames.HEADER_BYTES - Integer.BYTES);

@@ -60,7 +60,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The client and the door of the link, against each other and against mocks of the other end. */
+/**
+ * Tests the client and the server side of the link against each other and against mocks of the
+ * other end.
+ */
 class RemoteRegionClientTest {
     private static final String EAST = "us-east-1";
     private static final String WEST = "eu-west-1";

@@ -70,7 +70,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests one node of three, while the other two are silent. */
+/** Tests one node of three, while the other two are unresponsive. */
 class NodeRuntimeTest {
     private static final MemoryBudget MEMORY = new MemoryBudget(4L << 30, 2L << 30, 1);
     private static final Address ROUTER = new Address(new NodeId(0, 9), Address.Role.ROUTER, 0);

@@ -27,7 +27,7 @@ class ShardGetsTest implements EventLoop.LoopOwner {
     private final ShardGets gets =
             new ShardGets(this::usedStore, () -> readers, loop, failure::complete);
 
-    /** The first byte of each value that was told on the loop, by its key. */
+    /** The first byte of each value that was delivered on the loop, by its key. */
     private final Map<Integer, Integer> delivered = new ConcurrentHashMap<>();
 
     private SlowDisk usedStore() {

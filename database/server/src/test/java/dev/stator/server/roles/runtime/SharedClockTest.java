@@ -61,7 +61,7 @@ class SharedClockTest {
         assertThat(held.getAsLong()).isGreaterThanOrEqualTo(seenByOther.getFirst());
     }
 
-    /** What one thread has seen before it told another one, that one does not see undone. */
+    /** A thread never sees an earlier time than another thread saw before it signalled this one. */
     @Test
     void itNeverGoesBackFromOneThreadToAnother() throws InterruptedException {
         SharedClock shared = new SharedClock();

@@ -29,7 +29,7 @@ final class SlowDisk implements PartitionStore {
     volatile boolean broken;
     volatile boolean isFull;
 
-    /** The first call of each kind finds no room. */
+    /** The first call of each kind finds no free space. */
     volatile boolean findsNoSpaceAtFirst;
 
     private final Set<String> refused = ConcurrentHashMap.newKeySet();

@@ -244,7 +244,7 @@ class StoreLoopTest {
         assertThat(next()).isEqualTo("late");
     }
 
-    /** No replica takes part before, and without them there will be no room. */
+    /** No replica takes part before, and without them there will be no free space. */
     @Test
     void theChangeLogIsFlushedWhereTheStoreWaitsForSpace() throws Exception {
         hasSpace = false;
@@ -353,7 +353,7 @@ class StoreLoopTest {
         assertThat(store.get(KEY)).containsExactly((byte) 5_000);
     }
 
-    /** To wait for more is of use only where there is room for it. */
+    /** To wait for more is of use only where there is space for it. */
     @Test
     void aLoopThatIsBehindDoesNotWait() throws Exception {
         store.flushes.release(1_000);

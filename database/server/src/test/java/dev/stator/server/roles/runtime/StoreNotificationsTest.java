@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** What the loop tells shards, held against what the store holds at that moment. */
+/** Compares what the loop reports to shards with what the store holds at that time. */
 class StoreNotificationsTest {
     private static final long WAIT_SECONDS_MAX = 60;
 

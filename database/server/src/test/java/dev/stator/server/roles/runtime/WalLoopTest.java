@@ -38,7 +38,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-/** What the loop tells shards, held against what a power failure at that moment would leave. */
+/** Compares what the loop reports to shards with what a power failure at that time would leave. */
 class WalLoopTest {
     private static final UUID NODE = new UUID(1, 2);
     private static final WalOptions OPTIONS = new WalOptions(4 << 10, 1 << 10, 512);
@@ -211,7 +211,8 @@ class WalLoopTest {
             long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
             for (long round = 1; round <= rounds; round++) {
                 for (long pause = round % 64; pause > 0; pause--) {
-                    Thread.onSpinWait(); // At another moment of its falling asleep each time.
+                    // Each round meets the loop at another point on its way to becoming idle.
+                    Thread.onSpinWait();
                 }
                 write(loop, 0, groupOf(0), record(true, 0));
                 for (long spun = 0; synced.get() < round; spun++) {

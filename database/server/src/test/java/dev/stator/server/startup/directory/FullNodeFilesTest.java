@@ -46,7 +46,7 @@ class FullNodeFilesTest {
     private static final GroupId GROUP = new GroupId(7);
     private static final MemoryBudget MEMORY = new MemoryBudget(4L << 30, 2L << 30, 1);
 
-    /** Of so many next writes each finds no room. */
+    /** The number of next writes that find the disk full. */
     private final AtomicInteger failingWrites = new AtomicInteger();
 
     private final AtomicInteger failingSyncs = new AtomicInteger();

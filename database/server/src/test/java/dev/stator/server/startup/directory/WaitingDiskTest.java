@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WaitingDiskTest {
     private static final String NAME = "log";
 
-    /** How often the next write or sync finds no room, after it has written half. */
+    /** How often the next write or sync finds no free space, after it has written half. */
     private int failures;
 
     private DiskFullRetry diskFullRetry = new DiskFullRetry(Optional.empty());

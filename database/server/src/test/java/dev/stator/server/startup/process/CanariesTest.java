@@ -178,7 +178,7 @@ class CanariesTest {
                         .toArray(String[]::new);
     }
 
-    /** Java does not check the dates of a certificate that it is told to trust. */
+    /** Java does not check the dates of a certificate that it is configured to trust. */
     private static HttpClient trusting(Path certificate) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);

@@ -64,7 +64,9 @@ class OperatorSlipsTest {
     private Path root = Path.of("");
     private int directories;
 
-    /** One command line of {@code stator node}, whose file lists the other founders as well. */
+    /**
+     * One command line of {@code stator node}, whose file lists the other initial nodes as well.
+     */
     private final class Start {
         final String name;
         String zone;
@@ -75,8 +77,8 @@ class OperatorSlipsTest {
         boolean addsZone;
 
         /**
-         * Returns the correct start of a founder, or that of a new node in the zone of its first
-         * letter.
+         * Returns the correct start of an initial node, or that of a new node in the zone of its
+         * first letter.
          */
         Start(String name) throws IOException {
             this.name = name;

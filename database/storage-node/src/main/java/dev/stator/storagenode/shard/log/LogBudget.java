@@ -26,7 +26,7 @@ public final class LogBudget {
      */
     private static final long FULL_AFTER_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** Allowed growth that is not used expires after this time. */
+    /** Unused budget accumulates for at most this time. */
     private static final long BURST_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private final long bytesMax;

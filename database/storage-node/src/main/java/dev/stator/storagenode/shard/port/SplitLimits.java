@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * @param windowNanos the time over which requests are counted; a split for heat takes three windows
  */
 public record SplitLimits(long sizeBytes, long writesPerSecond, long windowNanos) {
-    /** The size and rate of a partition of the service (developer guide, partitions). */
+    /** The size and rate of a partition of DynamoDB (developer guide, partitions). */
     public static final SplitLimits DEFAULT =
             new SplitLimits(
                     10L << 30, InitialPartitions.WRITE_UNITS_EACH, TimeUnit.SECONDS.toNanos(10));

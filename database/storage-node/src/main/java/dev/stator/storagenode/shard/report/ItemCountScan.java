@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the items of the groups that this shard leads. It scans one group after the other, one
  * page every {@link #PAGE_EVERY_NANOS}. So counting adds nothing to a write, and the age of a count
- * grows with the data: seconds for small tables, hours for terabytes. The service itself counts
- * every six hours (API reference, TableDescription).
+ * grows with the data: seconds for small tables, hours for terabytes. DynamoDB itself counts every
+ * six hours (API reference, TableDescription).
  *
  * <p>An unchanged group is not counted again. The scan checks every item that it reads. In a group
  * above the size limit it also finds the key below which half of that limit lies.

@@ -14,7 +14,7 @@ class TickSchedulerTest {
     private final TickScheduler awake = new TickScheduler();
     private final List<Replica> candidates = new ArrayList<>();
 
-    /** Begins a campaign as soon as it may, and is idle for a time that the test sets. */
+    /** Begins an election as soon as it may, and is idle for a time that the test sets. */
     private final class Replica implements TickScheduler.Tickable {
         boolean wantsToLead;
         long idleNanos;

@@ -270,7 +270,7 @@ class ReplicaTombstonesTest extends ShardFixture {
         assertThat(shard.tombstones()).isEmpty();
     }
 
-    /** Its leader knows it as a first member, and so never invites it to join. */
+    /** Its leader knows it as an initial member, and so never asks it to create a replica. */
     @Test
     void aChildWhoseLogWasLostJoinsAgainAfterARestart() {
         var nothing = Optional.of(ReplicaRecord.Removal.NOTHING);

@@ -66,7 +66,7 @@ class LogBudgetTest {
         assertThat(logs.hasCapacity()).isTrue();
     }
 
-    /** Logs are long under load, whoever lags. */
+    /** Logs are long under load, whichever member lags. */
     @Test
     void thereIsAlwaysSpaceForTheFirstSnapshot() {
         tick(List.of(new Replica(false, 5_000, 0)), 0);

@@ -104,7 +104,7 @@ class FreshnessTest {
         assertThat(freshness.within(BOUND, 1_099)).isTrue();
     }
 
-    /** It may have been under way since before a restart. */
+    /** It may have been in flight since before a restart. */
     @Test
     void aWordOfALeaderThatIsNotHeardTellsOnlyWhatIsMissing() {
         freshness.committed(50, FIRST);

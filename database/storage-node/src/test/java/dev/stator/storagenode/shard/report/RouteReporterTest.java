@@ -64,7 +64,10 @@ class RouteReporterTest {
         assertThat(reporter.nextReplicas()).isEqualTo(first);
     }
 
-    /** Whoever forgets what it has not heard of for five minutes must have heard of all by then. */
+    /**
+     * A receiver forgets a route after five minutes without a report, so all must be reported by
+     * then.
+     */
     @Test
     void aGreatManyGroupsAreReportedInThreeMinutes() {
         int many = 100_000;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which replicas may be healed. A letter is the value of one copy, and a dash a missing row. */
+/** Which replicas may be repaired. A letter is the value of one copy, and a dash a missing row. */
 class RowDifferenceTest {
     private static final Bytes ITEM =
             Bytes.wrap(StoreKey.of(7, PlacementKey.of(new AttributeValue.S("a"))));

@@ -53,7 +53,7 @@ class SnapshotSendingTest extends ShardFixture {
         assertThat(effects.sent).isEmpty();
     }
 
-    /** Nobody answers its first piece: the follower has what it lacked from an earlier one. */
+    /** Its first chunk gets no answer: the follower has what it lacked from an earlier one. */
     @Test
     void aSnapshotThatIsWantedNoMoreMakesSpaceForOthers() {
         ShardEffects.ScriptedView view = sendSnapshot();
@@ -142,7 +142,7 @@ class SnapshotSendingTest extends ShardFixture {
         assertThat(nextChunk(effects.views.getLast()).writes()).hasSize(rows);
     }
 
-    /** Reads on until a piece leaves. */
+    /** Reads on until a chunk leaves. */
     private SnapshotMessage.SnapshotChunk nextChunk(ShardEffects.ScriptedView view) {
         effects.sent.clear();
         while (effects.sent.isEmpty()) {
@@ -194,7 +194,9 @@ class SnapshotSendingTest extends ShardFixture {
         assertThat(view.open).isFalse();
     }
 
-    /** Who took a piece of one, and meets another under the same number, would take it for one. */
+    /**
+     * A receiver that has a chunk of one snapshot would mistake another of the same number for it.
+     */
     @Test
     void numbersOfSnapshotsAndCallsAreUsedInOneRunOnly() {
         ShardEffects.ScriptedView view = sendSnapshot();

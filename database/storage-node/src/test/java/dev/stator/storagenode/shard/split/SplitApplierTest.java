@@ -295,7 +295,7 @@ class SplitApplierTest extends ShardFixture {
         assertThat(effects.flushes).hasSize(1);
     }
 
-    /** The parent was away, and comes to the split long after the others. */
+    /** The parent was down, and comes to the split long after the others. */
     @Test
     void aChildWhoseLogIsCutAboveTheSplitGetsNoItemsFromIt() {
         deliver(C, new SplitMessage.HostChild(SPLIT_OFF, SPLIT_LSN));

@@ -169,7 +169,7 @@ class SplitRequestsTest extends ServingFixture {
                 .isEqualTo(level >= FeatureLevel.SPLITS);
     }
 
-    /** Another leader may trim the log behind where they are. */
+    /** Another leader may truncate the log behind where they are. */
     @Test
     void feedsEndWithTheLeadership() {
         defineIndex();
