@@ -182,7 +182,7 @@ class SimulationTest {
     }
 
     @ParameterizedTest
-    @FieldSource("dev.stator.simulator.cluster.Versions#RELEASED")
+    @FieldSource("dev.stator.simulator.cluster.NodeVersions#RELEASED")
     void aClusterIsUpgradedFromEachReleaseAfterARollback(int level) {
         Verdict verdict =
                 pass(

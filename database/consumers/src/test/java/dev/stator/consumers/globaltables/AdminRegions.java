@@ -258,7 +258,7 @@ final class AdminRegions {
         @SuppressWarnings("unchecked")
         private @Nullable Object serve(Method method, Object[] arguments, List<Object> endings) {
             switch (method.getName()) {
-                case "bind" -> {}
+                case "authorize" -> {}
                 case "answer", "fail" -> endings.add(arguments[0]);
                 case "callAdmin" ->
                         ((Consumer<AdminResponse>) arguments[1])
@@ -273,7 +273,7 @@ final class AdminRegions {
                                     ACCOUNT,
                                     "region",
                                     name,
-                                    "peers",
+                                    "remoteRegions",
                                     this,
                                     "featureLevel",
                                     featureLevel,

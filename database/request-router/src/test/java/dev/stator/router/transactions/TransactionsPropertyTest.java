@@ -63,7 +63,13 @@ class TransactionsPropertyTest {
         }
         // A test that never met a fault would prove nothing.
         assertThat(outcomes)
-                .containsKeys("Canceled", "Committed", "Failed", "InProgress", "Repeated", "Read");
+                .containsKeys(
+                        "Canceled",
+                        "Committed",
+                        "Failed",
+                        "InProgress",
+                        "AlreadyCommitted",
+                        "Read");
     }
 
     private void run(long seed) {

@@ -39,7 +39,7 @@ public interface FeedHost {
     boolean isInMemoryAfter(long lsn);
 
     /** Returns a committed entry, which must be in memory. */
-    LogEntry logEntry(long lsn);
+    LogEntry committedEntry(long lsn);
 
     /**
      * Reads a page of truncated entries from the node's change log.

@@ -339,7 +339,7 @@ final class IndexFeed {
         RecordPage page = new RecordPage(doneLsn, doneBytes);
         if (host.isInMemoryAfter(doneLsn)) {
             while (page.lsn() < to && !page.full()) {
-                page.offer(host.logEntry(page.lsn() + 1));
+                page.offer(host.committedEntry(page.lsn() + 1));
             }
             state = FeedState.SENDING;
             send(page);

@@ -230,7 +230,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
     }
 
     @Override
-    public LogEntry logEntry(long lsn) {
+    public LogEntry committedEntry(long lsn) {
         assertThat(lsn).as("of a committed entry").isLessThanOrEqualTo(takenLsn);
         return group.log.get((int) lsn - 1);
     }

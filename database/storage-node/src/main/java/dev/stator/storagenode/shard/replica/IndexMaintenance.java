@@ -362,7 +362,7 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     @Override
-    public LogEntry logEntry(long lsn) {
+    public LogEntry committedEntry(long lsn) {
         return replica.group().entry(lsn);
     }
 
