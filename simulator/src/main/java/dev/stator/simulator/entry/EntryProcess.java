@@ -149,7 +149,7 @@ public final class EntryProcess {
         }
 
         @Override
-        public void ask(String name, String to, byte[] request, Callback<Reply> then) {
+        public void ask(String name, String to, byte[] request, ResultHandler<Reply> then) {
             context.handshakes().ask(address, to, request, reply -> run(() -> then.accept(reply)));
         }
 

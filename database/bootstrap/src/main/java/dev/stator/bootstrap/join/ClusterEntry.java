@@ -3,8 +3,8 @@ package dev.stator.bootstrap.join;
 import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.bootstrap.formation.JoinMessage.JoinAccepted;
 import dev.stator.bootstrap.identity.NodeIdentity;
-import dev.stator.bootstrap.join.EntryPort.Callback;
 import dev.stator.bootstrap.join.EntryPort.Continuation;
+import dev.stator.bootstrap.join.EntryPort.ResultHandler;
 import dev.stator.replication.NodeId;
 import dev.stator.storageengine.disk.Disk;
 import java.io.IOException;
@@ -93,7 +93,8 @@ public final class ClusterEntry {
      *
      * @param disk the directory, as the new incarnation writes to it
      */
-    public void enter(Disk disk, StartingNode self, Callback<Entered> then) throws IOException {
+    public void enter(Disk disk, StartingNode self, ResultHandler<Entered> then)
+            throws IOException {
         IdentityFiles files = new IdentityFiles(disk);
         if (acceptance.isPresent()) {
             ClusterJoin.enter(files, acceptance.get());
@@ -106,7 +107,7 @@ public final class ClusterEntry {
         }
     }
 
-    private void form(IdentityFiles files, StartingNode self, Callback<Entered> then)
+    private void form(IdentityFiles files, StartingNode self, ResultHandler<Entered> then)
             throws IOException {
         ClusterFormation forming = new ClusterFormation(config, files, port, inbox, self);
         formation = Optional.of(forming);

@@ -5,8 +5,8 @@ import dev.stator.bootstrap.formation.Handshake;
 import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.bootstrap.formation.JoinMessage;
 import dev.stator.bootstrap.formation.ReplacementMessage;
-import dev.stator.bootstrap.join.EntryPort.Callback;
 import dev.stator.bootstrap.join.EntryPort.Continuation;
+import dev.stator.bootstrap.join.EntryPort.ResultHandler;
 import dev.stator.model.codec.MalformedEncodingException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -92,14 +92,15 @@ final class ClusterFormation {
      * @param check is repeated during the wait, because members that were down at first ignore an
      *     unlisted node's handshakes
      */
-    void await(StartCheckResult.Check check, Callback<InitialCluster> then) throws IOException {
+    void await(StartCheckResult.Check check, ResultHandler<InitialCluster> then)
+            throws IOException {
         inbox.clear();
         checkedAtNanos = port.nanos();
         tickAtNanos = checkedAtNanos;
         proceed(check, then);
     }
 
-    private void proceed(StartCheckResult.Check check, Callback<InitialCluster> then)
+    private void proceed(StartCheckResult.Check check, ResultHandler<InitialCluster> then)
             throws IOException {
         Optional<InitialCluster> formed = protocol.formed();
         if (formed.isPresent()) {

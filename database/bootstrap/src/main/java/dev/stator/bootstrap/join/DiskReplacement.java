@@ -7,7 +7,7 @@ import dev.stator.bootstrap.formation.ReplacementMessage;
 import dev.stator.bootstrap.formation.ReplacementMessage.MemberInfo;
 import dev.stator.bootstrap.identity.IncarnationHistory;
 import dev.stator.bootstrap.identity.Replacement;
-import dev.stator.bootstrap.join.EntryPort.Callback;
+import dev.stator.bootstrap.join.EntryPort.ResultHandler;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.ClusterNode;
@@ -100,12 +100,12 @@ final class DiskReplacement {
      * @param then gets the control plane's answer; empty if the node was no member, or if the
      *     feature level allows no change of nodes
      */
-    void run(Callback<Optional<JoinAccepted>> then) throws IOException {
+    void run(ResultHandler<Optional<JoinAccepted>> then) throws IOException {
         inbox.clear();
         beginRound(then);
     }
 
-    private void beginRound(Callback<Optional<JoinAccepted>> then) throws IOException {
+    private void beginRound(ResultHandler<Optional<JoinAccepted>> then) throws IOException {
         boolean isDue = port.nanos() - logAtNanos >= 0;
         if (isDue
                 || isAnswered()
@@ -119,7 +119,7 @@ final class DiskReplacement {
         }
     }
 
-    private void endOrAsk(boolean logsProgress, Callback<Optional<JoinAccepted>> then)
+    private void endOrAsk(boolean logsProgress, ResultHandler<Optional<JoinAccepted>> then)
             throws IOException {
         if (checkResult == StartCheckResult.LISTED || (!isAnswered() && isNew())) {
             then.accept(Optional.empty());
@@ -137,7 +137,7 @@ final class DiskReplacement {
         }
     }
 
-    private void pollAnswers(long untilNanos, Callback<Optional<JoinAccepted>> then)
+    private void pollAnswers(long untilNanos, ResultHandler<Optional<JoinAccepted>> then)
             throws IOException {
         inbox.poll(
                 untilNanos - port.nanos(),

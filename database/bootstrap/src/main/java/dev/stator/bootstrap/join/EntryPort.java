@@ -24,7 +24,7 @@ public interface EntryPort {
     Consumer<byte[]> senderTo(String name, String address);
 
     /** Sends a request that is answered on its connection. The reply may never come. */
-    void ask(String name, String address, byte[] request, Callback<Reply> then);
+    void ask(String name, String address, byte[] request, ResultHandler<Reply> then);
 
     /** Returns a random number from zero to below the bound. */
     int nextInt(int bound);
@@ -35,7 +35,7 @@ public interface EntryPort {
     }
 
     /** Continues a start with a result. */
-    interface Callback<T> {
+    interface ResultHandler<T> {
         void accept(T result) throws IOException;
     }
 

@@ -1,6 +1,6 @@
 package dev.stator.bootstrap.join;
 
-import dev.stator.bootstrap.join.EntryPort.Callback;
+import dev.stator.bootstrap.join.EntryPort.ResultHandler;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -14,14 +14,14 @@ final class Inbox {
 
     private final EntryPort port;
     private final Queue<byte[]> messages = new ArrayDeque<>();
-    private @Nullable Callback<byte[]> reader;
+    private @Nullable ResultHandler<byte[]> reader;
 
     Inbox(EntryPort port) {
         this.port = port;
     }
 
     void add(byte[] message) throws IOException {
-        Callback<byte[]> waiting = reader;
+        ResultHandler<byte[]> waiting = reader;
         if (waiting != null) {
             reader = null;
             waiting.accept(message);
@@ -36,7 +36,7 @@ final class Inbox {
     }
 
     /** Continues with the next message. */
-    void take(Callback<byte[]> then) throws IOException {
+    void take(ResultHandler<byte[]> then) throws IOException {
         if (messages.isEmpty()) {
             reader = then;
         } else {
@@ -45,8 +45,8 @@ final class Inbox {
     }
 
     /** Continues with the next message, or with none after the time. */
-    void poll(long nanos, Callback<Optional<byte[]>> then) throws IOException {
-        Callback<byte[]> waiting = message -> then.accept(Optional.of(message));
+    void poll(long nanos, ResultHandler<Optional<byte[]>> then) throws IOException {
+        ResultHandler<byte[]> waiting = message -> then.accept(Optional.of(message));
         if (messages.isEmpty()) {
             port.after(
                     Math.max(0, nanos),

@@ -6,8 +6,8 @@ import dev.stator.bootstrap.formation.StartCheckMessage.Activity;
 import dev.stator.bootstrap.formation.StartCheckMessage.InCluster;
 import dev.stator.bootstrap.identity.NodeIdentity;
 import dev.stator.bootstrap.identity.StaleCopyException;
-import dev.stator.bootstrap.join.EntryPort.Callback;
 import dev.stator.bootstrap.join.EntryPort.Reply;
+import dev.stator.bootstrap.join.EntryPort.ResultHandler;
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.ClusterNode;
@@ -66,7 +66,7 @@ final class StartCheck implements StartCheckResult.Check {
     }
 
     @Override
-    public void run(Callback<StartCheckResult> then) throws IOException {
+    public void run(ResultHandler<StartCheckResult> then) throws IOException {
         Optional<NodeIdentity> identity = directory.identity();
         Optional<NodeId> node = identity.map(NodeIdentity::nodeId);
         Optional<InitialCluster> initialCluster = directory.initialCluster();
@@ -124,7 +124,7 @@ final class StartCheck implements StartCheckResult.Check {
     }
 
     private void evaluate(
-            StartRules rules, Map<String, String> others, Callback<StartCheckResult> then) {
+            StartRules rules, Map<String, String> others, ResultHandler<StartCheckResult> then) {
         askUntilCertain(
                 rules,
                 others,
@@ -134,7 +134,7 @@ final class StartCheck implements StartCheckResult.Check {
                         then.accept(resultOf(rules, answers));
                         return;
                     }
-                    Callback<List<InCluster>> confirmed =
+                    ResultHandler<List<InCluster>> confirmed =
                             again ->
                                     then.accept(resultOf(rules, again.isEmpty() ? answers : again));
                     port.after(
@@ -189,10 +189,10 @@ final class StartCheck implements StartCheckResult.Check {
             StartRules rules,
             Map<String, String> others,
             int attempt,
-            Callback<List<InCluster>> then) {
+            ResultHandler<List<InCluster>> then) {
         long waitMillis =
                 rules.membership().isPresent() ? MEMBER_WAIT_MILLIS_MAX : JOINING_WAIT_MILLIS_MAX;
-        Callback<List<InCluster>> answered =
+        ResultHandler<List<InCluster>> answered =
                 answers -> {
                     List<Activity> activities =
                             rules.ofOwnCluster(answers).stream().map(InCluster::activity).toList();
@@ -209,7 +209,7 @@ final class StartCheck implements StartCheckResult.Check {
 
     /** One request to each node. It ends with the last reply, or when its time is up. */
     private final class Round {
-        private final Callback<List<InCluster>> then;
+        private final ResultHandler<List<InCluster>> then;
 
         /** The answers by the order in which the nodes were asked. */
         private final SortedMap<Integer, InCluster> answers = new TreeMap<>();
@@ -217,7 +217,7 @@ final class StartCheck implements StartCheckResult.Check {
         private int pending;
         private boolean isOver;
 
-        Round(Callback<List<InCluster>> then) {
+        Round(ResultHandler<List<InCluster>> then) {
             this.then = then;
         }
 

@@ -1,6 +1,6 @@
 package dev.stator.bootstrap.join;
 
-import dev.stator.bootstrap.join.EntryPort.Callback;
+import dev.stator.bootstrap.join.EntryPort.ResultHandler;
 import java.io.IOException;
 
 /** The result of a start check that has not refused the node: how the cluster regards it. */
@@ -17,6 +17,6 @@ enum StartCheckResult {
     /** Runs the start check. A start repeats the check while it waits for other nodes. */
     interface Check {
         /** Throws a {@link StartRefusedException}, now or later, if the node must not start. */
-        void run(Callback<StartCheckResult> then) throws IOException;
+        void run(ResultHandler<StartCheckResult> then) throws IOException;
     }
 }

@@ -88,7 +88,7 @@ class DiskReplacementTest {
         }
 
         @Override
-        public void ask(String name, String address, byte[] question, Callback<Reply> then) {
+        public void ask(String name, String address, byte[] question, ResultHandler<Reply> then) {
             throw new AssertionError("the test's check sends no inquiry");
         }
 

@@ -199,7 +199,7 @@ public final class Described {
             List<String> names = List.of(member.split("=", -1));
             try {
                 Object value = record.getClass().getMethod(names.getLast()).invoke(record);
-                if (!isUnsaid(names.getFirst(), value)) {
+                if (!isOmitted(names.getFirst(), value)) {
                     text.add(names.getFirst() + "=" + text(value));
                 }
             } catch (ReflectiveOperationException e) {
@@ -223,7 +223,7 @@ public final class Described {
             }
             try {
                 component.getAccessor().setAccessible(true);
-                if (isUnsaid(component.getName(), component.getAccessor().invoke(record))) {
+                if (isOmitted(component.getName(), component.getAccessor().invoke(record))) {
                     continue;
                 }
                 text.append(text.charAt(text.length() - 1) == '(' ? "" : ", ")
@@ -238,7 +238,7 @@ public final class Described {
     }
 
     /** Whether a part of a node is as it was before messages had that part. */
-    private static boolean isUnsaid(String name, @Nullable Object value) {
+    private static boolean isOmitted(String name, @Nullable Object value) {
         return NodeRoles.ALL.equals(value)
                 || Tenant.NONE.equals(value)
                 || GlobalTable.FormerReplicas.NONE.equals(value)

@@ -1,11 +1,11 @@
 package dev.stator.tools.cli;
 
 import dev.stator.interchange.DisplayText;
-import dev.stator.tools.transfer.Export;
-import dev.stator.tools.transfer.ExportPlan;
-import dev.stator.tools.transfer.ExportPlan.OutputFormat;
-import dev.stator.tools.transfer.ImportExportException;
-import dev.stator.tools.transfer.ImportPlan;
+import dev.stator.tools.importexport.Export;
+import dev.stator.tools.importexport.ExportPlan;
+import dev.stator.tools.importexport.ExportPlan.OutputFormat;
+import dev.stator.tools.importexport.ImportExportException;
+import dev.stator.tools.importexport.ImportPlan;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

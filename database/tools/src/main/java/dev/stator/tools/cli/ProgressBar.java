@@ -1,7 +1,7 @@
 package dev.stator.tools.cli;
 
-import dev.stator.tools.transfer.BadRow;
-import dev.stator.tools.transfer.ImportExportProgress;
+import dev.stator.tools.importexport.BadRow;
+import dev.stator.tools.importexport.ImportExportProgress;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package dev.stator.tools.cli;
 
-import dev.stator.tools.transfer.ImportExportException;
-import dev.stator.tools.transfer.Tail;
-import dev.stator.tools.transfer.TailPlan;
+import dev.stator.tools.importexport.ImportExportException;
+import dev.stator.tools.importexport.Tail;
+import dev.stator.tools.importexport.TailPlan;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.concurrent.Callable;

@@ -83,7 +83,7 @@ final class EntryLoop implements EntryPort {
     }
 
     @Override
-    public void ask(String name, String address, byte[] request, Callback<Reply> then) {
+    public void ask(String name, String address, byte[] request, ResultHandler<Reply> then) {
         // A host name may be slow to resolve, which must not delay the other requests.
         var _ =
                 CompletableFuture.supplyAsync(

@@ -4,7 +4,7 @@ import dev.stator.bootstrap.formation.StartCheckMessage;
 import dev.stator.bootstrap.join.ClusterEntry;
 import dev.stator.bootstrap.join.ClusterEntry.Entered;
 import dev.stator.bootstrap.join.EntryConfig;
-import dev.stator.bootstrap.join.EntryPort.Callback;
+import dev.stator.bootstrap.join.EntryPort.ResultHandler;
 import dev.stator.bootstrap.join.StartRefusedException;
 import dev.stator.bootstrap.join.StartResponder;
 import dev.stator.bootstrap.join.StartingNode;
@@ -92,7 +92,7 @@ public final class NodeStart {
     }
 
     /** Runs the loop until a phase of the entry has passed on its result. */
-    private <T> T await(Callback<Callback<T>> phase)
+    private <T> T await(ResultHandler<ResultHandler<T>> phase)
             throws StartException, IOException, InterruptedException {
         List<T> result = new ArrayList<>();
         try {

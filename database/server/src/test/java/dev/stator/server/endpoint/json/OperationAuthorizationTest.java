@@ -62,7 +62,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the requests of {@code bindings.txt} in a router, for keys with policies. */
+/** Runs the requests of {@code authorizations.txt} in a router, for keys with policies. */
 class OperationAuthorizationTest {
     private static final String ACCOUNT = "111122223333";
     private static final String REGION = "eu-west-1";
@@ -95,7 +95,7 @@ class OperationAuthorizationTest {
     static List<Row> rows() throws IOException {
         String text;
         try (InputStream in =
-                OperationAuthorizationTest.class.getResourceAsStream("bindings.txt")) {
+                OperationAuthorizationTest.class.getResourceAsStream("authorizations.txt")) {
             text = new String(Objects.requireNonNull(in).readAllBytes(), UTF_8);
         }
         List<Row> rows = new ArrayList<>();

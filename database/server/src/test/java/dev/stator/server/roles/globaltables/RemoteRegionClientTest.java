@@ -322,7 +322,7 @@ class RemoteRegionClientTest {
     }
 
     @Test
-    void aClientsKeyMakesNoCallOfAPeer() throws IOException {
+    void aClientsKeyMakesNoCallOfARemoteRegion() throws IOException {
         URI startServer = startServer();
         Map<String, String> headers =
                 new HashMap<>(KEY.sign(startServer.getAuthority(), new byte[1], Instant.now()));
