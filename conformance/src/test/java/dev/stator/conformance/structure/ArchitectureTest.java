@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -70,6 +73,25 @@ class ArchitectureTest {
                         resideInAnyPackage("dev.stator..")
                                 .and(DescribedPredicate.not(resideInAnyPackage(packages))))
                 .check(classes);
+    }
+
+    /** Nested types may share a name with each other, since their outer types tell them apart. */
+    @Test
+    void noOtherTypeOfAModuleHasTheNameOfATopLevelType() {
+        Map<String, List<JavaClass>> byModuleAndName = new TreeMap<>();
+        for (JavaClass type : classes) {
+            if (!type.getSimpleName().equals("package-info")) {
+                String module = type.getName().split("\\.", -1)[2];
+                byModuleAndName
+                        .computeIfAbsent(
+                                module + " " + type.getSimpleName(), _ -> new ArrayList<>())
+                        .add(type);
+            }
+        }
+        assertThat(byModuleAndName.values())
+                .filteredOn(types ->
+                        types.size() > 1 && types.stream().anyMatch(JavaClass::isTopLevelClass))
+                .isEmpty();
     }
 
     @ParameterizedTest
