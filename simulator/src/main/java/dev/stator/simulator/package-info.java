@@ -1,3 +1,7 @@
+/**
+ * Runs a whole cluster in one thread, with simulated time, disks and network. One seed is one
+ * history.
+ */
 @NullMarked
 package dev.stator.simulator;
 

@@ -1,3 +1,7 @@
+/**
+ * Multi-Paxos with leader leases, for a log of opaque payloads. {@link ReplicationGroup} is one
+ * member of a group.
+ */
 @NullMarked
 package dev.stator.replication;
 

@@ -1,3 +1,6 @@
+/**
+ * The program that runs all roles. It gives them threads, sockets, files and their configuration.
+ */
 @NullMarked
 package dev.stator.server;
 

@@ -1,3 +1,4 @@
+/** The commands that are clients of the API. */
 @NullMarked
 package dev.stator.tools;
 

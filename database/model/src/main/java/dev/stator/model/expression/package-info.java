@@ -1,3 +1,4 @@
+/** Parses and evaluates conditions, key conditions, updates and projections. */
 @NullMarked
 package dev.stator.model.expression;
 
