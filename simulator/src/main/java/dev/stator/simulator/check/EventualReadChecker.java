@@ -80,7 +80,7 @@ public final class EventualReadChecker {
         return reads;
     }
 
-    /** Returns the greatest staleness of any read. */
+    /** Returns the greatest staleness of a read that was called while leases held. */
     public long stalestNanos() {
         return stalestNanos;
     }

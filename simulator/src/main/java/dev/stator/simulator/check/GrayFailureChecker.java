@@ -55,7 +55,7 @@ public final class GrayFailureChecker {
     /** A router's clock may be 1 % off over the 5 s of a request. */
     private static final long DEADLINE_ERROR_NANOS = 60_000_000;
 
-    /** A request that times out after fewer calls has not met one failure after another. */
+    /** The fewest calls over flapping links that excuse a request's timeout. */
     private static final int FLAPPING_CALLS_MIN = 4;
 
     private static final long POLL_NANOS = 100_000_000;
@@ -382,7 +382,10 @@ public final class GrayFailureChecker {
                                         && excuses(write, calledNanos));
     }
 
-    /** Counts the calls of the router's request whose deadline is now. */
+    /**
+     * Returns whether the router's request whose deadline is now has made enough calls over
+     * flapping links to excuse its timeout.
+     */
     private boolean hasMetRepeatedFlaps(SimulatedNode router) {
         return flappingCalls.stream()
                         .filter(call -> call.router().equals(router.id()))

@@ -295,7 +295,7 @@ public final class TriggerChecker {
     }
 
     /** Returns a change that is neither delivered nor given up, if there is one. */
-    public Optional<String> firstPending() {
+    public Optional<String> anyPending() {
         for (Map.Entry<String, Subscription> each : subscriptions.entrySet()) {
             for (ItemChange change : changes.reversed()) {
                 if (each.getValue().isPending(change)) {

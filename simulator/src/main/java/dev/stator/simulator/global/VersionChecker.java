@@ -28,8 +28,8 @@ import java.util.function.BooleanSupplier;
  * <ul>
  *   <li>A key's version never falls in a region. After a purge only a new write with a wrong clock
  *       may lie below.
- *   <li>A version first appears in its own region, for a client's write or as an item's expiry.
- *       Else a region has kept its item, unchanged, against such an expiry.
+ *   <li>A version first appears in its own region, for a client's write or as an item's expiry. The
+ *       only other source is a region that rejects such an expiry, and keeps its item unchanged.
  *   <li>An acknowledged write has a version above all that its region had when it was sent.
  *   <li>No tombstone is purged while a member has an item that it deletes.
  *   <li>A write has arrived if the sending or the receiving region reports that.

@@ -106,9 +106,9 @@ public final class TriggerClient {
 
     /** Checks the end, once nothing is written any more. */
     public void finish() {
-        simulation.runUntil(() -> checker.firstPending().isEmpty(), STEP_NANOS_MAX);
+        simulation.runUntil(() -> checker.anyPending().isEmpty(), STEP_NANOS_MAX);
         if (!simulation.stopped()) {
-            checker.firstPending().ifPresent(checker::violated);
+            checker.anyPending().ifPresent(checker::violated);
         }
         await(
                 () -> all(owner -> checker.isCounted(owner.uuid, owner.progress)),

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A local write gets the version of the clock, or the next one above the key's. So does the
- *       delete of a missing item. Its timestamp may be far ahead, on account of other keys.
+ *       delete of a missing item. The write's timestamp is not used, since other keys may have
+ *       pushed it far ahead.
  *   <li>A write of another region brings its version. It gets a local timestamp like any other, so
  *       a wrong clock there has no effect on transactions or on the archive here.
  *   <li>Expiry deletes with the item's version, so that it loses against a renewal in any region.

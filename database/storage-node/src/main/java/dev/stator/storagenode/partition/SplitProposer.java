@@ -38,7 +38,10 @@ import java.util.function.BiConsumer;
  * another member knows the entry to be committed.
  */
 public final class SplitProposer {
-    /** In near zones, writes wait at most this long for the work in flight to drain. */
+    /**
+     * Writes wait at most this long, plus {@link #DRAIN_ROUND_TRIPS} round trips, for the work in
+     * flight to drain.
+     */
     static final long DRAIN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** The last writes commit, two messages in turn commit at an index, and all members answer. */

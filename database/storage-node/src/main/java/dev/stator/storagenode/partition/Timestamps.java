@@ -86,8 +86,8 @@ final class Timestamps {
     }
 
     /**
-     * Returns the archive's time for the last timestamp of {@link #next}: the clock, if that is far
-     * below.
+     * Returns the time at which the archive counts the write that got the last timestamp of {@link
+     * #next}. It is that timestamp or, if that is far ahead, a time near the clock.
      */
     long archivedMicros(long timestampMicros) {
         long limitMicros = assignedAtMicros + TimeRecord.TOLERANCE_MICROS;
@@ -146,7 +146,10 @@ final class Timestamps {
         closeTimestamp(host.maxClosedMicros());
     }
 
-    /** Returns whether it is the last timestamp of {@link #next}, and far above its clock. */
+    /**
+     * Returns whether this is the last timestamp of {@link #next}, and was far ahead of the clock
+     * then.
+     */
     boolean wasAssignedAhead(long micros) {
         return micros == assignedMicros && micros - assignedAtMicros > SKEW_MICROS;
     }

@@ -291,7 +291,7 @@ public final class HostedReplicas {
 
     /**
      * Drops the replica of a group, if there is one. Its entries in the spool and its stream
-     * records outlast it, so they are made durable first.
+     * records outlast it, so they are made durable first, unless the disk is full.
      *
      * @param removal what a later replica of the group must know; empty if the whole group ends
      */

@@ -18,8 +18,9 @@ import java.util.SequencedSet;
  * Decides whether a shard may lead, and gives up its leaderships.
  *
  * <p>A shard is ineligible while its node may not lead, or once its store or WAL has been behind
- * for long. It then resigns in every group. A shard that is ineligible or stopping starts no
- * election, and passes on a leadership that is transferred to it.
+ * for long. It then resigns in every group, unless it {@linkplain #waitsForSpace waits for disk
+ * space}. A shard that is ineligible or stopping starts no election, and passes on a leadership
+ * that is transferred to it.
  *
  * <p>Before a stop each leader takes no more writes, resigns once those in flight are committed,
  * and then follows the new leader. So no write has an unknown outcome unless links flap, and a
@@ -106,8 +107,8 @@ public final class ShardLeadership {
     }
 
     /**
-     * Returns whether a quorum is full. No successor could begin then, and this leader still serves
-     * reads.
+     * Returns whether this disk is full, and a group led here has no quorum with free space. No
+     * successor could begin then, and this leader still serves reads.
      */
     private boolean waitsForSpace() {
         return shard.port().mayLead()

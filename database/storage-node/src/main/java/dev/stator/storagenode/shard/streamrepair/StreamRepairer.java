@@ -78,7 +78,10 @@ public final class StreamRepairer {
     /** The group of which a page waits for its sync. */
     private @Nullable GroupId storing;
 
-    /** The damage for which all replicas were examined; negative before the first time. */
+    /**
+     * The change log's damage count when all replicas were last examined; negative before the first
+     * time.
+     */
     private int damageCount = -1;
 
     private boolean areEndsRecorded;
