@@ -77,6 +77,7 @@ class TidyTest {
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
             if (METHOD_START.matcher(line).matches()
+                    && !line.matches(" *(\\w+ )*record .*")
                     && !line.endsWith(";")
                     && !line.endsWith("}")) {
                 start = i;

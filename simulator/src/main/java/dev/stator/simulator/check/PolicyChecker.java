@@ -245,7 +245,7 @@ public final class PolicyChecker {
         simulation.after(COMMIT_NANOS, () -> check(write));
     }
 
-    /** Checks all forbidden writes again. The logs must be complete by then. */
+    /** Checks all forbidden writes again. Call it at the end of the history. */
     public void checkForbiddenWrites() {
         forbidden.forEach(this::check);
     }

@@ -109,14 +109,10 @@ final class ClockIncidents {
         resume(confirmer, times);
         site.cluster.setLeadersLevel(FeatureLevel.HIGHEST);
         if (!isAll && followsMajority) {
-            times.forEach(millis ->
-                    site.expected.points.add(
-                            new PointInTime(
-                                    site.any(
-                                            older.stream()
-                                                    .filter(site.expected.tables::contains)
-                                                    .toList()),
-                                    millis)));
+            List<RecoverableTable> kept =
+                    older.stream().filter(site.expected.tables::contains).toList();
+            times.forEach(
+                    millis -> site.expected.points.add(new PointInTime(site.any(kept), millis)));
         } else if (size.compareTo(SET_BACK_MAX) <= 0) {
             release(beganMillis - size.plus(AHEAD_BEFORE).toMillis());
         } else if (isAhead) {

@@ -1,5 +1,8 @@
 package dev.stator.server.endpoint.http;
 
+import static io.netty.handler.codec.http.HttpResponseStatus.INTERNAL_SERVER_ERROR;
+import static io.netty.handler.codec.http.HttpResponseStatus.SERVICE_UNAVAILABLE;
+
 import dev.stator.model.error.ApiError;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
@@ -18,12 +21,10 @@ record ErrorMapping(HttpResponseStatus status, String type, String messageMember
     static ErrorMapping of(ApiError error) {
         return switch (error) {
             case ApiError.InternalServerError _ ->
-                    withStatus(
-                            HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                            SERVICE + "InternalServerError");
+                    withStatus(INTERNAL_SERVER_ERROR, SERVICE + "InternalServerError");
             case ApiError.ServiceUnavailable _ ->
                     withStatus(
-                            HttpResponseStatus.SERVICE_UNAVAILABLE,
+                            SERVICE_UNAVAILABLE,
                             "com.amazon.coral.availability#ServiceUnavailableException");
             case ApiError.Validation _ -> client("com.amazon.coral.validate#ValidationException");
             case ApiError.Throttling _ ->
@@ -131,8 +132,8 @@ record ErrorMapping(HttpResponseStatus status, String type, String messageMember
             case ApiError.ExpiredToken _ ->
                     withStatus(HttpResponseStatus.FORBIDDEN, "ExpiredToken");
             case ApiError.ServiceUnavailable _ ->
-                    withStatus(HttpResponseStatus.SERVICE_UNAVAILABLE, "ServiceUnavailable");
-            default -> withStatus(HttpResponseStatus.INTERNAL_SERVER_ERROR, "InternalFailure");
+                    withStatus(SERVICE_UNAVAILABLE, "ServiceUnavailable");
+            default -> withStatus(INTERNAL_SERVER_ERROR, "InternalFailure");
         };
     }
 
