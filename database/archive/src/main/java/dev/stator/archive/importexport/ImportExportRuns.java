@@ -45,7 +45,7 @@ public final class ImportExportRuns implements JobRun.Opener {
                             order.importExport().table().id(),
                             new ImportFeed(order, bucketOf(order.importExport()), from),
                             parsing);
-            default -> throw new IllegalArgumentException("not an import or export:" + task);
+            default -> throw new IllegalArgumentException("not an import or export: " + task);
         };
     }
 
