@@ -37,6 +37,7 @@ import software.amazon.awssdk.services.dynamodb.model.ExportConflictException;
 import software.amazon.awssdk.services.dynamodb.model.ExportDescription;
 import software.amazon.awssdk.services.dynamodb.model.ExportStatus;
 import software.amazon.awssdk.services.dynamodb.model.ExportTableToPointInTimeRequest;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
 import software.amazon.awssdk.services.dynamodb.model.ImportConflictException;
 import software.amazon.awssdk.services.dynamodb.model.ImportStatus;
 import software.amazon.awssdk.services.dynamodb.model.ImportTableDescription;
@@ -273,6 +274,28 @@ class BucketImportExportTest {
         run(importOf("slashes", data).inputCompressionType("GZIP"));
         assertThat(itemsOf("slashes")).isEqualTo(items);
         assertThat(run(importOf("no-slashes", "/nothing")).failureCode()).isEqualTo("S3Error");
+    }
+
+    @Test
+    void anImportWithAnInvalidKeyTypeInAnIndexIsRefused() {
+        GlobalSecondaryIndex index =
+                GlobalSecondaryIndex.builder()
+                        .indexName("index")
+                        .keySchema(
+                                KeySchemaElement.builder()
+                                        .attributeName("pk")
+                                        .keyType("PARTITION")
+                                        .build())
+                        .projection(it -> it.projectionType("ALL"))
+                        .build();
+        ImportTableRequest.Builder request = importOf("bad-index", "nothing");
+        request.tableCreationParameters(
+                request.build().tableCreationParameters().toBuilder()
+                        .globalSecondaryIndexes(index)
+                        .build());
+
+        assertThatThrownBy(() -> client.importTable(request.build()))
+                .hasMessageContaining("globalSecondaryIndexes.1.member.keySchema.1.member.keyType");
     }
 
     @Test

@@ -184,7 +184,7 @@ final class IndexReader {
             if (keySchema == null) {
                 violations.addNull(path + ".keySchema");
             }
-            if (parent == IndexParent.OVERRIDE) {
+            if (parent != IndexParent.TABLE) {
                 all.addAll(violations);
             }
             return new Members(
