@@ -2,8 +2,6 @@ package dev.stator.router.operations;
 
 import dev.stator.api.catalogue.Operation;
 import dev.stator.router.operations.context.OperationContext;
-import java.util.Collection;
-import java.util.List;
 
 /**
  * A request of the API, parsed and checked against the constraints of the service model: required
@@ -17,15 +15,6 @@ import java.util.List;
 public interface ApiRequest {
     /** Returns its row of the catalogue. */
     Operation operation();
-
-    /**
-     * Returns the names or ARNs of the tables whose items it reads or writes. A request that fails
-     * before any look-up counts for their availability. Tables in the text of a statement are left
-     * out.
-     */
-    default Collection<String> namedTables() {
-        return List.of();
-    }
 
     /**
      * Runs the operation, on the context's owner thread. The answer is given to the context, at

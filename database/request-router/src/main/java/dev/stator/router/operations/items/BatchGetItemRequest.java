@@ -3,7 +3,7 @@ package dev.stator.router.operations.items;
 import dev.stator.api.catalogue.Operation;
 import dev.stator.api.shapes.KeysAndAttributes;
 import dev.stator.api.shapes.ReturnConsumedCapacity;
-import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.ItemRequest;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.Collection;
 import java.util.Collections;
@@ -17,7 +17,7 @@ import java.util.SequencedMap;
 public record BatchGetItemRequest(
         SequencedMap<String, KeysAndAttributes> requestItems,
         ReturnConsumedCapacity returnConsumedCapacity)
-        implements ApiRequest {
+        implements ItemRequest {
     public BatchGetItemRequest {
         requestItems = Collections.unmodifiableSequencedMap(requestItems);
     }

@@ -4,7 +4,7 @@ import dev.stator.api.catalogue.Operation;
 import dev.stator.api.shapes.ReturnConsumedCapacity;
 import dev.stator.api.shapes.ReturnItemCollectionMetrics;
 import dev.stator.api.shapes.WriteRequest;
-import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.ItemRequest;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.Collection;
 import java.util.Collections;
@@ -20,7 +20,7 @@ public record BatchWriteItemRequest(
         SequencedMap<String, List<WriteRequest>> requestItems,
         ReturnConsumedCapacity returnConsumedCapacity,
         ReturnItemCollectionMetrics returnItemCollectionMetrics)
-        implements ApiRequest {
+        implements ItemRequest {
     public BatchWriteItemRequest {
         requestItems = Collections.unmodifiableSequencedMap(requestItems);
     }

@@ -5,7 +5,7 @@ import dev.stator.api.shapes.ExpressionAttributes;
 import dev.stator.api.shapes.WriteCondition;
 import dev.stator.api.shapes.WriteReturns;
 import dev.stator.model.Item;
-import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.ItemRequest;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.Collection;
 import java.util.List;
@@ -17,7 +17,7 @@ public record DeleteItemRequest(
         WriteCondition condition,
         ExpressionAttributes expressionAttributes,
         WriteReturns returns)
-        implements ApiRequest {
+        implements ItemRequest {
     @Override
     public Operation operation() {
         return Operation.DELETE_ITEM;

@@ -5,7 +5,7 @@ import dev.stator.api.shapes.ExpressionAttributes;
 import dev.stator.api.shapes.ReadProjection;
 import dev.stator.api.shapes.ReturnConsumedCapacity;
 import dev.stator.model.Item;
-import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.ItemRequest;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.Collection;
 import java.util.List;
@@ -18,7 +18,7 @@ public record GetItemRequest(
         boolean consistentRead,
         ExpressionAttributes expressionAttributes,
         ReturnConsumedCapacity returnConsumedCapacity)
-        implements ApiRequest {
+        implements ItemRequest {
     @Override
     public Operation operation() {
         return Operation.GET_ITEM;

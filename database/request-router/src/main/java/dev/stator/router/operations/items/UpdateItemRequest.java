@@ -6,7 +6,7 @@ import dev.stator.api.shapes.ItemUpdate;
 import dev.stator.api.shapes.WriteCondition;
 import dev.stator.api.shapes.WriteReturns;
 import dev.stator.model.Item;
-import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.ItemRequest;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.Collection;
 import java.util.List;
@@ -19,7 +19,7 @@ public record UpdateItemRequest(
         WriteCondition condition,
         ExpressionAttributes expressionAttributes,
         WriteReturns returns)
-        implements ApiRequest {
+        implements ItemRequest {
     @Override
     public Operation operation() {
         return Operation.UPDATE_ITEM;

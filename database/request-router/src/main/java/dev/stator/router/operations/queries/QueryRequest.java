@@ -3,7 +3,7 @@ package dev.stator.router.operations.queries;
 import dev.stator.api.catalogue.Operation;
 import dev.stator.api.shapes.QueryKeyCondition;
 import dev.stator.api.shapes.RangeRead;
-import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.ItemRequest;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.Collection;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.List;
 /** Reads items of one partition key, in the order of their sort key. */
 public record QueryRequest(
         String tableName, QueryKeyCondition keyCondition, boolean scanIndexForward, RangeRead read)
-        implements ApiRequest {
+        implements ItemRequest {
     @Override
     public Operation operation() {
         return Operation.QUERY;

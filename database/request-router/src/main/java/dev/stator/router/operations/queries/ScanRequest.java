@@ -2,7 +2,7 @@ package dev.stator.router.operations.queries;
 
 import dev.stator.api.catalogue.Operation;
 import dev.stator.api.shapes.RangeRead;
-import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.ItemRequest;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.Collection;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 /** Reads a table or index, or one of {@code totalSegments} parts of it. */
 public record ScanRequest(
         String tableName, OptionalInt segment, OptionalInt totalSegments, RangeRead read)
-        implements ApiRequest {
+        implements ItemRequest {
     @Override
     public Operation operation() {
         return Operation.SCAN;

@@ -3,7 +3,7 @@ package dev.stator.router.operations.transactions;
 import dev.stator.api.catalogue.Operation;
 import dev.stator.api.shapes.ReturnConsumedCapacity;
 import dev.stator.api.shapes.TransactGetItem;
-import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.ItemRequest;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.Collection;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.List;
 /** Reads up to a hundred items of any tables, all as they were at one point in time. */
 public record TransactGetItemsRequest(
         List<TransactGetItem> transactItems, ReturnConsumedCapacity returnConsumedCapacity)
-        implements ApiRequest {
+        implements ItemRequest {
     public TransactGetItemsRequest {
         transactItems = List.copyOf(transactItems);
     }

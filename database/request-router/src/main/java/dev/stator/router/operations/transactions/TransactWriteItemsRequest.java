@@ -4,7 +4,7 @@ import dev.stator.api.catalogue.Operation;
 import dev.stator.api.shapes.ReturnConsumedCapacity;
 import dev.stator.api.shapes.ReturnItemCollectionMetrics;
 import dev.stator.api.shapes.TransactWriteItem;
-import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.ItemRequest;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.Collection;
 import java.util.List;
@@ -20,7 +20,7 @@ public record TransactWriteItemsRequest(
         Optional<String> clientRequestToken,
         ReturnConsumedCapacity returnConsumedCapacity,
         ReturnItemCollectionMetrics returnItemCollectionMetrics)
-        implements ApiRequest {
+        implements ItemRequest {
     public TransactWriteItemsRequest {
         transactItems = List.copyOf(transactItems);
     }

@@ -8,6 +8,7 @@ import dev.stator.protocol.availability.Subject;
 import dev.stator.protocol.items.Tenant;
 import dev.stator.router.metering.RequestOutcome;
 import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.ItemRequest;
 import dev.stator.router.operations.statements.BatchExecuteStatementRequest;
 import dev.stator.router.operations.statements.ExecuteStatementRequest;
 import dev.stator.router.operations.statements.ExecuteTransactionRequest;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,16 +42,15 @@ final class MeasuredRequest {
     /** The further tables of a batch or a transaction. */
     private @Nullable Set<String> moreTables;
 
-    private final HttpConnection connection;
-    private final RequestHead head;
+    /** Supplies an excerpt of the body, for a request that is refused before it is parsed. */
+    private final Supplier<BodyExcerpt> body;
 
     /** The account that the request's head names, before it is authenticated. */
     private final long claimedAccount;
 
-    MeasuredRequest(HttpConnection connection, RequestHead head) {
-        this.connection = connection;
-        this.head = head;
-        this.claimedAccount = connection.sender().account();
+    MeasuredRequest(long claimedAccount, Supplier<BodyExcerpt> body) {
+        this.claimedAccount = claimedAccount;
+        this.body = body;
     }
 
     void onParsed(String accountId, ApiRequest parsed) {
@@ -101,7 +102,7 @@ final class MeasuredRequest {
             RequestOutcome outcome,
             long nanos,
             boolean isAccountFault,
-            byte region) {
+            LoopCounts regionCounts) {
         ApiRequest parsed = request;
         request = null;
         if ((parsed == null && outcome != RequestOutcome.FAILED)
@@ -117,17 +118,17 @@ final class MeasuredRequest {
         boolean countsForTables = operation.metering().consumesCapacity() && !account.isEmpty();
         if (countsForTables && table == null && outcome == RequestOutcome.FAILED) {
             // The request was refused before the router looked up a table.
-            Collection<String> named = parsed == null ? List.of() : parsed.namedTables();
+            Collection<String> named =
+                    parsed instanceof ItemRequest items ? items.namedTables() : List.of();
             if (!named.isEmpty()) {
                 named.forEach(given -> addTable(nameIn(given)));
             } else {
-                BodyExcerpt excerpt = connection.excerptOf(head.request());
+                BodyExcerpt excerpt = body.get();
                 excerpt.tables().forEach(this::addTable);
                 reads |= excerpt.selects();
             }
         }
         Access access = reads ? Access.READ : Access.WRITE;
-        LoopCounts regionCounts = connection.loop().counts(region);
         LoopCounts counts = isAccountFault ? regionCounts.accountFailures() : regionCounts;
         counts.countForService(access, outcome, nanos);
         if (isAccountFault) {

@@ -51,7 +51,9 @@ final class RequestAccounting {
             long deadlineNanos) {}
 
     RequestAccounting(HttpConnection connection, RequestHead head, Times times) {
-        this.measured = new MeasuredRequest(connection, head);
+        this.measured =
+                new MeasuredRequest(
+                        connection.sender().account(), () -> connection.excerptOf(head.request()));
         this.connection = connection;
         this.head = head;
         this.times = times;
@@ -113,7 +115,11 @@ final class RequestAccounting {
                 measureAbandoned(operation, nanos);
             } else {
                 measured.measure(
-                        operation, outcome, nanos, isAccountFault && !followsPause(), region);
+                        operation,
+                        outcome,
+                        nanos,
+                        isAccountFault && !followsPause(),
+                        loop().counts(region));
             }
         }
     }
@@ -164,7 +170,7 @@ final class RequestAccounting {
                     RequestOutcome.FAILED,
                     nanos,
                     isAccountFault && !followsPause,
-                    region);
+                    loop().counts(region));
         }
     }
 
