@@ -19,6 +19,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BackupStatus;
 import software.amazon.awssdk.services.dynamodb.model.BackupSummary;
+import software.amazon.awssdk.services.dynamodb.model.TableAlreadyExistsException;
+import software.amazon.awssdk.services.dynamodb.model.TableInUseException;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /** Makes backups at each stage of an upgrade, and knows what each of them must restore. */
@@ -114,10 +116,11 @@ final class StagedBackups {
                                 cluster.tool("admin", "archive", "--json"), last));
         pointsInTime.forEach((time, keys) -> {
             String target = "restored-" + ++restores;
-            client.restoreTableToPointInTime(it ->
-                    it.sourceTableName(STAGES.name())
-                            .targetTableName(target)
-                            .restoreDateTime(time));
+            startRestore(() ->
+                    client.restoreTableToPointInTime(it ->
+                            it.sourceTableName(STAGES.name())
+                                    .targetTableName(target)
+                                    .restoreDateTime(time)));
             assertThat(keysOf(client, target)).as("at %s", time).isEqualTo(keys);
         });
         assertThat(cluster.tool("admin", "archive")).doesNotContain("gap", "was left");
@@ -130,8 +133,22 @@ final class StagedBackups {
 
     private Set<String> restored(DynamoDbClient client, String backup) {
         String target = "restored-" + ++restores;
-        client.restoreTableFromBackup(it -> it.backupArn(backup).targetTableName(target));
+        startRestore(() ->
+                client.restoreTableFromBackup(it -> it.backupArn(backup).targetTableName(target)));
         return keysOf(client, target);
+    }
+
+    /**
+     * A restore has no client token, so the SDK's retry may meet the table of its first attempt.
+     */
+    private static void startRestore(Runnable call) {
+        try {
+            call.run();
+        } catch (TableInUseException | TableAlreadyExistsException e) {
+            if (e.numAttempts() == 1) {
+                throw e;
+            }
+        }
     }
 
     private static Set<String> keysOf(DynamoDbClient client, String target) {
