@@ -69,7 +69,7 @@ class TransactionsPropertyTest {
                         "Failed",
                         "InProgress",
                         "AlreadyCommitted",
-                        "Read");
+                        "Succeeded");
     }
 
     private void run(long seed) {

@@ -279,11 +279,11 @@ class ReplicaMoverTest {
         world.crash(NODE_A);
         world.run(10);
 
-        assertThat(replacement(ALPHA)).contains("leaves=true");
+        assertThat(replacement(ALPHA)).contains("isDraining=true");
         world.run(6_000);
         assertThat(replicasOn(NODE_A)).isZero();
         assertThat(replicasOn(NODE_D)).isEqualTo(GROUPS);
-        assertThat(replacement(ALPHA)).as("once more").contains("leaves=true");
+        assertThat(replacement(ALPHA)).as("once more").contains("isDraining=true");
         assertThat(events())
                 .containsOnlyOnce("is dead, and is replaced")
                 .containsPattern("leads in place of node '%s', which is down".formatted(ALPHA));
@@ -346,7 +346,7 @@ class ReplicaMoverTest {
         world.crash(NODE_D);
         world.run(3_000);
         assertThat(replacement("delta")).contains("No node can take the replicas");
-        assertThat(world.ask(new ListNodes()).toString()).doesNotContain("leaves=true");
+        assertThat(world.ask(new ListNodes()).toString()).doesNotContain("isDraining=true");
     }
 
     @ParameterizedTest
@@ -358,12 +358,12 @@ class ReplicaMoverTest {
         world.run(deadMillis);
         assertThat(world.ask(new ForwardedWrite(new DrainNode(ALPHA, true))).toString())
                 .contains("No node that runs can take the replicas", "start 'delta' first");
-        assertThat(world.ask(new ListNodes()).toString()).doesNotContain("leaves=true");
+        assertThat(world.ask(new ListNodes()).toString()).doesNotContain("isDraining=true");
 
         world.restart(NODE_D);
         world.run(1_000);
         assertThat(world.ask(new ForwardedWrite(new DrainNode(ALPHA, true))).toString())
-                .contains("leaves=true");
+                .contains("isDraining=true");
     }
 
     /** The successor may have a replaced disk, which waits for the dead node until then. */
@@ -375,7 +375,7 @@ class ReplicaMoverTest {
         world.crash(NODE_D);
         world.run(3_000);
         assertThat(world.ask(new ForwardedWrite(new DrainNode(ALPHA, true))).toString())
-                .contains("leaves=true");
+                .contains("isDraining=true");
     }
 
     @Test
