@@ -235,6 +235,26 @@ class ArchitectureTest {
                 .check(classes);
     }
 
+    /** The last bit of these results depends on the processor. That of StrictMath does not. */
+    @Test
+    void theCoreComputesTheSameOnEveryProcessor() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(PURE)
+                .or()
+                .resideInAPackage("dev.stator.simulator..")
+                .should()
+                .callMethodWhere(
+                        DescribedPredicate.describe(
+                                "Math approximates it",
+                                call ->
+                                        call.getTargetOwner().isEquivalentTo(Math.class)
+                                                && call.getName()
+                                                        .matches(
+                                                                "pow|cbrt|hypot|(log|exp|a?sin|a?cos|a?tan).*")))
+                .check(classes);
+    }
+
     @Test
     void theCoreIteratesNothingWhoseOrderDiffersBetweenRuns() {
         noClasses()

@@ -346,7 +346,7 @@ final class MachineFaults {
             node.clock().jump(millis * MILLIS);
             return;
         }
-        double rate = Math.pow(5, random.nextDouble() * 2 - 1);
+        double rate = StrictMath.pow(5, random.nextDouble() * 2 - 1);
         simulation.note("the clock of %s runs at %.2f".formatted(node.name(), rate));
         simulation.happened(RareEvent.CLOCK_BEYOND_THE_BOUND);
         node.clock().setRate(rate);

@@ -48,7 +48,7 @@ final class RequestWindow {
     private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** Two loads must differ by at least this log ratio to reveal a queue. */
-    private static final double LOG_STEP_MIN = Math.log(1.4);
+    private static final double LOG_STEP_MIN = StrictMath.log(1.4);
 
     /** A window always admits requests of this total cost: 100 small writes, or two full pages. */
     private static final long FLOOR_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -173,7 +173,7 @@ final class RequestWindow {
             return;
         }
         long latencyNanos = Math.max(1, nowNanos - begunAtNanos);
-        double step = lastLoad == 0 ? 0 : Math.log((double) load / lastLoad);
+        double step = lastLoad == 0 ? 0 : StrictMath.log((double) load / lastLoad);
         boolean isStep = Math.abs(step) >= LOG_STEP_MIN;
         if (lastLoad > 0 && !isStep && begunAtNanos - lastBegunAtNanos < lastLatencyNanos) {
             return;
@@ -196,7 +196,7 @@ final class RequestWindow {
      * @param step the log ratio of the two loads; zero if they are similar
      */
     private void probe(int load, long latencyNanos, double step) {
-        double delay = step == 0 ? 0 : Math.log((double) latencyNanos / lastLatencyNanos);
+        double delay = step == 0 ? 0 : StrictMath.log((double) latencyNanos / lastLatencyNanos);
         boolean showsQueue = Math.abs(delay) > Math.abs(step) / 2;
         boolean isLatencyFlat = Math.abs(delay) < Math.abs(step) / 4;
         moveCeiling(load, latencyNanos);
