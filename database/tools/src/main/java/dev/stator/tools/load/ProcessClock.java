@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * The processor time that a process has used, user and system, all threads, as Linux counts it in
- * /proc/PID/stat (proc(5)): in steps of 10 ms.
+ * The processor time that a process has used, user and system, all threads, in steps of 10 ms. A
+ * listener and the compilers are found only on Linux, in /proc (proc(5)).
  */
 public final class ProcessClock {
     private static final long NANOS_PER_TICK = TimeUnit.MILLISECONDS.toNanos(10);
@@ -36,21 +37,21 @@ public final class ProcessClock {
     /** Linux cuts the names of HotSpot's compiler threads to 15 characters. */
     private static final Pattern COMPILER = Pattern.compile("\\(C[12] CompilerThre\\)");
 
-    private final Path stat;
+    private final long pid;
     private final Map<Path, Long> nanosByCompiler = new HashMap<>();
 
-    private ProcessClock(Path stat) {
-        this.stat = stat;
+    private ProcessClock(long pid) {
+        this.pid = pid;
     }
 
     /** This process. */
     public static ProcessClock self() {
-        return new ProcessClock(Path.of("/proc/self/stat"));
+        return new ProcessClock(ProcessHandle.current().pid());
     }
 
     /** The process with that id. */
     public static ProcessClock of(long pid) {
-        return new ProcessClock(Path.of("/proc/" + pid + "/stat"));
+        return new ProcessClock(pid);
     }
 
     /**
@@ -68,7 +69,7 @@ public final class ProcessClock {
         }
     }
 
-    private static Optional<Path> listener(int port) throws IOException {
+    private static Optional<Long> listener(int port) throws IOException {
         Set<String> sockets = new LinkedHashSet<>();
         String suffix = String.format(Locale.ROOT, ":%04X", port);
         for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
@@ -88,7 +89,7 @@ public final class ProcessClock {
                 Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
             for (Path process : processes) {
                 if (holdsOne(process.resolve("fd"), sockets)) {
-                    return Optional.of(process.resolve("stat"));
+                    return Optional.of(Long.parseLong(process.getFileName().toString()));
                 }
             }
         }
@@ -111,11 +112,9 @@ public final class ProcessClock {
 
     /** Nanoseconds of processor time so far; empty when the process has ended. */
     public Optional<Long> nanos() {
-        try {
-            return Optional.of(nanosOf(Files.readString(stat)));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+        return ProcessHandle.of(pid)
+                .flatMap(process -> process.info().totalCpuDuration())
+                .map(Duration::toNanos);
     }
 
     private static long nanosOf(String line) {
@@ -130,7 +129,7 @@ public final class ProcessClock {
      * -XX:-UseDynamicNumberOfCompilerThreads. Those count as they were at the last call.
      */
     public Optional<Long> compilerNanos() {
-        File[] threads = stat.resolveSibling("task").toFile().listFiles();
+        File[] threads = new File("/proc/" + pid + "/task").listFiles();
         for (File thread : threads == null ? new File[0] : threads) {
             try {
                 String line = Files.readString(thread.toPath().resolve("stat"), ISO_8859_1);
