@@ -10,9 +10,13 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 
 /** {@code stator disk-floor}. */
 final class DiskFloorCommand implements Callable<Integer> {
+    private static final int SIZE_BYTES_MAX = 63 << 20;
+
+    private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
     private final PrintStream out;
     private final OptionSpec directory =
             OptionSpec.builder("--dir")
@@ -51,14 +55,12 @@ final class DiskFloorCommand implements Callable<Integer> {
     }
 
     CommandSpec spec() {
-        CommandSpec spec =
-                CommandSpec.wrapWithoutInspection(this)
-                        .name("disk-floor")
-                        .mixinStandardHelpOptions(true)
-                        .addOption(directory)
-                        .addOption(size)
-                        .addOption(duration)
-                        .addOption(monitorPauses);
+        spec.name("disk-floor")
+                .mixinStandardHelpOptions(true)
+                .addOption(directory)
+                .addOption(size)
+                .addOption(duration)
+                .addOption(monitorPauses);
         spec.usageMessage()
                 .description(
                         "It appends to a file, and syncs after each append. No write of Stator on this disk is faster than one such sync.");
@@ -67,6 +69,14 @@ final class DiskFloorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        int bytes = size.getValue();
+        if (bytes < 1 || bytes > SIZE_BYTES_MAX) {
+            throw new ParameterException(
+                    spec.commandLine(), "--size is from 1 to " + SIZE_BYTES_MAX);
+        }
+        if (duration.<Integer>getValue() < 1) {
+            throw new ParameterException(spec.commandLine(), "--duration is at least 1");
+        }
         if (monitorPauses.getValue()) {
             try (PauseMonitor monitor = PauseMonitor.start()) {
                 DiskFloor.Result result = measure();

@@ -27,6 +27,9 @@ class ToolsCommandTest {
                 "gameday --report src  | 2 | --report names a directory",
                 "gameday --report no/such.html | 2 | --report cannot be written",
                 "gameday --dir src     | 2 | src is not an empty directory",
+                "disk-floor --size 0   | 2 | --size is from 1 to",
+                "disk-floor --size 67108864 | 2 | --size is from 1 to",
+                "disk-floor --duration 0 | 2 | --duration is at least 1",
                 "admin ndoes           | 2 | (did you mean 'nodes'?)",
                 "export --tabel people | 2 | (did you mean '--table'?)",
                 "export --table t --ouptut=f | 2 | (did you mean '--output'?)"
