@@ -38,6 +38,10 @@ public final class ProfileFiles {
         return find("services", section, name);
     }
 
+    boolean hasProfile(String profile) {
+        return files.stream().anyMatch(it -> it.profile(encode(profile)).isPresent());
+    }
+
     boolean hasServices(String section) {
         return files.stream()
                 .anyMatch(it -> it.getSection("services", encode(section)).isPresent());
@@ -62,17 +66,19 @@ public final class ProfileFiles {
 
     /**
      * Rewrites what the AWS CLI accepts and the SDK does not: indented settings, names in capitals,
-     * profile names with spaces, and values that contain " #" or " ;". Other lines are dropped,
-     * since the SDK would refuse all profiles for one of them.
+     * colons for "=", profile names with spaces or quotes, and values that contain " #" or " ;".
+     * Other lines are dropped, since the SDK would refuse all profiles for one of them.
      */
     private static String normalize(String content, ProfileFile.Type type) {
         StringBuilder strict = new StringBuilder();
         int indentOfParent = Integer.MAX_VALUE;
         for (String line : content.lines().toList()) {
             String text = line.strip();
-            int equals = text.indexOf('=');
-            if (text.startsWith("[") && text.contains("]")) {
-                String title = text.substring(1, text.indexOf(']')).strip().replaceAll("\\s+", " ");
+            int equals = text.replace(':', '=').indexOf('=');
+            if (text.startsWith("[")) {
+                // A title that lacks its bracket still ends the section above it.
+                int end = text.contains("]") ? text.indexOf(']') : text.length();
+                String title = text.substring(1, end).strip().replaceAll("\\s+", " ");
                 strict.append('[').append(normalizeTitle(title, type)).append("]\n");
                 indentOfParent = Integer.MAX_VALUE;
             } else if (!strict.isEmpty() && equals > 0 && "#;".indexOf(text.charAt(0)) < 0) {
@@ -95,7 +101,8 @@ public final class ProfileFiles {
             return encode(title);
         }
         // The first word is the kind of section. The SDK would not merge the two forms of default.
-        return title.equals("profile default") ? "default" : encode(title).replaceFirst("\\+", " ");
+        String plain = title.replaceFirst(" ([\"'])(.*)\\1$", " $2");
+        return plain.equals("profile default") ? "default" : encode(plain).replaceFirst("\\+", " ");
     }
 
     /** Encodes a text in the characters that the SDK allows everywhere. */

@@ -76,12 +76,16 @@ public record ProfileKeySource(
             if (command.isPresent()) {
                 return new CredentialProcess(profile, command.get()).read();
             }
-            Optional<String> tokenFile = environment.variable("AWS_WEB_IDENTITY_TOKEN_FILE");
-            if (tokenFile.isPresent() && !isExplicit && !isSource) {
-                return assumeRoleOfEnvironment(tokenFile.get());
+            if (id.isPresent() || secret.isPresent()) {
+                throw failure("has only one of aws_access_key_id and aws_secret_access_key");
             }
             if (setting("web_identity_token_file").isPresent()) {
                 throw failure("has web_identity_token_file and no role_arn");
+            }
+            boolean isKnown = profile.equals("default") || files.hasProfile(profile);
+            Optional<String> tokenFile = environment.variable("AWS_WEB_IDENTITY_TOKEN_FILE");
+            if (tokenFile.isPresent() && isKnown && !isExplicit && !isSource) {
+                return assumeRoleOfEnvironment(tokenFile.get());
             }
             throw failure(
                     "has no access key and no credential_process in %s or %s"

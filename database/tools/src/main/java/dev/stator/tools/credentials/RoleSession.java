@@ -87,9 +87,9 @@ record RoleSession(
             throw failure(e);
         }
         if (issued == null
-                || issued.accessKeyId() == null
-                || issued.secretAccessKey() == null
-                || issued.sessionToken() == null
+                || !isWord(issued.accessKeyId())
+                || !isWord(issued.secretAccessKey())
+                || !isWord(issued.sessionToken())
                 || issued.expiration() == null) {
             throw new IOException(describe("the answer has no credentials"));
         }
@@ -97,6 +97,11 @@ record RoleSession(
                 new AccessKey(
                         issued.accessKeyId(), issued.secretAccessKey(), issued.sessionToken()),
                 issued.expiration());
+    }
+
+    /** Returns whether the text is one that a header can carry. */
+    private static boolean isWord(@Nullable String text) {
+        return text != null && text.matches("[!-~]+");
     }
 
     private IOException refusal(AwsServiceException e, String token) {

@@ -106,7 +106,9 @@ class SigningOptionsTest {
                 "[default],"
                         + KEY
                         + ",s3 =,  aws_access_key_id = NESTED,aws_session_token =,  a = b",
-                "[default]," + KEY + ",[profile default],output=json"
+                "[default]," + KEY + ",[profile default],output=json",
+                "[default]," + KEY + ",[profile production,aws_access_key_id=OTHER",
+                "[profile \"default\"],aws_access_key_id: FILE,aws_secret_access_key:SECRET"
             })
     void readsFilesThatTheSdkAloneWouldNot(String config) throws IOException {
         write("config", config);
@@ -214,6 +216,37 @@ class SigningOptionsTest {
                 .hasMessageNotContaining("SECRET");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "mistyped, region=r, any",
+        "p, aws_access_key_id=FILE, any",
+        "p, web_identity_token_file=f, any",
+        "p, region=r, SESSION1"
+    })
+    void theWebIdentityDoesNotStandInForABrokenProfile(String name, String setting, String key)
+            throws IOException {
+        setWebIdentity();
+        environment.put("AWS_PROFILE", name);
+        write("config", "[profile p]," + setting);
+        assertThat(resolve().key().id()).isEqualTo(key);
+    }
+
+    @Test
+    void anAnswerIsBoundedAndAddsNoHeader() throws IOException {
+        write("config", "[profile p]," + WEB);
+        sts.fixed = new MockSts.Answer(200, " ".repeat((1 << 20) + 1));
+        assertRefused("larger than 1 MiB");
+        sts.fixed =
+                new MockSts.Answer(
+                        200,
+                        """
+                        <R><AssumeRoleWithWebIdentityResult><Credentials><AccessKeyId>A</AccessKeyId>
+                        <SecretAccessKey>B</SecretAccessKey><SessionToken>C&#13;&#10;D:E</SessionToken>
+                        <Expiration>2100-01-01T00:00:00Z</Expiration></Credentials></AssumeRoleWithWebIdentityResult></R>
+                        """);
+        assertRefused("the answer has no credentials");
+    }
+
     @Test
     void aChainIsBounded() throws IOException {
         StringBuilder profiles = new StringBuilder();
@@ -294,6 +327,8 @@ class SigningOptionsTest {
     void theSdkDiscoversNothingAndPrintsNothing() throws Exception {
         write("config", "[default],  role_arn=web,  web_identity_token_file=~/token");
         environment.put("AWS_DEFAULTS_MODE", "unknown");
+        environment.put("AWS_MAX_ATTEMPTS", "");
+        environment.put("AWS_RETRY_MODE", "unknown");
         environment.put("AWS_USE_FIPS_ENDPOINT", "true");
         environment.put("AWS_USE_DUALSTACK_ENDPOINT", "true");
         assertThat(runProgram()).isEqualTo("stator: " + REFUSED + ": SESSION2");
