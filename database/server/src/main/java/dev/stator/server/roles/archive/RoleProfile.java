@@ -1,6 +1,6 @@
 package dev.stator.server.roles.archive;
 
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -12,28 +12,61 @@ import software.amazon.awssdk.profiles.ProfileFile;
  * that, it calls sts.amazonaws.com, whatever endpoint the environment names.
  */
 record RoleProfile(ProfileFile file, String name) {
+    private boolean namesEndpoint(Profile profile) {
+        return profile.property("endpoint_url")
+                .or(() ->
+                        profile.property("services")
+                                .flatMap(section -> file.getSection("services", section))
+                                .flatMap(section -> section.property("sts.endpoint_url")))
+                .isPresent();
+    }
+
     /**
      * Refuses a profile whose token or signed call would go to Amazon against the operator's will.
      *
      * @param findsRegion whether the SDK finds a region outside the profile
      */
     void refuseWithoutRegion(BooleanSupplier findsRegion) {
-        Set<String> seen = new HashSet<>();
-        Optional<Profile> next = file.profile(name);
-        while (next.isPresent()
-                && next.get().property("role_arn").isPresent()
-                && seen.add(next.get().name())) {
-            Profile profile = next.get();
+        for (Profile profile : roles()) {
             // For a web identity, the SDK does not look at the profile's own region.
             boolean usesOwnRegion =
                     profile.property("region").isPresent()
                             && profile.property("web_identity_token_file").isEmpty();
             if (!usesOwnRegion && !findsRegion.getAsBoolean()) {
-                throw new IllegalArgumentException(
-                        "the profile '%s' would assume its role at Amazon, and not at the endpoint that the environment names; set AWS_REGION"
-                                .formatted(profile.name()));
+                throw refusal(profile.name(), "AWS_REGION");
             }
-            next = profile.property("source_profile").flatMap(file::profile);
         }
+    }
+
+    /**
+     * Returns whether the SDK takes its endpoint for STS from this profile, if AWS_PROFILE names
+     * it.
+     */
+    boolean hasEndpoint() {
+        return file.profile(name).filter(this::namesEndpoint).isPresent();
+    }
+
+    /** Refuses a role with an endpoint of its own, where the SDK knows none. */
+    void refuseIgnoredEndpoint() {
+        if (roles().stream().anyMatch(this::namesEndpoint)) {
+            throw refusal(name, "AWS_ENDPOINT_URL_STS");
+        }
+    }
+
+    private Set<Profile> roles() {
+        Set<Profile> chain = new LinkedHashSet<>();
+        Optional<Profile> next = file.profile(name);
+        while (next.isPresent()
+                && next.get().property("role_arn").isPresent()
+                && chain.add(next.get())) {
+            next = next.get().property("source_profile").flatMap(file::profile);
+        }
+        return chain;
+    }
+
+    private static IllegalArgumentException refusal(String profile, String variable) {
+        return new IllegalArgumentException(
+                "the profile '%s' would assume its role at Amazon, and not at the endpoint that you named; set %s"
+                        .formatted(profile, variable));
     }
 }

@@ -18,6 +18,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileLocation;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
@@ -75,6 +76,7 @@ public final class S3Server {
     }
 
     private S3Client connect() {
+        Optional<String> regionOfProfile = regionOf(profiles());
         Optional<URI> endpoint = endpoint();
         SdkHttpClient http = UrlConnectionHttpClient.create(new S3Connections(environment));
         S3ClientBuilder builder = builder().httpClient(http);
@@ -82,7 +84,7 @@ public final class S3Server {
                 uri -> builder.endpointOverride(uri).forcePathStyle(true).region(localRegion()));
         access.addressing()
                 .ifPresent(style -> builder.forcePathStyle(style == S3Access.Addressing.PATH));
-        access.region().or(this::regionOfProfile).map(Region::of).ifPresent(builder::region);
+        access.region().or(() -> regionOfProfile).map(Region::of).ifPresent(builder::region);
         return builder.credentialsProvider(credentials.orElseGet(() -> credentialsBy(http)))
                 .build();
     }
@@ -126,9 +128,28 @@ public final class S3Server {
     }
 
     private void checkRoleOf(String profile) {
-        if (variable("AWS_ENDPOINT_URL_STS").or(() -> variable("AWS_ENDPOINT_URL")).isPresent()) {
-            new RoleProfile(ProfileFile.defaultProfileFile(), profile)
-                    .refuseWithoutRegion(S3Server::sdkFindsRegion);
+        ProfileFile file = profiles();
+        RoleProfile role = new RoleProfile(file, profile);
+        String current = ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow();
+        if (variable("AWS_ENDPOINT_URL_STS").or(() -> variable("AWS_ENDPOINT_URL")).isPresent()
+                || new RoleProfile(file, current).hasEndpoint()) {
+            role.refuseWithoutRegion(S3Server::sdkFindsRegion);
+        } else {
+            role.refuseIgnoredEndpoint();
+        }
+    }
+
+    /** Reads the profiles. Every client of the SDK does so too, and its error names no file. */
+    private static ProfileFile profiles() {
+        try {
+            return ProfileFile.defaultProfileFile();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "the AWS SDK for Java cannot read %s or %s (settings must not be indented): %s"
+                            .formatted(
+                                    ProfileFileLocation.configurationFilePath(),
+                                    ProfileFileLocation.credentialsFilePath(),
+                                    e.getMessage()));
         }
     }
 
@@ -140,9 +161,9 @@ public final class S3Server {
         }
     }
 
-    private Optional<String> regionOfProfile() {
+    private Optional<String> regionOf(ProfileFile file) {
         return access.profile()
-                .flatMap(name -> ProfileFile.defaultProfileFile().profile(name))
+                .flatMap(file::profile)
                 .flatMap(profile -> profile.property("region"));
     }
 

@@ -48,4 +48,41 @@ class RoleProfileTest {
             assertThat(refusal).hasMessageContainingAll("'" + culprit + "'", "AWS_REGION");
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "endpoint_url = u, true",
+        "services = tokens, true",
+        "services = objects, false",
+        "region = r, false"
+    })
+    void anEndpointThatTheSdkWouldIgnoreIsRefused(String setting, boolean isRefused) {
+        String profiles =
+                """
+                [services tokens]
+                sts =
+                  endpoint_url = u
+                [services objects]
+                s3 =
+                  endpoint_url = u
+                [profile keys]
+                endpoint_url = u
+                [profile outer]
+                role_arn = r
+                source_profile = inner
+                [profile inner]
+                role_arn = r
+                source_profile = keys
+                """;
+        ProfileFile file =
+                ProfileFile.builder()
+                        .content(profiles + setting)
+                        .type(ProfileFile.Type.CONFIGURATION)
+                        .build();
+        new RoleProfile(file, "keys").refuseIgnoredEndpoint();
+        assertThat(new RoleProfile(file, "inner").hasEndpoint()).isEqualTo(isRefused);
+        Throwable refusal = catchThrowable(new RoleProfile(file, "outer")::refuseIgnoredEndpoint);
+        assertThat(String.valueOf(refusal).contains("set AWS_ENDPOINT_URL_STS"))
+                .isEqualTo(isRefused);
+    }
 }
