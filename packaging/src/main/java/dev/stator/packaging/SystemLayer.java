@@ -30,6 +30,7 @@ final class SystemLayer {
     private static final Pattern WANTED =
             Pattern.compile(
                     "usr/bin/(busybox|getent)|usr/lib(64|/[^/]+-linux-gnu)?/[^/]+\\.so[.\\d]*"
+                            + "|usr/lib/locale/C\\.utf8/.*"
                             + "|usr/share/common-licenses/.*|usr/share/doc/[^/]+(/copyright)?");
 
     private SystemLayer() {}

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The scripts that start Stator, in a {@link StubCheckout}, under each shell that is installed. */
@@ -61,6 +62,27 @@ class LaunchScriptTest {
         assertThat(checkout.run("cd /; stator node")).contains(noCode).hasLineCount(1);
         assertThat(checkout.run("./stator")).endsWith(".jar]\n");
         assertThat(checkout.runs()).containsExactly("build", "train");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "A=b, C.UTF-8",
+        "LC_ALL=C, C.UTF-8",
+        "LANG=xx_XX.utf8, C.UTF-8",
+        "LANG=de_DE.ISO-8859-1, none"
+    })
+    void fileNamesAreUtf8UnlessTheLocaleHasAnotherCharacterSet(String variable, String locale)
+            throws Exception {
+        checkout.write("root/usr/lib/locale/C.utf8/LC_CTYPE", "");
+        assertThat(checkout.run(variable + " ON_START='echo ${LC_ALL:-none}' " + START))
+                .endsWith("\n" + locale + "\n");
+    }
+
+    @Test
+    void aPathWithAColonIsRefused() throws Exception {
+        checkout.run("mkdir lib; cp bin/programs lib; cp -R . ../a:b");
+        assertThat(checkout.start("../a:b/stator").endsWith(1)).contains("has a colon");
+        assertThat(checkout.start("../a:b/packaging/stator").endsWith(1)).contains("has a colon");
     }
 
     @Test

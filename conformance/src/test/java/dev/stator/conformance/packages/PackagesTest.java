@@ -184,6 +184,24 @@ class PackagesTest {
         user.runTheExample(packages.resolve("portable/bin/stator"));
     }
 
+    /** The shell makes and removes the names, since this process may lack a locale too. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void withoutALocaleTheDataIsInTheCurrentDirectoryOrTheStartIsRefused() throws Exception {
+        String stator = packages + "/" + LINUX + "/bin/stator";
+        String start =
+                "d=$(printf \"$1\"); mkdir -p work/$d; cd work/$d; $2 \"$0\" start --port 0; echo status $?";
+        try (Program server = user.serve("sh", "-c", start, stator, "b\\303\\274ro", "exec")) {
+            server.serveOneItem();
+        }
+        assertThat(user.run("sh", "-c", start, stator, "b\\374ro", "timeout 60"))
+                .contains("character set", "status 1");
+        assertThat(user.run("sh", "-c", start, stator, "\\360\\237\\230\\200", "timeout 60"))
+                .contains("emoji", "status 1");
+        assertThat(user.run("sh", "-c", "ls -d work/*/*; rm -r work"))
+                .isEqualTo("work/büro/stator-data\n");
+    }
+
     @Test
     void inMemoryNeedsNoNativeLibrary() throws Exception {
         user.run("cp", "-R", packages.resolve("portable").toString(), "copy");

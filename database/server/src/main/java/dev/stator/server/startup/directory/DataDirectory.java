@@ -6,6 +6,7 @@ import dev.stator.storageengine.disk.Disk;
 import dev.stator.storageengine.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Locks a directory, and creates it where it is missing. */
     public static DataDirectory lock(Path path) throws IOException {
+        checkName(path.toAbsolutePath());
         List<Path> missing = new ArrayList<>();
         for (Path each = path.toAbsolutePath().normalize();
                 each != null && Files.notExists(each);
@@ -43,6 +45,29 @@ public final class DataDirectory implements AutoCloseable {
             missing.add(each);
         }
         return new DataDirectory(FileDisk.open(path), missing);
+    }
+
+    /** Refuses a path that would reach the operating system as another one. */
+    private static void checkName(Path path) throws FileSystemException {
+        // Java replaces the characters that it cannot decode, and resolves paths against the
+        // result.
+        Path working = Path.of("").toAbsolutePath();
+        if (path.startsWith(working) && Files.notExists(working)) {
+            throw new FileSystemException(
+                    path.toString(),
+                    null,
+                    "the name of the current directory is not in the locale's character set; set LC_ALL, or start elsewhere");
+        }
+        // JNI gives RocksDB these characters in an encoding of its own.
+        if (path.normalize()
+                .toString()
+                .codePoints()
+                .anyMatch(Character::isSupplementaryCodePoint)) {
+            throw new FileSystemException(
+                    path.toString(),
+                    null,
+                    "its path has an emoji or another character above U+FFFF");
+        }
     }
 
     Path path() {
