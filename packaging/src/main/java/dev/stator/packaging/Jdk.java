@@ -72,6 +72,18 @@ record Jdk(Path home, FileTree notices) {
         return new Jdk(jdk.files().resolve(home), notices);
     }
 
+    /**
+     * Returns the certificate authorities that the JDK came with, whatever its machine has added.
+     */
+    FileTree originalAuthorities() throws IOException {
+        Path module = home.resolve("jmods/java.base.jmod");
+        FileTree found = Jars.read(module, "lib/security/cacerts"::equals);
+        if (found.names().isEmpty()) {
+            throw new PackagingException(module + " holds no certificate authorities.");
+        }
+        return found;
+    }
+
     /** Returns a value of the release file, or an empty string. */
     String property(String name) throws IOException {
         Properties release = new Properties();

@@ -125,6 +125,14 @@ final class Packages {
             if (platform != Platform.PORTABLE) {
                 files.addAll(
                         new BundledJava(build, platform, Jdk.of(platform, debian)).filesFor(files));
+                if (System.getenv("PACKAGE_FOR_RELEASE") != null) {
+                    // A JDK without jmods, such as Temurin, would pass on all that this machine
+                    // trusts.
+                    files.addAll(
+                            Jdk.of(Platform.LINUX_ARM64, debian)
+                                    .originalAuthorities()
+                                    .under("runtime"));
+                }
             }
             programs.put(platform, files);
         }

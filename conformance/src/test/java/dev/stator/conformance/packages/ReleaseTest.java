@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.conformance.clients.Installed;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -194,11 +195,27 @@ class ReleaseTest {
         user.runTheExample(program.resolve("bin/stator"));
     }
 
+    @Test
+    void noJavaTrustsWhatThisMachineHasAdded() throws Exception {
+        String file = "runtime/lib/security/cacerts";
+        Path original = user.unpack(file("*-linux-arm64.tar.gz"), "arm").resolve(file);
+        assertThat(user.unpack(file("*-linux-x64.tar.gz"), "x64").resolve(file))
+                .hasSameBinaryContentAs(original);
+        try (var jar =
+                        FileSystems.newFileSystem(
+                                file("stator-testing-" + Checkout.version() + ".jar"));
+                var program =
+                        FileSystems.newFileSystem(jar.getPath("dev/stator/testing/program.zip"))) {
+            assertThat(original).hasBinaryContent(Files.readAllBytes(program.getPath(file)));
+        }
+    }
+
     /** The emulator takes the system's libraries from the image. */
     @Test
     void theProgramForArmRunsAndIsTheSameInAllItsPackages() throws Exception {
         ImageFiles image = ImageFiles.unpack(file("*-image.tar"), "arm64", user.home());
         image.checkNotices();
+        assertThat(image.root().resolve("usr/lib/locale/C.utf8/LC_CTYPE")).isNotEmptyFile();
         Path program = user.unpack(file("*-linux-arm64.tar.gz"), "stator");
         user.unpack(file("*-linux-arm64-*.tgz"), "npm");
         user.run("python3", "-m", "zipfile", "-e", user.download(file("*aarch64.whl")), "wheel");
