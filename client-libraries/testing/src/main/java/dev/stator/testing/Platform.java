@@ -24,14 +24,19 @@ record Platform(String name) {
     }
 
     /**
-     * Returns whether a native library is for this system. The processor does not count: on a Mac,
+     * Returns whether a native library is for this platform. On a Mac the processor does not count:
      * the tests and the server may run on Javas for different ones.
      */
     boolean mayLoad(String library) {
         if (name.startsWith("mac-")) {
             return library.endsWith(".dylib") || library.endsWith(".jnilib");
         }
-        return library.endsWith(name.startsWith("windows-") ? ".dll" : ".so");
+        if (name.startsWith("windows-")) {
+            return library.endsWith(".dll");
+        }
+        return library.endsWith(".so")
+                && library.contains("aarch") == name.contains("-arm64")
+                && (name.endsWith("-musl") || !library.contains("-musl"));
     }
 
     /** Returns whether this process has Alpine's C library in place of glibc. */

@@ -24,9 +24,9 @@ class ProgramTest {
     @ParameterizedTest
     @CsvSource({
         "Linux, amd64, false, linux-x64, a.so java server.aot",
-        "Linux, aarch64, false, linux-arm64, a.so java server.aot",
-        "Linux, aarch64, false, linux-x64, a.so",
-        "Linux, amd64, true, linux-x64, a.so",
+        "Linux, aarch64, false, linux-arm64, aarch64.so java server.aot",
+        "Linux, aarch64, false, linux-x64, aarch64.so",
+        "Linux, amd64, true, linux-x64, a.so a-musl.so",
         "Linux, amd64, false, '', a.so",
         "Mac OS X, x86_64, false, linux-x64, a.dylib",
         "Windows 11, amd64, false, linux-x64, a.dll"
@@ -38,6 +38,8 @@ class ProgramTest {
                 List.of(
                         "lib/a.jar",
                         "lib/native/a.so",
+                        "lib/native/a-musl.so",
+                        "lib/native/aarch64.so",
                         "lib/native/a.dylib",
                         "lib/native/a.dll",
                         "runtime/bin/java",
