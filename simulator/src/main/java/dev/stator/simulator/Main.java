@@ -32,7 +32,6 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "stator-simulator",
         mixinStandardHelpOptions = true,
-        version = "stator-simulator 0.1.0",
         sortOptions = false,
         subcommands = CapacityCommand.class,
         description = {

@@ -8,11 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** bin/train where it cannot finish, with a script in the place of Java. */
+@EnabledOnOs(OS.LINUX)
 class TrainingScriptTest {
     private static final String HANGS = "echo $$ >>\"$0.pids\"; exec tail -f /dev/null";
 
