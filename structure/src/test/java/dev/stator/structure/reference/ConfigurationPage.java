@@ -65,7 +65,7 @@ public final class ConfigurationPage {
                                         markdown(each.help())))
                         .toList());
         page.add(
-                "For S3, a server also reads the variables of the AWS SDK, `AWS_CA_BUNDLE`, `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Without `HTTPS_PROXY`, it uses `HTTP_PROXY` for HTTPS too. A web identity's token goes to Amazon unless `AWS_ENDPOINT_URL_STS` is set. A profile with `role_arn` then also needs `AWS_REGION`. It takes its authorities from `-Djavax.net.ssl.trustStore`. SSO is not supported. A `credential_process` has no time limit, so run it under `timeout`.");
+                "For S3, a server also reads the variables of the AWS SDK, `AWS_CA_BUNDLE`, `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. Without `HTTPS_PROXY`, it uses `HTTP_PROXY` for HTTPS too. A web identity's token goes to Amazon unless `AWS_ENDPOINT_URL_STS` is set. A profile with `role_arn` then also needs `AWS_REGION`. It takes its authorities from `-Djavax.net.ssl.trustStore`. Settings in the files of profiles must not be indented. SSO is not supported. A `credential_process` has no time limit, so run it under `timeout`.");
         page.add(
                 "These are the tuning flags of a server. The second line is added for `stator node` on up to three processors. Linux adds huge pages and, below `768m`, `-XX:TrimNativeHeapInterval`.");
         page.code(

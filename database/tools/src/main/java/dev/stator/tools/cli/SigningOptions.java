@@ -39,7 +39,7 @@ final class SigningOptions {
                     "--region",
                     String.class,
                     "NAME",
-                    "The region to sign for. Default: AWS_REGION, AWS_DEFAULT_REGION, that of the profile, else us-east-1.");
+                    "The region to sign for. Default: AWS_REGION, AWS_DEFAULT_REGION, that of the profile that signs, else us-east-1.");
     private final OptionSpec caBundle =
             connectionFlag(
                     "--ca-bundle",
