@@ -85,8 +85,15 @@ final class InstalledJava {
         List<String> places = new ArrayList<>();
         places.addAll(list(root.resolve("usr/lib/jvm"), "*"));
         places.addAll(list(root.resolve("opt"), "*jdk*"));
-        places.addAll(list(user.resolve(".sdkman/candidates/java"), "*"));
-        places.addAll(list(user.resolve(".jdks"), "*"));
+        for (String manager :
+                List.of(
+                        ".sdkman/candidates/java",
+                        ".jdks",
+                        ".jenv/versions",
+                        ".asdf/installs/java",
+                        ".local/share/mise/installs/java")) {
+            places.addAll(list(user.resolve(manager), "*"));
+        }
         for (Path owner : List.of(user, root)) {
             places.addAll(list(owner.resolve("Library/Java/JavaVirtualMachines"), "*"));
         }

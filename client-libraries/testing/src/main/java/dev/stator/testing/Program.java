@@ -6,6 +6,7 @@ import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
@@ -146,10 +147,14 @@ final class Program {
     private static List<Path> caches() {
         List<Path> caches = new ArrayList<>();
         String xdg = System.getenv("XDG_CACHE_HOME");
-        caches.add(
-                xdg != null && !xdg.isEmpty()
-                        ? Path.of(xdg, "stator-testing")
-                        : Path.of(System.getProperty("user.home"), ".cache", "stator-testing"));
+        try {
+            caches.add(
+                    xdg != null && !xdg.isEmpty()
+                            ? Path.of(xdg, "stator-testing")
+                            : Path.of(System.getProperty("user.home"), ".cache", "stator-testing"));
+        } catch (InvalidPathException notInTheLocale) {
+            // The temporary directory serves instead.
+        }
         String user = System.getProperty("user.name");
         caches.add(Path.of(System.getProperty("java.io.tmpdir"), "stator-testing-" + user));
         return caches;

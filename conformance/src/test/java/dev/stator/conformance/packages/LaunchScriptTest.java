@@ -197,10 +197,12 @@ class LaunchScriptTest {
         checkout.run("rm ../tools/java; ln -s ../linked/bin/java ../tools/java");
         for (String home :
                 List.of(
-                        "root/usr/local/opt/openjdk@25/libexec/openjdk.jdk/Contents/Home",
                         "root/opt/homebrew/opt/openjdk/libexec/openjdk.jdk/Contents/Home",
+                        "root/usr/local/opt/openjdk@25/libexec/openjdk.jdk/Contents/Home",
                         "root/Library/Java/JavaVirtualMachines/temurin-25.jdk/Contents/Home",
                         "Library/Java/JavaVirtualMachines/25/Contents/Home",
+                        ".local/share/mise/installs/java/25",
+                        ".asdf/installs/java/25",
                         ".sdkman/candidates/java/25-tem",
                         "conda/lib/jvm",
                         "linked")) {
@@ -208,6 +210,8 @@ class LaunchScriptTest {
             assertThat(checkout.run("CONDA_PREFIX=~/conda bin/java-when-idle"))
                     .contains(home + "/bin/java]");
         }
+        assertThat(checkout.run("PATH=~/linked/bin/:$PATH bin/java-when-idle"))
+                .contains("linked/bin/java]");
     }
 
     @Test

@@ -27,7 +27,7 @@ class SoakScriptTest {
     private static final String STUB =
             """
             #!/bin/sh
-            part=$2
+            part=${2:-package}
             for word; do case $word in -Dtest=*) part=${word#*=} ;; esac; done
             echo "$part" >>target/calls
             [ ! -e "target/$part.sh" ] || . "./target/$part.sh"
