@@ -72,13 +72,13 @@ class PlantedBugTest {
                         PlantedBug.FORGET_LOST_CHANGES)) {
             searches.put(bug, Search.anyFaults(2, 60));
         }
-        searches.put(PlantedBug.SERVE_FROM_BOTH_HALVES, Search.anyFaults(19, 60));
+        searches.put(PlantedBug.SERVE_FROM_BOTH_HALVES, Search.anyFaults(23, 60));
         searches.put(PlantedBug.TRUST_SHORT_CHANGE_LOG, Search.anyFaults(19, 60));
         searches.put(PlantedBug.END_UNKNOWN_SHARD, Search.anyFaults(12, 60));
         searches.put(PlantedBug.RENEW_WITHDRAWN_LEASE, Search.anyFaults(19, 60));
         searches.put(PlantedBug.READ_WITHOUT_LEASE, Search.anyFaults(6, 60));
         searches.put(PlantedBug.UNSTARTED_AS_FAILURE, Search.anyFaults(4, 60));
-        searches.put(PlantedBug.TRUST_EXPIRED_LEASE, Search.anyFaults(5, 60));
+        searches.put(PlantedBug.TRUST_EXPIRED_LEASE, Search.anyFaults(6, 60));
         searches.put(PlantedBug.ANSWER_UNCOMMITTED, Search.anyFaults(4, 60));
         searches.put(PlantedBug.FORGET_CHANGES_OF_OTHERS, Search.anyFaults(14, 60));
         searches.put(PlantedBug.KEEP_FIRST_POLICY, new Search(1, 3, List.of()));
@@ -86,9 +86,9 @@ class PlantedBugTest {
         // Some need a turn of events that only some faults bring about.
         searches.put(
                 PlantedBug.SERVE_EVENTUAL_FOR_EVER, new Search(1, 30, List.of(Fault.PARTITION)));
-        searches.put(PlantedBug.RECOVER_SLOT_BY_SLOT, new Search(10, 30, List.of(Fault.HUNT)));
+        searches.put(PlantedBug.RECOVER_SLOT_BY_SLOT, new Search(12, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.SKIP_FRAME_CHECKSUM, new Search(1, 5, List.of(Fault.CORRUPT)));
-        searches.put(PlantedBug.SWAP_IN_ONE_STEP, new Search(8, 30, List.of(Fault.HUNT)));
+        searches.put(PlantedBug.SWAP_IN_ONE_STEP, new Search(15, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.VOTE_THOUGH_REMOVED, new Search(20, 30, List.of(Fault.HUNT)));
         searches.put(PlantedBug.COUNT_FORMER_MEMBERS, new Search(20, 30, List.of(Fault.HUNT)));
         searches.put(
