@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.commons.io.file.PathUtils;
 
 /**
  * Links a package's Java and, if that runs on this machine, trains its start-up cache. Both are
@@ -45,7 +44,7 @@ final class BundledJava {
         Path recorded = home.resolve("digest");
         if (!Files.exists(recorded) || !Files.readString(recorded).equals(digest)) {
             Files.deleteIfExists(recorded);
-            PathUtils.cleanDirectory(Files.createDirectories(home));
+            Directories.recreate(home);
             Command.run(home, jlink());
             if (platform.isHost()) {
                 train(program);

@@ -8,7 +8,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.commons.io.file.PathUtils;
 
 /**
  * Fetches packages of Debian 13 from the mirrors that this machine's apt uses. apt verifies their
@@ -54,7 +53,7 @@ final class Debian {
         Path directory = Files.createDirectories(apt.resolve(name));
         Path files = directory.resolve(file.replaceAll("\\W", "_"));
         if (!Files.exists(files)) {
-            PathUtils.cleanDirectory(directory);
+            Directories.recreate(directory);
             aptGet(apt, directory, "download", name);
             Command.run(directory, List.of("dpkg-deb", "--extract", file, "partial"));
             Files.move(directory.resolve("partial"), files);
