@@ -66,9 +66,10 @@ public record Endpoint(String name, URI uri, @Nullable Proxy proxy) {
                 + (uri.getPort() < 0 ? "" : ":" + uri.getPort());
     }
 
-    /** Returns the URL and the proxy, for messages. */
+    /** Returns the URL and the proxy without passwords, for messages. */
     public String route() {
-        return proxy == null ? uri.toString() : uri + " through the proxy " + proxy;
+        String url = uri.toString().replaceFirst("//[^/]*@", "//");
+        return proxy == null ? url : url + " through the proxy " + proxy;
     }
 
     public boolean isEncrypted() {

@@ -283,6 +283,7 @@ class SigningOptionsTest {
     void aBadAnswerIsReportedWithoutSecrets(int status, String body, String message)
             throws IOException {
         sts.fixed = new MockSts.Answer(status, body);
+        environment.put("AWS_ENDPOINT_URL_STS", sts.url().replace("//", "//user:SECRET@"));
         write("config", "[profile p]," + WEB);
         assertRefused("the role web cannot be assumed at " + sts.url() + ": " + message);
     }
