@@ -13,7 +13,8 @@
 
   <properties>
     <test.pauseMillis>60000</test.pauseMillis>
-    <forkCount>2</forkCount> <!-- Two classes of tests at a time: much of their time is waiting. -->
+    <forkCount>3</forkCount> <!-- Three classes of tests at a time: much of their time is waiting. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder> <!-- The longest, ConsoleTest, must not begin last. -->
   </properties>
 
   <dependencies>
