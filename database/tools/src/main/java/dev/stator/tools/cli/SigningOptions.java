@@ -78,6 +78,11 @@ final class SigningOptions {
         String named = profile.getValue();
         if (named == null && environment.key().isPresent()) {
             AccessKey key = environment.key().orElseThrow();
+            if (!key.fitsInHeaders()) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "AWS_ACCESS_KEY_ID or AWS_SESSION_TOKEN has a control character, such as the end of a line");
+            }
             String hint =
                     key.sessionToken().isEmpty()
                             ? ""
@@ -106,13 +111,19 @@ final class SigningOptions {
             if (named != null) {
                 throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
             }
+            String hint = "signed with the key 'any', since " + e.getMessage();
+            // Without configured keys, a server chooses the account by the key and refuses none.
+            if (!name.equals("default")
+                    || environment.variable("AWS_WEB_IDENTITY_TOKEN_FILE").isPresent()) {
+                spec.commandLine().getErr().println("stator: requests are " + hint);
+            }
             String fallbackRegion = region().orElse(DEFAULT_REGION);
             // STS is often the server itself, which the command may be waiting for.
             boolean asksAgain =
                     e instanceof StsUnavailableException && signedRegion.equals(fallbackRegion);
             return new Credentials(
                     environment.fallbackKey(),
-                    "signed with the key 'any', since " + e.getMessage(),
+                    hint,
                     asksAgain ? source : null,
                     fallbackRegion,
                     SERVICE);

@@ -46,6 +46,9 @@ record CredentialProcess(String profile, String command) implements KeySource {
         if (key.id().isEmpty() || key.secret().isEmpty()) {
             throw failure("printed no AccessKeyId or no SecretAccessKey");
         }
+        if (!key.fitsInHeaders()) {
+            throw failure("printed an AccessKeyId or a SessionToken with a control character");
+        }
         String expiration = text(members, "Expiration");
         try {
             return expiration.isEmpty()

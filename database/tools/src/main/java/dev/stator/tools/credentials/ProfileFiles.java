@@ -8,15 +8,25 @@ import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 /** The files {@code credentials} and {@code config} of the AWS tools. The first has precedence. */
 public final class ProfileFiles {
+    /** The settings that decide who signs. */
+    private static final Set<String> IDENTITIES =
+            Set.of("aws_access_key_id", "role_arn", "credential_process");
+
     private final List<ProfileFile> files = new ArrayList<>();
+
+    /** The profiles that have two values for one setting, by their encoded names. */
+    private final Map<String, String> conflicts = new HashMap<>();
 
     /** Reads the files that exist. */
     public ProfileFiles(AwsEnvironment environment) throws IOException {
@@ -36,6 +46,11 @@ public final class ProfileFiles {
     /** Returns a setting, such as {@code sts.endpoint_url}, of a section of services. */
     Optional<String> serviceSetting(String section, String name) {
         return find("services", section, name);
+    }
+
+    /** Returns a setting that has two values under one title, and the file that has them. */
+    Optional<String> conflictIn(String profile) {
+        return Optional.ofNullable(conflicts.get(encode(profile)));
     }
 
     boolean hasProfile(String profile) {
@@ -59,9 +74,8 @@ public final class ProfileFiles {
         return Optional.empty();
     }
 
-    private static ProfileFile parse(Path file, ProfileFile.Type type) throws IOException {
-        String text = normalize(AwsEnvironment.text(file), type);
-        return ProfileFile.builder().type(type).content(text).build();
+    private ProfileFile parse(Path file, ProfileFile.Type type) throws IOException {
+        return ProfileFile.builder().type(type).content(normalize(file, type)).build();
     }
 
     /**
@@ -69,17 +83,21 @@ public final class ProfileFiles {
      * colons for "=", profile names with spaces or quotes, and values that contain " #" or " ;".
      * Other lines are dropped, since the SDK would refuse all profiles for one of them.
      */
-    private static String normalize(String content, ProfileFile.Type type) {
+    private String normalize(Path file, ProfileFile.Type type) throws IOException {
         StringBuilder strict = new StringBuilder();
+        String section = "";
+        Map<String, String> settings = new HashMap<>();
         int indentOfParent = Integer.MAX_VALUE;
-        for (String line : content.lines().toList()) {
+        for (String line : AwsEnvironment.text(file).lines().toList()) {
             String text = line.strip();
             int equals = text.replace(':', '=').indexOf('=');
             if (text.startsWith("[")) {
                 // A title that lacks its bracket still ends the section above it.
                 int end = text.contains("]") ? text.indexOf(']') : text.length();
                 String title = text.substring(1, end).strip().replaceAll("\\s+", " ");
-                strict.append('[').append(normalizeTitle(title, type)).append("]\n");
+                section = normalizeTitle(title, type);
+                settings.clear();
+                strict.append('[').append(section).append("]\n");
                 indentOfParent = Integer.MAX_VALUE;
             } else if (!strict.isEmpty() && equals > 0 && "#;".indexOf(text.charAt(0)) < 0) {
                 int indent = line.length() - line.stripLeading().length();
@@ -89,6 +107,10 @@ public final class ProfileFiles {
                     strict.append(' ');
                 } else {
                     indentOfParent = value.isEmpty() ? indent : Integer.MAX_VALUE;
+                    if (IDENTITIES.contains(name)
+                            && !settings.computeIfAbsent(name, _ -> value).equals(value)) {
+                        conflicts.put(section.replaceFirst("^profile ", ""), name + " in " + file);
+                    }
                 }
                 strict.append(encode(name)).append('=').append(encode(value)).append('\n');
             }

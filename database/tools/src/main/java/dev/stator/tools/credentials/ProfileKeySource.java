@@ -53,6 +53,10 @@ public record ProfileKeySource(
         }
 
         CachedKey read() throws IOException, InterruptedException {
+            Optional<String> conflict = files.conflictIn(profile);
+            if (conflict.isPresent()) {
+                throw failure("has two values of " + conflict.get() + ". Is a [title] missing?");
+            }
             refuseUnsupported("sso_session");
             refuseUnsupported("sso_start_url");
             Optional<String> id = setting("aws_access_key_id");
@@ -88,8 +92,14 @@ public record ProfileKeySource(
                 return assumeRoleOfEnvironment(tokenFile.get());
             }
             throw failure(
-                    "has no access key and no credential_process in %s or %s"
-                            .formatted(environment.credentialsFile(), environment.configFile()));
+                    "has no access key and no credential_process in %s or %s%s"
+                            .formatted(
+                                    environment.credentialsFile(),
+                                    environment.configFile(),
+                                    isKnown
+                                            ? ""
+                                            : ": the first has no [%1$s], the second no [profile %1$s]"
+                                                    .formatted(profile)));
         }
 
         private CachedKey assumeRoleOfEnvironment(String tokenFile)

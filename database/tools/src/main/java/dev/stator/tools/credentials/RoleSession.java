@@ -27,6 +27,7 @@ record RoleSession(
         StsEndpoint sts, String roleArn, @Nullable String name, @Nullable Integer durationSeconds) {
     private static final String DEFAULT_NAME = "stator";
     private static final int SERVER_ERROR = 500;
+    private static final int ERROR_LENGTH_MAX = 2_000;
 
     CachedKey byKey(AccessKey key, @Nullable String externalId)
             throws IOException, InterruptedException {
@@ -110,7 +111,8 @@ record RoleSession(
                 error == null || error.errorCode() == null
                         ? "status " + e.statusCode()
                         : error.errorCode() + ": " + error.errorMessage();
-        String message = describe(token.isEmpty() ? text : text.replace(token, "(token)"));
+        String safe = token.isEmpty() ? text : text.replace(token, "(token)");
+        String message = describe(safe.substring(0, Math.min(safe.length(), ERROR_LENGTH_MAX)));
         return e.statusCode() >= SERVER_ERROR || e.isThrottlingException()
                 ? new StsUnavailableException(message)
                 : new IOException(message);

@@ -14,6 +14,8 @@ import dev.stator.tools.client.RequestSigner;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +45,7 @@ class SigningOptionsTest {
 
     private final MockSts sts = new MockSts();
     private final Map<String, String> environment = new HashMap<>();
+    private final StringWriter warnings = new StringWriter();
     private final Path home;
 
     SigningOptionsTest(@TempDir Path home) throws IOException {
@@ -77,7 +80,7 @@ class SigningOptionsTest {
         CommandSpec spec = CommandSpec.create();
         SigningOptions options = new SigningOptions(spec, environment);
         options.addTo(spec);
-        new CommandLine(spec).parseArgs(flags);
+        new CommandLine(spec).setErr(new PrintWriter(warnings)).parseArgs(flags);
         return options.credentials();
     }
 
@@ -107,6 +110,7 @@ class SigningOptionsTest {
                         + KEY
                         + ",s3 =,  aws_access_key_id = NESTED,aws_session_token =,  a = b",
                 "[default]," + KEY + ",[profile default],output=json",
+                "[profile other],role_arn=a,role_arn=b,[default]," + KEY + "," + KEY,
                 "[default]," + KEY + ",[profile production,aws_access_key_id=OTHER",
                 "[profile \"default\"],aws_access_key_id: FILE,aws_secret_access_key:SECRET"
             })
@@ -184,7 +188,7 @@ class SigningOptionsTest {
                     role_arn=r,credential_source=EcsContainer | q has a credential_source other than Environment
                     role_arn=r,credential_source=Environment | AWS_ACCESS_KEY_ID is not set
                     role_arn=r,source_profile=p | cycle of source_profile: p, q, p
-                    role_arn=r,source_profile=absent | profile absent has no access key
+                    role_arn=r,source_profile=absent | has no [absent], the second no [profile absent]
                     role_arn=r | needs exactly one of
                     role_arn=r,source_profile=p,credential_source=Environment | needs exactly one of
                     role_arn=r,mfa_serial=m | has mfa_serial
@@ -195,6 +199,9 @@ class SigningOptionsTest {
                     role_arn=r,web_identity_token_file=/dev/null | is empty
                     role_arn=r,web_identity_token_file=/dev/zero | is larger than 4 MiB
                     web_identity_token_file=~/token | and no role_arn
+                    aws_access_key_id=A,#[prod],aws_access_key_id=B | q has two values of aws_access_key_id in
+                    role_arn=a,profile prod],role_arn=b | q has two values of role_arn in
+                    credential_process=printf '{"AccessKeyId":"A%sr"\\054"SecretAccessKey":"B"}' '\\' | with a control character
                     sso_session=s | aws configure export-credentials --profile q
                     credential_process=echo SECRET | printed no JSON
                     credential_process=cat ; exit 3 | ended with exit code 3
@@ -229,6 +236,18 @@ class SigningOptionsTest {
         environment.put("AWS_PROFILE", name);
         write("config", "[profile p]," + setting);
         assertThat(resolve().key().id()).isEqualTo(key);
+        assertThat(warnings.toString().contains("signed with the key 'any', since profile " + name))
+                .isEqualTo(key.equals("any"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"AWS_ACCESS_KEY_ID", "AWS_SESSION_TOKEN"})
+    void aVariableAddsNoHeader(String variable) {
+        environment.put("AWS_ACCESS_KEY_ID", "A");
+        environment.put(variable, "A\r\nB: C");
+        assertThatThrownBy(this::resolve)
+                .isInstanceOf(ParameterException.class)
+                .hasMessageContaining("control character");
     }
 
     @Test
@@ -236,6 +255,9 @@ class SigningOptionsTest {
         write("config", "[profile p]," + WEB);
         sts.fixed = new MockSts.Answer(200, " ".repeat((1 << 20) + 1));
         assertRefused("larger than 1 MiB");
+        String error = "<R><Error><Code>Bad</Code><Message>TEXT</Message></Error></R>";
+        sts.fixed = new MockSts.Answer(400, error.replace("TEXT", "x".repeat(100_000)));
+        assertThatThrownBy(() -> resolve("--profile=p")).message().hasSizeBetween(2_000, 3_000);
         sts.fixed =
                 new MockSts.Answer(
                         200,
