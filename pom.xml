@@ -249,8 +249,14 @@
               <phase>prepare-package</phase>
               <goals><goal>unpack-dependencies</goal></goals>
               <configuration>
-                <includeArtifactIds>rocksdbjni</includeArtifactIds>
-                <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so,librocksdbjni-osx-*.jnilib</includes>
+                <includeArtifactIds>rocksdbjni,zstd-jni</includeArtifactIds>
+                <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so,librocksdbjni-osx-*.jnilib,linux/amd64/*,linux/aarch64/*,darwin/*/*</includes>
+                <fileMappers> <!-- The names that ZstdLibrary loads. -->
+                  <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
+                    <pattern>^\w+/(\w+)/(libzstd.*)(\.\w+)$</pattern>
+                    <replacement>$2-$1$3</replacement>
+                  </fileMapper>
+                </fileMappers>
                 <outputDirectory>${project.build.directory}/lib/native</outputDirectory>
               </configuration>
             </execution>

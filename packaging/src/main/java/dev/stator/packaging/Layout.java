@@ -69,10 +69,6 @@ final class Layout {
         return files;
     }
 
-    /**
-     * Zstandard's libraries have one name on all processors, so the portable layout leaves them in
-     * their jar.
-     */
     private FileTree nativeLibraries(Platform platform) throws IOException {
         List<String> patterns =
                 switch (platform) {
@@ -93,7 +89,12 @@ final class Layout {
                                     "librocksdbjni-osx-arm64.*",
                                     "librocksdbjni-osx-x86_64.*",
                                     "librocksdbjni-win64.dll",
-                                    "META-INF/native/.*");
+                                    "META-INF/native/.*",
+                                    "linux/amd64/.*",
+                                    "linux/aarch64/.*",
+                                    "darwin/aarch64/.*",
+                                    "darwin/x86_64/.*",
+                                    "win/amd64/.*");
                 };
         Predicate<String> isWanted = Pattern.compile(String.join("|", patterns)).asMatchPredicate();
         FileTree found = new FileTree();
@@ -112,9 +113,14 @@ final class Layout {
         return libraries;
     }
 
-    /** Returns the name under which Java looks for a library of a jar. */
+    /**
+     * Returns the name under which Java looks for a library of a jar. Zstandard's libraries get
+     * their processor from their directory, as in pom.xml.
+     */
     private static String loadedName(String entry) {
-        String name = entry.substring(entry.lastIndexOf('/') + 1);
+        String name =
+                entry.replaceFirst("(\\w+)/(libzstd.*)(\\.\\w+)$", "$2-$1$3")
+                        .replaceFirst(".*/", "");
         return name.endsWith(".dll")
                 ? name.replaceFirst("^lib", "")
                 : name.replace(".jnilib", ".dylib");

@@ -56,10 +56,6 @@ final class Packages {
             files.addAll(
                     linux.filter(
                             name -> name.startsWith("runtime/") || name.equals(BundledJava.CACHE)));
-            // Only the bundled Java looks there. It then needs no /tmp that allows programs.
-            for (String name : linux.filter(it -> it.startsWith("lib/native/libzstd")).names()) {
-                files.add(name.replace("lib/native/", "runtime/lib/"), linux.entry(name));
-            }
         }
         Path classes = Files.createDirectories(build.file(TESTING_CLASSES));
         MessageDigest digest = DigestUtils.getSha256Digest();

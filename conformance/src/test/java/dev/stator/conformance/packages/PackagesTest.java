@@ -145,8 +145,13 @@ class PackagesTest {
                             .filter(it -> it.startsWith("lib/zstd-jni"))
                             .findAny()
                             .orElseThrow();
-            assertThat(zip.getEntry(zstd).getSize())
-                    .isEqualTo(Files.size(ROOT.resolve("database/server/target/" + zstd)));
+            String stem = zstd.replace("lib/", "").replace(".jar", "-");
+            assertThat(names).contains("lib/native/" + stem + "amd64.dll");
+            for (String end : List.of("amd64.so", "aarch64.so", "aarch64.dylib", "x86_64.dylib")) {
+                assertThat(names).contains("lib/native/lib" + stem + end);
+                assertThat(ROOT.resolve("database/server/target/lib/native/lib" + stem + end))
+                        .exists();
+            }
             if (OS.LINUX.isCurrentOs()) {
                 assertThat(names)
                         .contains(
@@ -171,7 +176,8 @@ class PackagesTest {
     }
 
     @Test
-    void thePortableArchiveServesWithoutNativeSocketsAndDirectFiles() throws Exception {
+    void thePortableArchiveServesWithoutNativeSocketsDirectFilesAndATemporaryDirectory()
+            throws Exception {
         Path natives = packages.resolve("portable/lib/native");
         try (Stream<Path> libraries = Files.list(natives)) {
             for (Path library :
@@ -180,7 +186,9 @@ class PackagesTest {
             }
         }
         user.useInstalledJava();
-        user.set("STATOR_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Dstator.directFiles=false");
+        user.set(
+                "STATOR_JAVA_OPTS",
+                "-XX:TieredStopAtLevel=1 -Dstator.directFiles=false -Djava.io.tmpdir=/");
         user.runTheExample(packages.resolve("portable/bin/stator"));
     }
 

@@ -1,6 +1,7 @@
 package dev.stator.archive.importexport;
 
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import dev.stator.archive.objects.ZstdLibrary;
 import dev.stator.interchange.ItemRecord;
 import dev.stator.interchange.RecordReader;
 import dev.stator.interchange.UnreadableFileException;
@@ -107,7 +108,10 @@ final class ObjectRecords implements AutoCloseable {
                 switch (spec.compression()) {
                     case NONE -> ranges;
                     case GZIP -> new GzipStream(ranges);
-                    case ZSTD -> new ZstdInputStreamNoFinalizer(ranges).setLongMax(WINDOW_LOG_MAX);
+                    case ZSTD -> {
+                        ZstdLibrary.load();
+                        yield new ZstdInputStreamNoFinalizer(ranges).setLongMax(WINDOW_LOG_MAX);
+                    }
                 };
         text = plain;
         InputStream in = TextFile.ofImport(new BoundedText(plain), spec.compression().name());

@@ -24,6 +24,10 @@ final class Compressor implements AutoCloseable {
 
     private static final Queue<Compressor> IDLE = new ArrayBlockingQueue<>(IDLE_MAX);
 
+    static {
+        ZstdLibrary.load();
+    }
+
     private final ZstdCompressCtx compression = new ZstdCompressCtx();
     private final ZstdDecompressCtx decompression = new ZstdDecompressCtx();
     private byte[] output = new byte[0];
