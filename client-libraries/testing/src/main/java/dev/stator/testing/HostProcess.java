@@ -55,16 +55,14 @@ final class HostProcess {
             log = Files.createTempFile("stator-testing", ".log");
             log.toFile().deleteOnExit();
             process =
-                    new ProcessBuilder(
-                                    Program.command(
-                                            program,
-                                            "test-host",
-                                            "--allowed-origins="
-                                                    + System.getProperty(
-                                                            "stator.testing.allowedOrigins", "*"),
-                                            "--allowed-hosts="
-                                                    + System.getProperty(
-                                                            "stator.testing.allowedHosts", "")))
+                    Program.process(
+                                    program,
+                                    "test-host",
+                                    "--allowed-origins="
+                                            + System.getProperty(
+                                                    "stator.testing.allowedOrigins", "*"),
+                                    "--allowed-hosts="
+                                            + System.getProperty("stator.testing.allowedHosts", ""))
                             .redirectError(log.toFile())
                             .start();
             answers = process.inputReader(StandardCharsets.UTF_8);

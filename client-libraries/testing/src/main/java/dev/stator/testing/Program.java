@@ -1,19 +1,21 @@
 package dev.stator.testing;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.AtomicMoveNotSupportedException;
-import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
@@ -27,6 +29,16 @@ final class Program {
     private static final String ARCHIVE = "program.zip";
     private static final String PROPERTIES = "program.properties";
     private static final String AOT_CACHE = "lib/server.aot";
+
+    /** A file with the size and name of each unpacked file. */
+    private static final String CONTENTS = "contents";
+
+    private static final List<String> OPTION_VARIABLES =
+            List.of("JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS");
+
+    /** Options that are meant for the tests' JVM, and with which the server's would not start. */
+    private static final Pattern CONFLICTING_OPTION =
+            Pattern.compile("(?<!\\S)(-XX:\\+Use\\w+GC|-Xshare:\\w+|-javaagent:\\S+)(?!\\S)");
 
     /** The same flags as in {@code bin/programs}. */
     static final String TUNING =
@@ -60,7 +72,7 @@ final class Program {
                 Path program = cache.resolve(name);
                 UnpackedVersions versions = new UnpackedVersions(cache);
                 versions.use(name);
-                if (!Files.isDirectory(program)) {
+                if (!isWhole(program)) {
                     unpack(
                             resource(ARCHIVE),
                             program,
@@ -74,6 +86,40 @@ final class Program {
             }
         }
         throw refused;
+    }
+
+    /** Returns whether no file is missing or cut short, as by a cleaner or a cache of CI. */
+    static boolean isWhole(Path program) {
+        try {
+            List<String> lines = Files.readAllLines(program.resolve(CONTENTS));
+            for (String line : lines) {
+                if (!line.equals(describe(program, line.substring(line.indexOf(' ') + 1)))) {
+                    return false;
+                }
+            }
+            return !lines.isEmpty();
+        } catch (IOException | InvalidPathException missing) {
+            return false;
+        }
+    }
+
+    private static String describe(Path program, String name) throws IOException {
+        return Files.size(program.resolve(name)) + " " + name;
+    }
+
+    /** Returns the builder of the process, whose environment is the tests' own. */
+    static ProcessBuilder process(Path program, String... arguments) {
+        ProcessBuilder builder = new ProcessBuilder(command(program, arguments));
+        removeConflictingOptions(builder.environment());
+        return builder;
+    }
+
+    static void removeConflictingOptions(Map<String, String> environment) {
+        for (String variable : OPTION_VARIABLES) {
+            environment.computeIfPresent(
+                    variable,
+                    (name, options) -> CONFLICTING_OPTION.matcher(options).replaceAll(""));
+        }
     }
 
     /**
@@ -104,6 +150,7 @@ final class Program {
             command.add("-XX:-AOTReplayTraining");
         }
         command.addAll(List.of((TUNING + " " + JVM_FLAGS).split(" ")));
+        command.add("-XX:+DisplayVMOutputToStderr"); // The standard output carries the answers.
         if (hasLargePages()) {
             command.add("-XX:+UseTransparentHugePages");
         }
@@ -131,9 +178,7 @@ final class Program {
                 new ProcessBuilder(java.toString(), "-Xinternalversion")
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        probe.environment()
-                .keySet()
-                .removeAll(List.of("JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS"));
+        probe.environment().keySet().removeAll(OPTION_VARIABLES);
         try {
             return Files.isExecutable(java) && probe.start().waitFor() == 0;
         } catch (IOException cannotStart) {
@@ -155,6 +200,10 @@ final class Program {
         } catch (InvalidPathException notInTheLocale) {
             // The temporary directory serves instead.
         }
+        // Java 17 takes "?" for the home of a user without a name. A class path cannot hold its
+        // separator.
+        caches.removeIf(cache ->
+                cache.toString().startsWith("?") || cache.toString().contains(File.pathSeparator));
         String user = System.getProperty("user.name");
         caches.add(Path.of(System.getProperty("java.io.tmpdir"), "stator-testing-" + user));
         return caches;
@@ -162,13 +211,16 @@ final class Program {
 
     /**
      * Unpacks into a temporary directory and renames it, so that no process sees an incomplete
-     * program.
+     * program. Where the program exists, only its damaged files are replaced, since it may be
+     * running.
      */
     static void unpack(
             InputStream archive, Path program, FileTime modified, Predicate<String> isNeeded)
             throws IOException {
         Path cache = Objects.requireNonNull(program.getParent());
         Path unfinished = Files.createTempDirectory(cache, UnpackedVersions.UNFINISHED);
+        List<String> names = new ArrayList<>();
+        List<String> contents = new ArrayList<>();
         try (ZipInputStream zip = new ZipInputStream(archive)) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 if (!isNeeded.test(entry.getName())) {
@@ -182,6 +234,8 @@ final class Program {
                 Path directory = Objects.requireNonNull(file.getParent());
                 Files.createDirectories(directory);
                 Files.copy(zip, file);
+                names.add(entry.getName());
+                contents.add(describe(unfinished, entry.getName()));
                 // The AOT cache identifies the jars by their modification times.
                 Files.setLastModifiedTime(file, modified);
                 if (directory.endsWith("bin") || file.endsWith("jspawnhelper")) {
@@ -189,12 +243,23 @@ final class Program {
                 }
             }
         }
+        Files.write(unfinished.resolve(CONTENTS), contents);
+        names.add(CONTENTS);
         try {
             Files.move(unfinished, program);
-        } catch (FileAlreadyExistsException
-                | DirectoryNotEmptyException
-                | AtomicMoveNotSupportedException another) {
-            UnpackedVersions.delete(unfinished); // Another process was faster.
+        } catch (FileSystemException exists) {
+            repair(program, unfinished, names);
+            UnpackedVersions.delete(unfinished);
+        }
+    }
+
+    private static void repair(Path program, Path sound, List<String> names) throws IOException {
+        for (String name : names) {
+            Path file = program.resolve(name);
+            if (!Files.exists(file) || Files.mismatch(file, sound.resolve(name)) >= 0) {
+                Files.createDirectories(Objects.requireNonNull(file.getParent()));
+                Files.move(sound.resolve(name), file, StandardCopyOption.ATOMIC_MOVE);
+            }
         }
     }
 

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
@@ -63,6 +65,45 @@ class ProgramTest {
                                 .filter(Files::exists)
                                 .map(file -> file.getFileName().toString()))
                 .containsExactly(("a.jar " + expected).split(" ", -1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lib/a.jar, true", "lib/a.jar, false", "contents, true", "contents, false"})
+    void repairsAFileThatIsMissingOrCutShort(String name, boolean isDeleted) throws IOException {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(archive)) {
+            zip.putNextEntry(new ZipEntry("lib/a.jar"));
+            zip.write('a');
+        }
+        Path program = directory.resolve("program");
+        FileTime time = FileTime.fromMillis(0);
+        Program.unpack(new ByteArrayInputStream(archive.toByteArray()), program, time, it -> true);
+        assertThat(Program.isWhole(program)).isTrue();
+        if (isDeleted) {
+            Files.delete(program.resolve(name));
+        } else {
+            Files.writeString(program.resolve(name), "");
+        }
+        assertThat(Program.isWhole(program)).isFalse();
+
+        Program.unpack(new ByteArrayInputStream(archive.toByteArray()), program, time, it -> true);
+
+        assertThat(Program.isWhole(program)).isTrue();
+        assertThat(program.resolve("lib/a.jar")).hasContent("a");
+        assertThat(Files.getLastModifiedTime(program.resolve("lib/a.jar"))).isEqualTo(time);
+        assertThat(directory.toFile().list()).containsExactly("program");
+    }
+
+    @Test
+    void theServerGetsTheOptionsOfTheTestsExceptThoseThatWouldStopIt() {
+        Map<String, String> environment = new HashMap<>();
+        environment.put(
+                "JAVA_TOOL_OPTIONS",
+                "-XX:+UseSerialGC -Xmx1g -Xshare:off -javaagent:a.jar=b -Da=-Xshare:on");
+        Program.removeConflictingOptions(environment);
+        assertThat(environment).containsOnlyKeys("JAVA_TOOL_OPTIONS");
+        assertThat(environment.get("JAVA_TOOL_OPTIONS"))
+                .isEqualToNormalizingWhitespace("-Xmx1g -Da=-Xshare:on");
     }
 
     @Test
