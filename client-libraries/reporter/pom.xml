@@ -23,6 +23,9 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource><directory>../..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

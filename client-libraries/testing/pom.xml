@@ -37,6 +37,9 @@
 
   <build>
     <finalName>${project.artifactId}</finalName>
+    <resources>
+      <resource><directory>../..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

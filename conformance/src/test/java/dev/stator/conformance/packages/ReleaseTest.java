@@ -104,8 +104,11 @@ class ReleaseTest {
                     .content()
                     .contains("Apache-2.0")
                     .doesNotContain("<parent>", "${");
-            try (ZipFile sources = new ZipFile(stem + "-sources.jar");
+            try (ZipFile classes = new ZipFile(stem + ".jar");
+                    ZipFile sources = new ZipFile(stem + "-sources.jar");
                     ZipFile javadoc = new ZipFile(stem + "-javadoc.jar")) {
+                assertThat(classes.getEntry("META-INF/LICENSE")).isNotNull();
+                assertThat(sources.getEntry("META-INF/LICENSE")).isNotNull();
                 assertThat(sources.getEntry("dev/stator/" + library + "/package-info.java"))
                         .isNotNull();
                 assertThat(javadoc.getEntry("dev/stator/" + library + "/package-summary.html"))
