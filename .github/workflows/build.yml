@@ -71,7 +71,7 @@ jobs:
       fail-fast: false
       matrix:
         part: [simulator, tests]
-    runs-on: ubuntu-24.04
+    runs-on: ${{ vars.SOAK_RUNNER || 'ubuntu-24.04' }} # LargeBackupTest needs 30 GB.
     timeout-minutes: 300
     container: *debian
     steps:
@@ -92,6 +92,7 @@ jobs:
       - *java
       - *micromamba
       - run: .ci/run release
+      - run: .ci/run soak ReleaseTest -Dstator.release=target/release
       - uses: actions/upload-artifact@v4
         with:
           name: release
