@@ -94,7 +94,7 @@ class KubernetesTest {
     }
 
     @Test
-    @EnabledOnOs(value = OS.LINUX, disabledReason = "the script uses the image's GNU sed")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "BSD's sed lacks what the script uses")
     void theNextOneJoinsIt() throws Exception {
         assertThat(start("stator-c-1")).endsWith("--name stator-c-1 --disk-replaced --join");
         NodeEntry self = config("stator-c-1", Settings.NONE.with(Setting.JOIN, "true")).self();

@@ -215,6 +215,17 @@ class LaunchScriptTest {
     }
 
     @Test
+    void aPackageWithAJarThatIsNewerThanItsCacheStartsWithoutTheCache() throws Exception {
+        checkout.write("a checkout/lib/a.jar", "jar");
+        checkout.write("a checkout/lib/server.aot", "cache");
+        checkout.installJdk("a checkout/runtime", "25");
+        checkout.run("cp bin/programs lib; touch -t 202001010000 lib/a.jar lib/server.aot");
+        assertThat(checkout.run("packaging/stator start")).contains("AOTCache");
+        checkout.write("a checkout/lib/a.jar", "patched");
+        assertThat(checkout.run("packaging/stator start")).doesNotContain("AOTCache");
+    }
+
+    @Test
     void aPackageWhoseJavaDoesNotRunUsesAnInstalledOne() throws Exception {
         checkout.write("a checkout/lib/server.aot", "cache");
         checkout.run("cp bin/programs lib; ln -s '../a checkout/packaging/stator' ../tools/stator");
