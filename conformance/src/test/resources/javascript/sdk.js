@@ -51,8 +51,7 @@ await assert.rejects(client.send(new CreateTableCommand(definition)), ResourceIn
 
 const names = [];
 for await (const page of paginateListTables({ client, pageSize: 1 }, {})) names.push(...page.TableNames);
-// The server may also have the tables of vectors.js.
-assert.deepEqual(names.filter((name) => !name.startsWith('vectors')), [TableName]);
+assert.deepEqual(names, [TableName]);
 
 const item = {
   pk: 'all',

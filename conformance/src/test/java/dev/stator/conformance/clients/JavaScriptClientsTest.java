@@ -9,17 +9,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The AWS SDK for JavaScript v3, and dynamodb-admin in a browser. Their packages are fetched from
  * the registry into {@code target/javascript}, once.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JavaScriptClientsTest {
     private static final Path PACKAGES = Path.of("target", "javascript").toAbsolutePath();
     private static final List<String> FILES =
@@ -33,7 +31,7 @@ class JavaScriptClientsTest {
         buckets = directory.resolve("buckets");
     }
 
-    @AfterAll
+    @AfterEach
     void stop() {
         stator.close();
     }
@@ -95,8 +93,7 @@ class JavaScriptClientsTest {
         assertThat(example).contains("http://localhost:8000");
         Files.writeString(
                 PACKAGES.resolve("search.mjs"),
-                example.replace("http://localhost:8000", stator.endpoint().toString())
-                        .replace("colors", "vectors-of-colors"));
+                example.replace("http://localhost:8000", stator.endpoint().toString()));
 
         assertThat(Installed.run(PACKAGES, List.of("node", "search.mjs")).output())
                 .contains("red 50\n");
