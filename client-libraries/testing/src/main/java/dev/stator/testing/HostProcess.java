@@ -51,7 +51,7 @@ final class HostProcess {
 
     private void startProcess() {
         try {
-            Path program = Program.unpacked();
+            Path program = ProgramArchive.unpacked();
             log = Files.createTempFile("stator-testing", ".log");
             log.toFile().deleteOnExit();
             process =

@@ -1,5 +1,6 @@
 package dev.stator.testing;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -12,9 +13,11 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -32,10 +35,17 @@ final class UnpackedVersions {
     static final String UNFINISHED = "unfinished";
 
     private static final String LOCK = ".lock";
+
+    /** A version's name has a digest. Nothing else is deleted: the directory may be shared. */
+    private static final Pattern VERSION = Pattern.compile("\\d.*-\\p{XDigit}{16}(-.*)?");
+
+    private static final Pattern UNFINISHED_NAME =
+            Pattern.compile(UNFINISHED + "(\\d+|" + VERSION + ")");
+
     private static final Duration UNPACKING_MAX = Duration.ofHours(1);
 
-    /** The locks that this virtual machine holds; the system releases them when it ends. */
-    private static final Map<Path, FileLock> IN_USE = new ConcurrentHashMap<>();
+    /** The files that this virtual machine has locked, until it ends. */
+    private static final Map<Path, FileChannel> IN_USE = new ConcurrentHashMap<>();
 
     private final Path directory;
 
@@ -55,33 +65,62 @@ final class UnpackedVersions {
                             StandardOpenOption.READ,
                             StandardOpenOption.WRITE);
             try {
-                IN_USE.put(file, channel.lock(0, Long.MAX_VALUE, true));
+                channel.lock(0, Long.MAX_VALUE, true);
             } catch (OverlappingFileLockException heldByAnotherClassLoader) {
                 // Closing the channel would release that lock on some systems.
             }
+            IN_USE.put(file, channel);
         }
         Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
     }
 
-    /** Deletes what is neither in use nor among those used last. What cannot be deleted stays. */
-    void deleteOld() {
-        try (Stream<Path> entries = Files.list(directory)) {
-            List<Path> versions =
-                    entries.filter(Files::isDirectory)
-                            .sorted(Comparator.comparing(UnpackedVersions::lastUse).reversed())
-                            .toList();
-            int kept = 0;
-            for (Path version : versions) {
-                if (version.getFileName().toString().startsWith(UNFINISHED)) {
-                    if (lastUse(version).isBefore(Instant.now().minus(UNPACKING_MAX))) {
-                        delete(version);
-                    }
-                } else if (++kept > KEPT && !runs(version)) {
-                    deleteUnlessLocked(version);
-                }
+    /** Work on the directory's files. */
+    interface Change {
+        void run() throws IOException;
+    }
+
+    /** Runs a change while no other process runs one. */
+    void exclusively(Change change) throws IOException {
+        try (FileChannel channel =
+                FileChannel.open(
+                        directory.resolve(UNFINISHED + LOCK),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE)) {
+            try {
+                channel.lock();
+            } catch (OverlappingFileLockException heldByAnotherClassLoader) {
+                // Changes side by side are safe, and only cost time and space.
             }
-        } catch (IOException | UncheckedIOException e) {
-            // The next version tries again.
+            change.run();
+        }
+    }
+
+    /** Deletes what processes left that were killed while they unpacked or deleted a version. */
+    void deleteAbandoned() throws IOException {
+        for (Path unfinished : named(UNFINISHED_NAME)) {
+            if (lastUse(unfinished).isBefore(Instant.now().minus(UNPACKING_MAX))) {
+                deleteIfPossible(unfinished);
+            }
+        }
+    }
+
+    /** Deletes what is neither in use nor among those used last. What cannot be deleted stays. */
+    void deleteOld() throws IOException {
+        Map<Path, Instant> lastUses = new HashMap<>();
+        named(VERSION).forEach(version -> lastUses.put(version, lastUse(version)));
+        lastUses.entrySet().stream()
+                .sorted(Map.Entry.<Path, Instant>comparingByValue().reversed())
+                .skip(KEPT)
+                .map(Map.Entry::getKey)
+                .filter(version -> !runs(version))
+                .forEach(UnpackedVersions::deleteUnlessLocked);
+    }
+
+    private List<Path> named(Pattern name) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(entry -> name.matcher(entry.getFileName().toString()).matches())
+                    .filter(Files::isDirectory)
+                    .toList();
         }
     }
 
@@ -93,8 +132,8 @@ final class UnpackedVersions {
         Path lock = lockOf(version);
         try {
             return Files.getLastModifiedTime(Files.exists(lock) ? lock : version).toInstant();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        } catch (IOException deletedMeanwhile) {
+            return Instant.EPOCH;
         }
     }
 
@@ -106,11 +145,11 @@ final class UnpackedVersions {
                 .anyMatch(process ->
                         process.info()
                                 .command()
-                                .filter(command -> Path.of(command).startsWith(version))
+                                .filter(command -> command.startsWith(version + File.separator))
                                 .isPresent());
     }
 
-    private static void deleteUnlessLocked(Path version) throws IOException {
+    private static void deleteUnlessLocked(Path version) {
         if (IN_USE.containsKey(lockOf(version))) {
             return;
         }
@@ -122,22 +161,24 @@ final class UnpackedVersions {
                 FileLock lock = channel.tryLock()) {
             if (lock != null) {
                 // Renaming comes first, so that no process sees a partly deleted version.
-                delete(
+                deleteIfPossible(
                         Files.move(
                                 version,
                                 version.resolveSibling(UNFINISHED + version.getFileName())));
             }
-        } catch (OverlappingFileLockException inUse) {
-            // This JVM uses the version through another class loader.
+        } catch (IOException | OverlappingFileLockException inUse) {
+            // The next version tries again.
         }
     }
 
-    /** Deletes a directory with all that is in it. */
-    static void delete(Path directory) throws IOException {
+    /** Deletes a directory with all that is in it, if it exists. */
+    static void deleteIfPossible(Path directory) {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
+        } catch (IOException | UncheckedIOException e) {
+            // What stays is abandoned, and a later start tries again.
         }
     }
 }

@@ -17,6 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 class UnpackedVersionsTest {
     @TempDir private Path directory;
 
+    private static String version(int number) {
+        return "0.1.0-%016x-linux-x64".formatted(number);
+    }
+
     private void unpacked(String name, Duration age) throws IOException {
         Path library = Files.createDirectories(directory.resolve(name).resolve("lib"));
         Files.writeString(library.resolve("program"), name);
@@ -33,34 +37,57 @@ class UnpackedVersionsTest {
 
     @Test
     void theTwoThatWereUsedLastStay() throws IOException {
-        unpacked("oldest", Duration.ofDays(9));
-        unpacked("older", Duration.ofDays(8));
-        unpacked("unfinished-by-a-killed-process", Duration.ofDays(7));
-        unpacked("unfinished-yet", Duration.ZERO);
-        unpacked("last", Duration.ofDays(6));
-        unpacked("new", Duration.ofDays(10));
+        unpacked("0.1.0-SNAPSHOT-0123456789abcdef", Duration.ofDays(9));
+        unpacked(version(2), Duration.ofDays(8));
+        unpacked(version(3), Duration.ofDays(6));
+        unpacked(version(4), Duration.ofDays(10));
         UnpackedVersions all = new UnpackedVersions(directory);
-        all.use("new");
+        all.use(version(4));
 
         all.deleteOld();
 
-        assertEquals(Set.of("new", "last", "unfinished-yet"), versions());
+        assertEquals(Set.of(version(4), version(3)), versions());
+    }
+
+    @Test
+    void whatAKilledProcessLeftIsDeleted() throws IOException {
+        unpacked("unfinished123", Duration.ofDays(7));
+        unpacked("unfinished" + version(1), Duration.ofDays(7));
+        unpacked("unfinished456", Duration.ZERO);
+
+        new UnpackedVersions(directory).deleteAbandoned();
+
+        assertEquals(Set.of("unfinished456"), versions());
+    }
+
+    @Test
+    void otherDirectoriesStay() throws IOException {
+        unpacked("photos", Duration.ofDays(9));
+        unpacked("unfinished novel", Duration.ofDays(9));
+        unpacked(version(1), Duration.ofDays(2));
+        unpacked(version(2), Duration.ofDays(1));
+        UnpackedVersions all = new UnpackedVersions(directory);
+
+        all.deleteAbandoned();
+        all.deleteOld();
+
+        assertEquals(Set.of("photos", "unfinished novel", version(1), version(2)), versions());
     }
 
     @Test
     void whatIsInUseStays() throws IOException {
         UnpackedVersions all = new UnpackedVersions(directory);
-        unpacked("in-use", Duration.ofDays(9));
-        all.use("in-use");
+        unpacked(version(1), Duration.ofDays(9));
+        all.use(version(1));
         Files.setLastModifiedTime(
-                directory.resolve("in-use.lock"),
+                directory.resolve(version(1) + ".lock"),
                 FileTime.from(Instant.now().minusSeconds(900_000)));
-        unpacked("a", Duration.ofDays(3));
-        unpacked("b", Duration.ofDays(2));
-        unpacked("c", Duration.ofDays(1));
+        unpacked(version(2), Duration.ofDays(3));
+        unpacked(version(3), Duration.ofDays(2));
+        unpacked(version(4), Duration.ofDays(1));
 
         all.deleteOld();
 
-        assertEquals(Set.of("in-use", "b", "c"), versions());
+        assertEquals(Set.of(version(1), version(3), version(4)), versions());
     }
 }
