@@ -605,6 +605,42 @@ interface Verification {
   Request: number;
 }
 
+interface TestAccount {
+  AccountId: string;
+  Tables: number;
+}
+
+interface EmptiedTable {
+  DeletedItems: number;
+}
+
+interface AccountTime {
+  Time: string;
+}
+
+interface RecentRequests {
+  Requests: Array<RecentRequest>;
+  Last: number;
+  More: boolean;
+  Incomplete: boolean;
+}
+
+interface RecentRequest {
+  Number: number;
+  Time: string;
+  AccountId: string;
+  Region: string;
+  Operation: string;
+  Body: string;
+  Truncated: boolean;
+  Status: number;
+  Error?: string;
+  Message?: string;
+  ReadUnits: number;
+  WriteUnits: number;
+  Millis: number;
+}
+
 interface LossListing extends Losses {
   Complete: boolean;
 }
@@ -656,6 +692,14 @@ interface OperatorCallAnswers {
   ExplainAccess: AccessExplanation;
   ListReplication: Replication;
   VerifyReplication: Verification;
+  ResetAccount: TestAccount;
+  DropAccount: TestAccount;
+  SaveState: TestAccount;
+  RestoreState: TestAccount;
+  DeleteState: TestAccount;
+  EmptyTable: EmptiedTable;
+  SetTime: AccountTime;
+  GetRequests: RecentRequests;
   ListLosses: LossListing;
   AcceptLoss: LossListing;
   CheckArchive: ArchiveChecked;

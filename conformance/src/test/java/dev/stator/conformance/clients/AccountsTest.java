@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -42,6 +43,7 @@ class AccountsTest {
               - {accessKeyId: olga, secretAccessKey: five, account: "111111111111", operator: true}
               - {accessKeyId: all, secretAccessKey: s, account: "111111111111", policies: [{Statement: {Effect: Allow, Action: "*", Resource: "*"}}]}
               - {accessKeyId: none, secretAccessKey: s, account: "111111111111", policies: []}
+              - {accessKeyId: tester, secretAccessKey: s, account: "111111111111", policies: [{Statement: {Effect: Allow, Action: ["stator:ResetAccount", "stator:GetRequests"], Resource: "*"}}]}
               - accessKeyId: viewer
                 secretAccessKey: s
                 account: "111111111111"
@@ -339,5 +341,24 @@ class AccountsTest {
                                 () -> administer("olga", "five", operation, body),
                                 text -> !text.contains("{\"Reading\":"));
         assertThat(last).contains(answer);
+    }
+
+    @Test
+    void eachCallForTestsNeedsItsOwnAction() throws Exception {
+        for (String key : List.of("all", "viewer")) {
+            assertThat(administer(key, "s", "ResetAccount", "{}"))
+                    .contains("not authorized to perform: stator:ResetAccount");
+            assertThat(administer(key, "s", "GetRequests", "{}"))
+                    .contains("not authorized to perform: stator:GetRequests");
+        }
+        assertThat(administer("ada", "one", "ResetAccount", "{}"))
+                .contains("needs a policy that allows stator:ResetAccount");
+        assertThat(administer("tester", "s", "DropAccount", "{}"))
+                .contains("not authorized to perform: stator:DropAccount");
+        assertThat(administer("tester", "s", "ResetAccount", "{}")).contains("--allow-reset");
+        try (TestAccount unsigned = new TestAccount(stator.endpoint(), "tester")) {
+            assertThat(unsigned.send("ResetAccount", "").toString())
+                    .contains("MissingAuthenticationToken");
+        }
     }
 }

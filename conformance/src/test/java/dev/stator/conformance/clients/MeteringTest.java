@@ -404,9 +404,9 @@ class MeteringTest {
     /** The first item puts the partition into debt for minutes, so no speed is asserted. */
     @Test
     void aCapThatIsOnlyReportedRefusesNothing() {
+        admin("throttling", "report", "--partition-write-units=1");
         create("reported", BillingMode.PAY_PER_REQUEST);
         insights("reported", null, ContributorInsightsAction.ENABLE);
-        admin("throttling", "report", "--partition-write-units=1");
 
         client.putItem(put -> put.tableName("reported").item(item("hot", "1", 300_000)));
         client.putItem(put -> put.tableName("reported").item(item("hot", "2", 10)));
@@ -421,8 +421,8 @@ class MeteringTest {
 
     @Test
     void aBegunTransactionPassesAnEmptyBucketAndTheNextIsNotBegun() {
-        create("capped", BillingMode.PAY_PER_REQUEST);
         admin("throttling", "provisioned", "--partition-write-units=1");
+        create("capped", BillingMode.PAY_PER_REQUEST);
         client.putItem(put -> put.tableName("capped").item(item("hot", "1", 300_000)));
         assertThatThrownBy(() ->
                         client.putItem(put -> put.tableName("capped").item(item("hot", "2", 10))))

@@ -63,6 +63,10 @@ public final class Receiver implements AutoCloseable {
                 .formatted(name, server.getAddress().getPort(), name, moreKeys);
     }
 
+    String url() {
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
     /** Returns a function's records in the order of their arrival, with repetitions. */
     public List<JsonNode> recordsOf(String name) {
         return List.copyOf(received.getOrDefault(name, new ConcurrentLinkedQueue<>()));

@@ -1,9 +1,11 @@
 package dev.stator.conformance.clients;
 
 import dev.stator.server.config.ClientAccess;
+import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
+import dev.stator.server.config.SeedConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.startup.launch.RunningServer;
@@ -15,6 +17,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
@@ -50,6 +53,18 @@ final class Stator implements AutoCloseable {
                         new Endpoint("127.0.0.1", 0),
                         new DataLocation.InMemory(),
                         ClientAccess.OPEN);
+        return new Stator(new ClusterLauncher().start(config));
+    }
+
+    static Stator startInMemory(Path seed, Settings settings)
+            throws StartException, InterruptedException {
+        EmbeddedConfig config =
+                ConfigFile.empty()
+                        .embedded(
+                                settings.with(Setting.HOST, "127.0.0.1")
+                                        .with(Setting.PORT, "0")
+                                        .with(Setting.IN_MEMORY, "true"))
+                        .withSeed(Optional.of(new SeedConfig(seed, _ -> {})));
         return new Stator(new ClusterLauncher().start(config));
     }
 

@@ -7,6 +7,7 @@ import dev.stator.controlplane.autoadmin.context.ArchivePort;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort;
 import dev.stator.controlplane.autoadmin.context.StreamPeriods;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.jobs.JobWorker;
@@ -79,6 +80,20 @@ final class AdminProcess {
         @Override
         @NotSimulated
         public void encryptionKeyNamed(TableDescriptor table) {}
+
+        @Override
+        @NotSimulated
+        public void tableChanged(TableDescriptor table) {}
+
+        @Override
+        @NotSimulated
+        public void tableRemoved(TableId table) {}
+
+        @Override
+        @NotSimulated
+        public boolean isInMemory() {
+            return false;
+        }
 
         @Override
         @NotSimulated

@@ -1,8 +1,11 @@
 package dev.stator.simulator.cluster;
 
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.replication.GroupId;
+import dev.stator.storagenode.partition.ExpiryClock;
 import dev.stator.storagenode.shard.port.ShardPort;
+import java.util.Optional;
 
 /** The part of a shard's port that the simulator does not run. */
 abstract class DeclinedShardPort implements ShardPort {
@@ -20,8 +23,14 @@ abstract class DeclinedShardPort implements ShardPort {
 
     @Override
     @NotSimulated
-    public final boolean awaitIndex(TableId table, Runnable then) {
+    public final boolean awaitIndex(TableId table, Tenant reader, Runnable then) {
         return false;
+    }
+
+    @Override
+    @NotSimulated
+    public final Optional<ExpiryClock> movedClock(TableId table) {
+        return Optional.empty();
     }
 
     @Override

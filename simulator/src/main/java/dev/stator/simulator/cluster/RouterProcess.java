@@ -9,6 +9,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.jobs.LoadPort;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Compatibility;
@@ -262,6 +263,10 @@ final class RouterProcess {
         public boolean isDryRun() {
             return call.signed().filter(SignedRequest::isDryRun).isPresent();
         }
+
+        @Override
+        @NotSimulated
+        public void consumed(ConsumedUnits units) {}
 
         @Override
         @NotSimulated

@@ -18,6 +18,7 @@ import static dev.stator.api.catalogue.Metering.ITEMS;
 import static dev.stator.api.catalogue.Metering.NONE;
 import static dev.stator.api.catalogue.Metering.RECORDS;
 import static dev.stator.api.catalogue.Trait.ENCLOSING;
+import static dev.stator.api.catalogue.Trait.FOR_TESTS;
 import static dev.stator.api.catalogue.Trait.NAMES_NEW_TABLE;
 import static dev.stator.api.catalogue.Trait.POLLED;
 import static dev.stator.api.catalogue.Trait.QUEUED_BY_TABLE;
@@ -363,7 +364,16 @@ public enum Operation {
     LIST_JOBS("ListJobs", OPERATORS, stator("ListJobs"), READ, NONE),
     CANCEL_JOB("CancelJob", OPERATORS, stator("CancelJob"), WRITE, NONE),
     RESTORE_ARCHIVED_TABLE(
-            "RestoreArchivedTable", OPERATORS, stator("RestoreArchivedTable"), WRITE, NONE);
+            "RestoreArchivedTable", OPERATORS, stator("RestoreArchivedTable"), WRITE, NONE),
+
+    RESET_ACCOUNT("ResetAccount", OPERATORS, stator("ResetAccount"), WRITE, NONE, FOR_TESTS),
+    DROP_ACCOUNT("DropAccount", OPERATORS, stator("DropAccount"), WRITE, NONE, FOR_TESTS),
+    SAVE_STATE("SaveState", OPERATORS, stator("SaveState"), WRITE, NONE, FOR_TESTS),
+    RESTORE_STATE("RestoreState", OPERATORS, stator("RestoreState"), WRITE, NONE, FOR_TESTS),
+    DELETE_STATE("DeleteState", OPERATORS, stator("DeleteState"), WRITE, NONE, FOR_TESTS),
+    EMPTY_TABLE("EmptyTable", OPERATORS, stator("EmptyTable"), WRITE, NONE, FOR_TESTS),
+    SET_TIME("SetTime", OPERATORS, stator("SetTime"), WRITE, NONE, FOR_TESTS),
+    GET_REQUESTS("GetRequests", OPERATORS, stator("GetRequests"), READ, NONE, FOR_TESTS);
 
     private static final Map<String, Operation> BY_TARGET = new HashMap<>();
 

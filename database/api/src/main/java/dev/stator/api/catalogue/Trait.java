@@ -52,6 +52,12 @@ public enum Trait {
      */
     POLLED,
 
+    /**
+     * It is about the caller's own account, for an application's tests. Web pages may call it as
+     * they may call DeleteTable. A server that accepts every key needs no signature for it.
+     */
+    FOR_TESTS,
+
     /** The operation is a stub, which answers as DynamoDB does where the feature is off. */
     UNBUILT
 }

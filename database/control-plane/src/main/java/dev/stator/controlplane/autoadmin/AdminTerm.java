@@ -1,5 +1,6 @@
 package dev.stator.controlplane.autoadmin;
 
+import dev.stator.controlplane.autoadmin.accounts.AccountAdmin;
 import dev.stator.controlplane.autoadmin.archive.ArchiveAdmin;
 import dev.stator.controlplane.autoadmin.backups.BackupAdmin;
 import dev.stator.controlplane.autoadmin.cleanup.EndedGroupsFeed;
@@ -80,6 +81,7 @@ final class AdminTerm {
     private final ThrottlingAdmin throttling;
     private final BackupAdmin backups;
     private final DisasterAdmin disaster;
+    private final AccountAdmin accounts;
     private final Reconciler reconciler;
     private final EndedGroupsFeed endedGroups;
 
@@ -108,6 +110,7 @@ final class AdminTerm {
                                 importExports.imports()));
         recovery = new RecoveryAdmin(context, archive, tables);
         throttling = new ThrottlingAdmin(context);
+        accounts = new AccountAdmin(context, jobs, backups);
         reconciler = new Reconciler(context);
         endedGroups = new EndedGroupsFeed(context);
         context.changeQueue().submit(() -> context.load(this::loaded));
@@ -221,6 +224,7 @@ final class AdminTerm {
             case AdminRequest.RestoreCluster restore -> disaster.request(restore, reply);
             case AdminRequest.AboutImportExports about -> importExports.request(about, reply);
             case AdminRequest.AboutBackups about -> backups.request(about, reply);
+            case AdminRequest.ClearAccount clear -> accounts.clear(clear, reply);
             case AdminRequest.Forwarded forwarded -> answer(forwarded.call(), reply);
         }
     }

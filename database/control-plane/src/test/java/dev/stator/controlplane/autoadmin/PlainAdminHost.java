@@ -3,6 +3,8 @@ package dev.stator.controlplane.autoadmin;
 import dev.stator.controlplane.autoadmin.context.AdminHost;
 import dev.stator.controlplane.autoadmin.context.ArchivePort;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort;
+import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
@@ -97,5 +99,16 @@ public interface PlainAdminHost extends AdminHost {
     @Override
     default NodeUsage usage() {
         return NodeUsage.NONE;
+    }
+
+    @Override
+    default void tableChanged(TableDescriptor table) {}
+
+    @Override
+    default void tableRemoved(TableId table) {}
+
+    @Override
+    default boolean isInMemory() {
+        return false;
     }
 }

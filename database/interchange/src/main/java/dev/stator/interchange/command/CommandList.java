@@ -50,6 +50,13 @@ public record CommandList(List<Group> groups) {
                                                     "tail",
                                                     "Prints the changes of a table as they happen."))),
                             new Group(
+                                    "Test an application, with 'stator start'",
+                                    List.of(
+                                            new Entry("reset", "Returns an account to the seed."),
+                                            new Entry(
+                                                    "requests",
+                                                    "Prints the requests that the server has had."))),
+                            new Group(
                                     "Read stored data, without a cluster",
                                     List.of(
                                             new Entry(

@@ -22,4 +22,5 @@ public sealed interface OperatorCall<A>
                 LinkCall,
                 PolicyCall,
                 ReplicationCall,
+                TestCall,
                 ControlCall {}

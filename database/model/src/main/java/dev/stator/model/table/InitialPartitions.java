@@ -56,4 +56,15 @@ public final class InitialPartitions {
     public static List<KeyRange> ranges(TableSettings.Billing billing, int multipleOf) {
         return KeyRange.splitEvenly(Math.ceilDiv(count(billing), multipleOf) * multipleOf);
     }
+
+    /**
+     * Returns the count where no partition has a cap. An on-demand table then needs only one,
+     * unless it asks for more warm throughput.
+     */
+    public static int fewest(TableSettings.Billing billing) {
+        int count = count(billing);
+        return billing.mode() == BillingMode.PAY_PER_REQUEST && count == ON_DEMAND_COUNT
+                ? 1
+                : count;
+    }
 }

@@ -367,6 +367,13 @@ public sealed interface AdminRequest extends RequestScope {
     record ListInsights(String accountId, String after, int limit)
             implements AdminRequest, ReadOnly, OfNoTable {}
 
+    /**
+     * Removes one more thing that an account has, whatever protects it. The sender repeats it until
+     * nothing remains. No replica in another region learns of it.
+     */
+    @Tag(value = 180, since = FeatureLevel.CLEARED_ACCOUNTS)
+    record ClearAccount(String accountId) implements AdminRequest, OfNoTable {}
+
     /** Answered by {@link AdminResponse.ThrottlingInForce}. */
     @Tag(50)
     sealed interface AboutThrottling extends AdminRequest, OfNoTable {}

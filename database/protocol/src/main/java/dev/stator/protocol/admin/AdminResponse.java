@@ -290,6 +290,15 @@ public sealed interface AdminResponse {
         }
     }
 
+    /**
+     * @param remaining names what was dealt with, or is waited for; empty if the account has
+     *     nothing
+     * @param hasChanged false if the next request should wait a moment
+     */
+    @Tag(value = 180, since = FeatureLevel.CLEARED_ACCOUNTS)
+    record AccountCleared(Optional<String> remaining, boolean hasChanged)
+            implements AdminResponse {}
+
     /** Nothing was done, because the change concerns other regions. */
     @Tag(value = 150, since = FeatureLevel.GLOBAL_TABLES)
     record IsGlobal(TableDescriptor table) implements AdminResponse {}

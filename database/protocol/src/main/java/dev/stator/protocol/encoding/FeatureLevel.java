@@ -257,6 +257,9 @@ public final class FeatureLevel {
     /** On a new disk, an initial member of a partition has a tombstone until it has a log. */
     public static final int REJOINING_MEMBERS = 11;
 
+    /** Auto-admin removes all that an account has. */
+    public static final int CLEARED_ACCOUNTS = 11;
+
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;
 

@@ -55,7 +55,7 @@ class FeatureLevelTest {
                             + " ChangeReplicas ListGroupsOf ListPartitionsOf ListGlobalTables IsGlobal AdminResponse.GlobalTables DisassociationProtection"
                             + " DescribeNodeMetrics DescribeTableMetrics AdminResponse.NodeMetrics AdminResponse.TableMetrics",
                     "ObjectImport StreamWithEnds AuditSettings CheckArchive ArchiveChecked AskArchiveSettings ArchiveSettingsReported"
-                            + " Probe ProbeAnswer RelayTo RelayedFrom NotRelayed");
+                            + " Probe ProbeAnswer RelayTo RelayedFrom NotRelayed ClearAccount AccountCleared");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);

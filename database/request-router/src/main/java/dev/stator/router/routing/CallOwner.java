@@ -1,5 +1,7 @@
 package dev.stator.router.routing;
 
+import dev.stator.protocol.capacity.ConsumedUnits;
+
 /**
  * The sender of a request, as the calls to partitions see it: it waits for them and pays for them.
  */
@@ -15,4 +17,7 @@ public interface CallOwner {
 
     /** Adds the estimated cost of a call that a node has served for the request. */
     void charge(long costNanos);
+
+    /** Reports capacity that the request has consumed. */
+    void consumed(ConsumedUnits units);
 }

@@ -6,6 +6,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.Decision;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.function.Consumer;
@@ -101,6 +102,9 @@ final class InternalRequest implements ApiRequest, Router.Requester, PendingCall
     public boolean isDryRun() {
         return false;
     }
+
+    @Override
+    public void consumed(ConsumedUnits units) {}
 
     @Override
     public void charge(long costNanos) {

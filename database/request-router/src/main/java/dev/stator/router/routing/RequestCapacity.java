@@ -1,7 +1,7 @@
 package dev.stator.router.routing;
 
 import dev.stator.api.catalogue.Metering;
-import dev.stator.api.catalogue.Operation;
+import dev.stator.api.catalogue.RequestContext;
 import dev.stator.api.rules.Arns;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ThrottlingReason.Access;
@@ -34,6 +34,7 @@ final class RequestCapacity {
     private static final PartitionResponse.Page EMPTY_PAGE =
             new PartitionResponse.Page(List.of(), 0, 0, 0, Optional.empty());
     private final RouterCore core;
+    private final CallOwner client;
     private final String region;
     private final long wallMillis;
     private final boolean isBatch;
@@ -43,17 +44,13 @@ final class RequestCapacity {
 
     private boolean isAdmitted;
 
-    RequestCapacity(
-            RouterCore core,
-            Operation operation,
-            String region,
-            long wallMillis,
-            boolean isExempt) {
+    RequestCapacity(RouterCore core, RequestContext request, CallOwner client, boolean isExempt) {
+        this.client = client;
         this.isExempt = isExempt;
         this.core = core;
-        this.region = region;
-        this.wallMillis = wallMillis;
-        this.isBatch = operation.metering() == Metering.BATCH;
+        this.region = request.region();
+        this.wallMillis = request.arrivedAtMillis();
+        this.isBatch = request.operation().metering() == Metering.BATCH;
     }
 
     /**
@@ -73,6 +70,14 @@ final class RequestCapacity {
 
     boolean isExempt() {
         return isExempt;
+    }
+
+    /**
+     * @param owner the table, or the global index that is read
+     */
+    void consumed(TableDescriptor table, TableId owner, PlacementKey key, ConsumedUnits units) {
+        core.meter().consumed(table, owner, key, units);
+        client.consumed(units);
     }
 
     CapacityReservation newReservation() {
@@ -197,7 +202,7 @@ final class RequestCapacity {
                     before != null && response instanceof PartitionResponse.Page page
                             ? before.increaseBy(page)
                             : ConsumedUnits.of(request, response);
-            core.meter().consumed(table, owner, key, consumedUnits);
+            consumed(table, owner, key, consumedUnits);
             if (request instanceof PartitionRequest.Write write) {
                 countWrite(write, response);
             }

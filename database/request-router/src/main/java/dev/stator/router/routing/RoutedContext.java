@@ -52,7 +52,7 @@ final class RoutedContext implements OperationContext {
         this.run = run;
         this.capacity =
                 new RequestCapacity(
-                        core, operation(), region(), arrivedAtMillis(), run.arrival().isOfSystem());
+                        core, run, run.arrival().requester(), run.arrival().isOfSystem());
         this.partitions = new PartitionCalls(core, run, capacity, router.transactions());
     }
 

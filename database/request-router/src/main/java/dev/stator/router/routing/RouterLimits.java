@@ -55,6 +55,16 @@ public record RouterLimits(
                 5_000, 200 + roundTripMillis, 500 + 2 * roundTripMillis, 2_000, roundTripMillis);
     }
 
+    /** Returns these bounds, with more time for a replica to answer a read. */
+    public RouterLimits withLongerReads(int moreMillis) {
+        return new RouterLimits(
+                deadlineMillis,
+                memDsMillis,
+                readMillis + moreMillis,
+                suspicionMillis,
+                roundTripMillis);
+    }
+
     public long roundTripNanos() {
         return TimeUnit.MILLISECONDS.toNanos(roundTripMillis);
     }

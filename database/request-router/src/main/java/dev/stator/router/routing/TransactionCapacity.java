@@ -230,9 +230,8 @@ final class TransactionCapacity {
         for (MeteredAction action : actions.values()) {
             if (!action.consumedUnits.isFree()) {
                 isFree = false;
-                core.meter()
-                        .consumed(
-                                action.table, action.table.id(), action.key, action.consumedUnits);
+                capacity.consumed(
+                        action.table, action.table.id(), action.key, action.consumedUnits);
                 reservation.charge(action.table, action.table.id(), action.consumedUnits);
             }
             if (action.change.isPresent()

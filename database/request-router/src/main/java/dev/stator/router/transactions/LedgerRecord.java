@@ -47,7 +47,7 @@ public record LedgerRecord(
         Bytes fingerprint,
         List<Participant> items,
         List<ItemSizes> sizes) {
-    static final String KEY = "transaction";
+    public static final String KEY = "transaction";
     static final String ATTEMPT = "attempt";
     static final String STATE = "state";
     static final String CHANGED = "changed";
@@ -92,6 +92,11 @@ public record LedgerRecord(
                 && table.name().equals(TransactionLedger.TABLE);
     }
 
+    /** Returns how the keys of an account's idempotency tokens begin. */
+    public static String tokenPrefix(String accountId) {
+        return "token/" + accountId + "/";
+    }
+
     /** Returns the key of a transaction without an idempotency token. */
     static String ownKey(TransactionId attempt) {
         return "id/" + attempt;
@@ -123,6 +128,12 @@ public record LedgerRecord(
 
     static AttributeValue value(long number) {
         return new AttributeValue.N(DecimalNumber.of(number));
+    }
+
+    public Item keyItem() {
+        AttributesBuilder item = new AttributesBuilder(1);
+        item.put(KEY, keyValue(key));
+        return item.toItem();
     }
 
     public Item toItem() {

@@ -148,7 +148,7 @@ final class WriteCoordinator {
     }
 
     private static String keyOf(Token token) {
-        return "token/" + token.accountId() + "/" + token.text();
+        return LedgerRecord.tokenPrefix(token.accountId()) + token.text();
     }
 
     private void begun(ChangeResult result) {

@@ -577,6 +577,7 @@ public final class FakeCluster {
                         AdminRequest.AboutThrottling _,
                         AdminRequest.ChangeReplicas _,
                         AdminRequest.ListGlobalTables _,
+                        AdminRequest.ClearAccount _,
                         AdminRequest.ListInsights _ ->
                         Compatibility.answerOfOlder(request);
                 case AdminRequest.AboutRecovery _,

@@ -15,6 +15,7 @@ import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
+import dev.stator.storagenode.partition.ExpiryClock;
 import dev.stator.storagenode.partition.ItemCache;
 import dev.stator.storagenode.partition.Partition;
 import dev.stator.storagenode.partition.PartitionHost.Caller;
@@ -202,6 +203,11 @@ final class LonePartition implements PlainPartitionHost {
     @Override
     public long collectionBytesMax() {
         return FakeCluster.COLLECTION_BYTES_MAX;
+    }
+
+    @Override
+    public ExpiryClock expiryClock() {
+        return ExpiryClock.atMillis(wallClockMillis());
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.stator.router.routing;
 import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.Decision;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import org.jspecify.annotations.Nullable;
 
 /** A client that waits, and has memory for every answer. */
@@ -35,6 +36,9 @@ public interface PlainRequester extends Router.Requester {
     default boolean isDryRun() {
         return false;
     }
+
+    @Override
+    default void consumed(ConsumedUnits units) {}
 
     @Override
     default void charge(long costNanos) {}

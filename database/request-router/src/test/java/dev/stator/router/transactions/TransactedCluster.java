@@ -22,6 +22,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.router.routing.Caller;
+import dev.stator.storagenode.partition.ExpiryClock;
 import dev.stator.storagenode.partition.ItemCache;
 import dev.stator.storagenode.partition.Partition;
 import dev.stator.storagenode.partition.PartitionHost;
@@ -267,6 +268,11 @@ final class TransactedCluster {
         @Override
         public long collectionBytesMax() {
             return Long.MAX_VALUE;
+        }
+
+        @Override
+        public ExpiryClock expiryClock() {
+            return ExpiryClock.atMillis(wallClockMillis());
         }
 
         @Override

@@ -74,7 +74,8 @@ final class NodeCommand implements Callable<Integer> {
                         () -> launcher.start(config),
                         server ->
                                 StartupBanner.node(config, server).forEach(console.out()::println),
-                        console)
+                        console,
+                        false)
                 .number();
     }
 }

@@ -22,15 +22,24 @@ final class ServerLifecycle {
         RunningServer start() throws StartException, InterruptedException;
     }
 
-    static ExitCode run(Starter start, Consumer<RunningServer> announce, Console console)
+    /**
+     * @param stopsOnEof whether the end of the standard input acts as SIGTERM
+     */
+    static ExitCode run(
+            Starter start, Consumer<RunningServer> announce, Console console, boolean stopsOnEof)
             throws StartException, InterruptedException {
         Thread starter = Thread.currentThread();
         AtomicReference<Runnable> stop = new AtomicReference<>(starter::interrupt);
         AtomicBoolean isStopRequested = new AtomicBoolean();
-        StopSignal.onStop(() -> {
-            isStopRequested.set(true);
-            stop.get().run();
-        });
+        Runnable requestStop =
+                () -> {
+                    isStopRequested.set(true);
+                    stop.get().run();
+                };
+        StopSignal.onStop(requestStop);
+        if (stopsOnEof) {
+            StopSignal.onEndOfInput(requestStop);
+        }
         Thread interrupter = new Thread(starter::interrupt, "stop-starting");
         Runtime.getRuntime().addShutdownHook(interrupter);
         try (RunningServer server = start.start()) {

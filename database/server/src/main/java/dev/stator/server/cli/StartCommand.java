@@ -5,8 +5,10 @@ import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
+import dev.stator.server.startup.launch.RunningServer;
 import dev.stator.server.startup.launch.ServerLauncher;
 import dev.stator.server.startup.launch.StartException;
+import dev.stator.server.startup.launch.StartFailure;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -55,13 +57,27 @@ final class StartCommand implements Callable<Integer> {
                 given.get(Setting.START_CONFIG).map(ConfigFile::read).orElseGet(ConfigFile::empty);
         EmbeddedConfig config =
                 file.embedded(given).withSeed(given.get(Setting.SEED).map(this::seedAt));
+        if (given.get(Setting.SEED_EACH_ACCOUNT)
+                && (config.seed().isEmpty() || !config.allowsReset())) {
+            throw new StartException(
+                    new StartFailure.WrongSetting(
+                            "--seed-each-account needs --seed, and --in-memory or --allow-reset"));
+        }
         return ServerLifecycle.run(
                         () -> launcher.start(config),
-                        server ->
-                                StartupBanner.embedded(config, server)
-                                        .forEach(console.out()::println),
-                        console)
+                        server -> announce(config, server),
+                        console,
+                        given.get(Setting.STOP_ON_EOF))
                 .number();
+    }
+
+    private void announce(EmbeddedConfig config, RunningServer server) {
+        if (config.settings().get(Setting.JSON)) {
+            StartupBanner.warnings(config, server).forEach(console::note);
+            console.out().println(StartupBanner.json(config, server));
+        } else {
+            StartupBanner.embedded(config, server).forEach(console.out()::println);
+        }
     }
 
     private SeedConfig seedAt(Path path) {

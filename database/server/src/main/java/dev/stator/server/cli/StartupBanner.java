@@ -1,5 +1,6 @@
 package dev.stator.server.cli;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.protocol.nodes.NodeRoles;
 import dev.stator.server.config.ClientAccess;
@@ -15,6 +16,8 @@ import dev.stator.server.startup.launch.RunningServer;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The lines that a server prints once it runs: what it is, its addresses, and a command to try. */
 final class StartupBanner {
@@ -33,8 +36,7 @@ final class StartupBanner {
         List<String> all =
                 withMetrics(
                         server,
-                        "Stator runs: storage nodes in zones %s, a request router, MemDS and auto-admin, in this process"
-                                .formatted(String.join(", ", EmbeddedConfig.ZONES)),
+                        "Stator runs: the DynamoDB API, served by this process",
                         "  endpoint  " + url + "   " + keys(config.access().credentials()),
                         "  data      " + data,
                         "  try       "
@@ -54,9 +56,24 @@ final class StartupBanner {
         if (config.access().console()) {
             all.add(2, console(url));
         }
-        warnOfOpenOrigins(config.access(), all);
-        server.warnings().forEach(warning -> all.add(all.size() - 1, "  WARNING   " + warning));
+        warnings(config, server).forEach(warning -> warn(warning, all));
         return all;
+    }
+
+    static List<String> warnings(EmbeddedConfig config, RunningServer server) {
+        return Stream.concat(ofOpenOrigins(config.access()).stream(), server.warnings().stream())
+                .toList();
+    }
+
+    /** Returns the line for programs. */
+    static String json(EmbeddedConfig config, RunningServer server) {
+        String url = url(config.access(), config.http().host(), server.httpAddress());
+        String pid = Long.toString(ProcessHandle.current().pid());
+        return new Json.Obj(
+                        List.of(
+                                new Json.Member("endpoint", new Json.Text(url)),
+                                new Json.Member("pid", new Json.Raw(pid))))
+                .serialize();
     }
 
     static List<String> node(NodeConfig config, RunningServer server) {
@@ -92,7 +109,7 @@ final class StartupBanner {
         lines.add("Ctrl-C stops it.");
         List<String> all = withMetrics(server, lines.toArray(String[]::new));
         if (isRouter) {
-            warnOfOpenOrigins(config.access(), all);
+            ofOpenOrigins(config.access()).ifPresent(warning -> warn(warning, all));
         }
         if (self.roles().has(NodeRole.STORAGE) && !config.settings().has(Setting.ARCHIVE)) {
             all.add(
@@ -102,12 +119,15 @@ final class StartupBanner {
         return all;
     }
 
-    private static void warnOfOpenOrigins(ClientAccess access, List<String> lines) {
-        if (access.credentials().isEmpty() && access.origins().allowsAny()) {
-            lines.add(
-                    lines.size() - 1,
-                    "  WARNING   any web page can reach the tables; limit that with --allowed-origins, or the key 'allowedOrigins'");
-        }
+    private static Optional<String> ofOpenOrigins(ClientAccess access) {
+        return access.credentials().isEmpty() && access.origins().allowsAny()
+                ? Optional.of(
+                        "any web page can reach the tables; limit that with --allowed-origins, or the key 'allowedOrigins'")
+                : Optional.empty();
+    }
+
+    private static void warn(String warning, List<String> lines) {
+        lines.add(lines.size() - 1, "  WARNING   " + warning);
     }
 
     /** Returns the lines, with the URL of the metrics, if any, inserted before the last two. */

@@ -1,5 +1,7 @@
 package dev.stator.server.cli;
 
+import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import org.slf4j.Logger;
@@ -40,5 +42,20 @@ final class StopSignal {
             // The JVM runs without signal handling (-Xrs), or is not HotSpot.
             LOG.debug("SIGTERM stays with the virtual machine", unavailable);
         }
+    }
+
+    /** Runs the action, on a thread of its own, when the standard input ends or fails. */
+    static void onEndOfInput(Runnable action) {
+        Thread.ofPlatform()
+                .daemon()
+                .name("end-of-input")
+                .start(() -> {
+                    try {
+                        System.in.transferTo(OutputStream.nullOutputStream());
+                    } catch (IOException _) {
+                        // No more input will come either.
+                    }
+                    action.run();
+                });
     }
 }

@@ -31,6 +31,26 @@ public record EmbeddedConfig(
         return new EmbeddedConfig(http, data, access, other, settings);
     }
 
+    /** Returns the account that gets the seed at the start. */
+    public String firstAccountId() {
+        List<Credential> credentials = access.credentials();
+        return credentials.isEmpty()
+                ? Credential.DEFAULT_ACCOUNT_ID
+                : credentials.getFirst().accountId();
+    }
+
+    public boolean isInMemory() {
+        return data instanceof DataLocation.InMemory;
+    }
+
+    public boolean allowsReset() {
+        return isInMemory() || settings.get(Setting.ALLOW_RESET);
+    }
+
+    public boolean keepsRequests() {
+        return settings.has(Setting.REQUEST_LOG) ? settings.get(Setting.REQUEST_LOG) : isInMemory();
+    }
+
     /** Returns the name of a zone's directory within the data directory. */
     public static String directoryOf(String zone) {
         return "zone-" + zone;

@@ -84,6 +84,48 @@ public final class Setting<T> {
                     .help(
                             "Create tables and load their items from this directory, once for each table. It may hold CreateTable and CreateEventSourceMapping requests, CloudFormation templates, a serverless.yml, dynamodump folders, NoSQL Workbench models, and item files named after the tables. A request overrides a template, and both override a dump or model. A request or template may have 1 MiB.")
                     .optional();
+    public static final Setting<Boolean> SEED_EACH_ACCOUNT =
+            flag("--seed-each-account", Parsers.SWITCH)
+                    .only(Command.START)
+                    .notSecret()
+                    .help(
+                            "Load the seed into every empty account, at its first request. Without credentials, each access key of twelve digits is an account. It needs --in-memory or --allow-reset.")
+                    .orElse("false");
+
+    public static final Setting<Boolean> ALLOW_RESET =
+            key("allowReset", Parsers.SWITCH)
+                    .flag("--allow-reset")
+                    .only(Command.START)
+                    .notSecret()
+                    .help(
+                            "Serve 'stator reset' and the other calls for tests on a data directory too. They delete tables and backups, whatever protects these. With --in-memory they are always served.")
+                    .orElse("false");
+
+    public static final Setting<Boolean> REQUEST_LOG =
+            key("requestLog", Parsers.SWITCH)
+                    .flag("--request-log")
+                    .only(Command.START)
+                    .notSecret()
+                    .help(
+                            "Keep the last 10,000 requests in memory, with their bodies, for 'stator requests'. They take 16 MiB at most, and a body is cut at 64 KiB.")
+                    .orElse(false, "true with --in-memory");
+
+    public static final Setting<Boolean> JSON =
+            flag("--json", Parsers.SWITCH)
+                    .only(Command.START)
+                    .notSecret()
+                    .help(
+                            "When the server is ready, print one line of JSON with its endpoint and pid, in place of the text.")
+                    .orElse("false");
+
+    public static final Setting<Boolean> STOP_ON_EOF =
+            flag("--stop-on-eof", Parsers.SWITCH)
+                    .only(Command.START)
+                    .notSecret()
+                    .help(
+                            "Stop when the standard input ends. A program that starts the server with a pipe then never leaves it behind, even if it is killed.")
+                    .orElse("false");
+
     public static final Setting<Boolean> AS_DYNAMODB_LOCAL =
             flag("--as-dynamodb-local", Parsers.SWITCH)
                     .only(Command.START)

@@ -27,7 +27,6 @@ import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Identities;
-import dev.stator.server.config.SeedConfig;
 import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.endpoint.http.ApiCall;
 import dev.stator.server.endpoint.http.ApiHandler;
@@ -36,6 +35,7 @@ import dev.stator.server.endpoint.json.PolicyWarnings;
 import dev.stator.server.network.transport.Transport;
 import dev.stator.server.roles.buckets.Buckets;
 import dev.stator.server.roles.node.LocalTransport;
+import dev.stator.server.roles.runtime.IndexProgress;
 import dev.stator.server.roles.runtime.LocalRequester;
 import dev.stator.server.roles.runtime.ProcessMeter;
 import dev.stator.server.roles.runtime.RouterClocks;
@@ -43,19 +43,12 @@ import dev.stator.server.roles.runtime.RouterRunner;
 import dev.stator.server.roles.triggers.EventFilter;
 import dev.stator.server.roles.triggers.FunctionCatalog;
 import dev.stator.server.security.signature.CallerIdentity;
-import dev.stator.server.startup.seed.LocalCalls;
-import dev.stator.server.startup.seed.Seed;
-import dev.stator.server.startup.seed.SeedException;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -66,7 +59,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,7 +94,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
 
     private final Map<Integer, RouterRunner> byInstance = new ConcurrentHashMap<>();
     private final ProcessMeter meter;
-    private volatile RouterLimits limits = RouterLimits.DEFAULT;
+    private volatile RouterLimits limits;
     private final PolicyWarnings warnings = new PolicyWarnings();
     private volatile Supplier<Identities> identities;
     private final StoredPolicies policies;
@@ -131,6 +123,10 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         this.identities = access::identities;
         this.policies = new StoredPolicies(() -> identities.get());
         this.inOneProcess = inOneProcess;
+        // A read that left the leader for being slow could miss its client's own write.
+        this.limits =
+                RouterLimits.DEFAULT.withLongerReads(
+                        inOneProcess ? IndexProgress.WAIT_MILLIS_MAX : 0);
         this.transport = transport;
         this.clocks = clocks;
         this.throttling = throttling;
@@ -340,7 +336,6 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                         access.regionName(),
                         inOneProcess,
                         tableChanges::get,
-                        // The seed is loaded before any client is served.
                         instance == SEED ? () -> Throttling.UNAVAILABLE : throttling,
                         featureLevel);
         return byInstance.computeIfAbsent(
@@ -401,28 +396,17 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     }
 
     /**
-     * Loads a seed directory into the cluster through temporary routers.
+     * Returns a router for the seed and for the calls of tests. It is not throttled or counted.
      *
-     * @param regions the routers of all regions of this process, starting with this object
+     * @param loop runs the router, if this call has to create it. It must always be the same
      */
-    public void seed(SeedConfig seed, @Nullable Path notes, String accountId, List<Routers> regions)
-            throws IOException, InterruptedException, SeedException {
-        DefaultEventLoop loop = new DefaultEventLoop();
-        try {
-            SequencedMap<String, LocalCalls> calls = new LinkedHashMap<>();
-            for (Routers region : regions) {
-                String name = region.access.regionName();
-                Caller caller = new Caller(accountId, Caller.INTERNAL_KEY, name);
-                calls.put(name, new LocalRouter(region.router(SEED, loop), loop, caller));
-            }
-            new Seed(seed, calls, notes)
-                    .load(
-                            function -> triggerRules.hasFunction(accountId, function),
-                            triggerRules.queues().apply(accountId));
-        } finally {
-            regions.forEach(region -> region.byInstance.remove(SEED));
-            loop.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);
-        }
+    public LocalRouter local(String accountId, EventLoop loop) {
+        Caller caller = new Caller(accountId, Caller.INTERNAL_KEY, access.regionName());
+        return new LocalRouter(router(SEED, loop), loop, caller);
+    }
+
+    public TriggerRules triggerRules() {
+        return triggerRules;
     }
 
     /** Delivers a message to its router. Any thread may call it. */

@@ -124,7 +124,7 @@ class StatorCommandTest {
                                 ClientAccess.OPEN));
         assertThat(launcher.closed).isEqualTo(1);
         assertThat(out())
-                .contains("storage nodes in zones a, b, c")
+                .startsWith("Stator runs: the DynamoDB API")
                 .contains("any web page can reach the tables", "--allowed-origins")
                 .contains("http://localhost:8000")
                 .contains("any access key is accepted")

@@ -54,14 +54,15 @@ final class ExpiryCursor {
     }
 
     /** Begins a scan, and returns its range, which ends before the current second. */
-    StoreRange begin(GroupId group, long nowSeconds, long nowNanos) {
+    StoreRange begin(GroupId group, ExpiryClock clock, long nowNanos) {
+        long nowSeconds = clock.nowSeconds();
         if (next.equals(OLDEST) || oldestAtNanos - nowNanos <= 0) {
             next = OLDEST;
             oldestAtNanos = nowNanos + OLDEST_EVERY_NANOS;
         }
         backTo(Math.min(addedSeconds, nowSeconds)); // The clock may have gone back.
         addedSeconds = Long.MAX_VALUE;
-        long oldestSeconds = ExpiryRule.oldestSeconds(nowSeconds);
+        long oldestSeconds = clock.oldestSeconds();
         if (next.seconds() < oldestSeconds) {
             next = new Expiry(oldestSeconds, PlacementKey.FIRST);
         }

@@ -4,7 +4,6 @@ import dev.stator.model.AttributeValue;
 import dev.stator.model.Item;
 import dev.stator.protocol.format.Command.ExpiryMove;
 import java.math.BigDecimal;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param attributeName the name of a top-level attribute
  */
 record ExpiryRule(String attributeName) {
-    private static final long MAX_AGE_DAYS = 5 * 365;
-    private static final long MAX_AGE_SECONDS = TimeUnit.DAYS.toSeconds(MAX_AGE_DAYS);
-
     /** A bound far above any time that a clock will reach. */
     private static final BigDecimal MAX_SECONDS = BigDecimal.valueOf(Long.MAX_VALUE >> 1);
 
@@ -37,13 +33,8 @@ record ExpiryRule(String attributeName) {
         return from == to ? ExpiryMove.NONE : new ExpiryMove(from, to);
     }
 
-    boolean isExpired(Item item, long nowSeconds) {
+    boolean isExpired(Item item, ExpiryClock clock) {
         long seconds = secondsOf(item);
-        return seconds >= oldestSeconds(nowSeconds) && seconds < nowSeconds;
-    }
-
-    /** Returns the oldest expiry time that counts. An item with an earlier one is never deleted. */
-    static long oldestSeconds(long nowSeconds) {
-        return Math.max(1, nowSeconds - MAX_AGE_SECONDS);
+        return seconds >= clock.oldestSeconds() && seconds < clock.nowSeconds();
     }
 }

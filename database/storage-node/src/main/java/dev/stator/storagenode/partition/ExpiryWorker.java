@@ -88,6 +88,7 @@ final class ExpiryWorker {
     private long generation;
 
     private boolean busy;
+    private boolean hasClockMoved;
     private @Nullable ExpirySearch search;
     private long nextNanos;
 
@@ -146,6 +147,11 @@ final class ExpiryWorker {
         cursor.applied(lsn);
     }
 
+    /** Makes the next check due at once. */
+    void clockMoved() {
+        hasClockMoved = true;
+    }
+
     /** Returns the expired items that are not deleted yet. Only the leader knows them. */
     ExpiredItems backlog() {
         return backlog.size();
@@ -163,6 +169,14 @@ final class ExpiryWorker {
         }
         if (rule == null) {
             return Long.MAX_VALUE;
+        }
+        if (hasClockMoved) {
+            if (busy) {
+                return DELETES_EVERY_NANOS;
+            }
+            hasClockMoved = false;
+            cursor.restart();
+            nextNanos = nowNanos;
         }
         if (busy || nextNanos - nowNanos > 0) {
             return busy ? CHECK_EVERY_NANOS : nextNanos - nowNanos;
@@ -311,10 +325,10 @@ final class ExpiryWorker {
     // ---- Deletes
 
     private void deleteExpired(long nowNanos) {
-        long nowSeconds = TimeUnit.MILLISECONDS.toSeconds(host.wallClockMillis());
+        ExpiryClock clock = host.expiryClock();
         DueItems page = new DueItems();
         scan(
-                cursor.begin(partition.group(), nowSeconds, nowNanos),
+                cursor.begin(partition.group(), clock, nowNanos),
                 page,
                 () -> {
                     if (page.due.isEmpty()) {
@@ -323,7 +337,7 @@ final class ExpiryWorker {
                         return;
                     }
                     backlog.found(page.due, page.due.size() == DELETES_MAX);
-                    count(nowSeconds, nowNanos, () -> delete(page.due, nowNanos));
+                    count(clock.nowSeconds(), nowNanos, () -> delete(page.due, nowNanos));
                 });
     }
 
@@ -440,8 +454,7 @@ final class ExpiryWorker {
         private long pauseNanos() {
             long nowMillis = host.wallClockMillis();
             long tookMillis = Math.clamp(nowMillis - beganMillis, 0, ROUND_MILLIS_MAX);
-            long lateSeconds =
-                    TimeUnit.MILLISECONDS.toSeconds(nowMillis) - due.getFirst().seconds();
+            long lateSeconds = host.expiryClock().nowSeconds() - due.getFirst().seconds();
             double busy = host.load();
             double factor = Math.max(PAUSE_FACTOR_MIN, PAUSE_FACTOR * busy * busy);
             return (long) (TimeUnit.MILLISECONDS.toNanos(tookMillis) * factor)

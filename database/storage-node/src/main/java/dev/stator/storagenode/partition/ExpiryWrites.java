@@ -40,7 +40,7 @@ final class ExpiryWrites {
         if (conflict != null) {
             queues.answerUnchanged(queue, caller, conflict);
         } else if (before != null
-                && rules.isExpired(before.item(), host.wallClockMillis())
+                && rules.isExpired(before.item(), host.expiryClock())
                 && versions.mayExpire(before)) {
             Written answer = new Written(Optional.empty(), Optional.empty(), before.sizeBytes(), 0);
             itemWrites.propose(queue, caller, new WriteOutcome.Changed(null, 0, answer), expire);

@@ -154,8 +154,12 @@ record ItemVersions(
     }
 
     private boolean isEarlyExpiry(Version write, StoredItem item) {
-        return write.isExpiryOf(item.version(global().region()))
-                && !rules.isExpired(item.item(), host.wallClockMillis() + EXPIRY_SKEW_MILLIS);
+        if (!write.isExpiryOf(item.version(global().region()))) {
+            return false;
+        }
+        long skewSeconds = TimeUnit.MILLISECONDS.toSeconds(EXPIRY_SKEW_MILLIS);
+        ExpiryClock clock = host.expiryClock();
+        return !rules.isExpired(item.item(), clock.movedTo(clock.nowSeconds() + skewSeconds));
     }
 
     /**

@@ -296,6 +296,11 @@ public final class Partition {
 
     // ---- Expiry
 
+    /** Notes that a test has set the {@link ExpiryClock}. */
+    public void onClockMoved() {
+        expiry.clockMoved();
+    }
+
     /**
      * Deletes expired items.
      *

@@ -148,6 +148,8 @@ public interface PartitionHost {
     /** Returns the wall clock in milliseconds since 1970, for the timestamps of items. */
     long wallClockMillis();
 
+    ExpiryClock expiryClock();
+
     /**
      * Returns the latest timestamp that any leader may have closed by now; zero without an archive.
      */

@@ -269,9 +269,9 @@ final class TableRules {
     }
 
     /** Returns whether the time to live of an item has passed. */
-    boolean isExpired(Item item, long nowMillis) {
+    boolean isExpired(Item item, ExpiryClock clock) {
         ExpiryRule rule = tracking.expiry();
-        if (rule == null || !rule.isExpired(item, nowMillis / 1_000)) {
+        if (rule == null || !rule.isExpired(item, clock)) {
             return false;
         }
         var setting = metadata == null ? null : metadata.definition().timeToLive();
@@ -279,7 +279,7 @@ final class TableRules {
                 setting != null
                         && setting.enabled()
                         && item.get(setting.attributeName()) instanceof AttributeValue.N(var time)
-                        && time.value().doubleValue() * 1_000 <= nowMillis,
+                        && time.value().doubleValue() <= clock.nowSeconds(),
                 "an item expires only after the time in the attribute that the metadata names");
         return true;
     }

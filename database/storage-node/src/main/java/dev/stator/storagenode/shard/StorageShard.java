@@ -1,5 +1,6 @@
 package dev.stator.storagenode.shard;
 
+import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.clock.ClockJumps;
 import dev.stator.protocol.items.PartitionResponse.NotLeader;
@@ -40,6 +41,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -299,6 +301,17 @@ public final class StorageShard {
         // A replica that joins has only a tombstone until it has its first log.
         if (!replicas.tombstones().checkpoint(group) && replica != null) {
             shard.checkpoints().request(replica, now);
+        }
+    }
+
+    /** Has the partitions of these tables look for expired items at once. */
+    public void onClockMoved(Set<TableId> tables, long now) {
+        shard.beginEvent(now);
+        for (HostedReplica replica : replicas.byGroup().values()) {
+            if (tables.contains(new TableId(replica.descriptor().tableId()))) {
+                replica.partition().onClockMoved();
+                replica.wakeUnlessFollower();
+            }
         }
     }
 

@@ -18,6 +18,7 @@ import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.storagenode.indexes.IndexedTable.Envelope;
 import dev.stator.storagenode.indexes.IndexedTable.Group;
+import dev.stator.storagenode.partition.ExpiryClock;
 import dev.stator.storagenode.partition.ItemCache;
 import dev.stator.storagenode.partition.Partition;
 import dev.stator.storagenode.partition.PlainPartitionHost;
@@ -180,6 +181,11 @@ final class Replica implements PlainPartitionHost, FeedHost {
     @Override
     public long collectionBytesMax() {
         return Long.MAX_VALUE;
+    }
+
+    @Override
+    public ExpiryClock expiryClock() {
+        return ExpiryClock.atMillis(wallClockMillis());
     }
 
     @Override

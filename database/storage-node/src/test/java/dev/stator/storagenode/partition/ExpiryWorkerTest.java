@@ -433,7 +433,7 @@ class ExpiryWorkerTest {
                                 new AttributeValue.N(new DecimalNumber(new BigDecimal(seconds)))));
         ExpiryRule rule = new ExpiryRule("v");
 
-        assertThat(rule.isExpired(item, 2_000_000_000)).isEqualTo(isExpired);
+        assertThat(rule.isExpired(item, ExpiryClock.at(2_000_000_000))).isEqualTo(isExpired);
         assertThat(rule.secondsOf(Item.of(Map.of("v", new AttributeValue.S(seconds))))).isZero();
     }
 

@@ -260,6 +260,11 @@ final class ScriptedHost implements PlainPartitionHost {
     }
 
     @Override
+    public ExpiryClock expiryClock() {
+        return ExpiryClock.atMillis(wallClockMillis());
+    }
+
+    @Override
     public long wallClockMillis() {
         return wallClockMillis;
     }

@@ -7,6 +7,7 @@ import dev.stator.protocol.store.ChainedReads;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StoreRanges;
 import dev.stator.replication.GroupId;
+import dev.stator.storagenode.partition.ExpiryClock;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
 import dev.stator.storagenode.shard.port.ScrubPort;
 import dev.stator.storagenode.shard.port.ShardPort;
@@ -53,8 +54,13 @@ public interface PlainShardPort extends ShardPort {
     default void indexRepairChanged(GroupId source, TableId index, boolean repairs) {}
 
     @Override
-    default boolean awaitIndex(TableId table, Runnable then) {
+    default boolean awaitIndex(TableId table, Tenant reader, Runnable then) {
         return false;
+    }
+
+    @Override
+    default Optional<ExpiryClock> movedClock(TableId table) {
+        return Optional.empty();
     }
 
     @Override

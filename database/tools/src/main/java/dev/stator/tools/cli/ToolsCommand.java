@@ -5,6 +5,7 @@ import dev.stator.interchange.command.CommandHelp;
 import dev.stator.interchange.command.CommandList;
 import dev.stator.interchange.command.VersionLines;
 import dev.stator.model.validation.Misspelling;
+import dev.stator.tools.cli.AdminSubcommand.Terminal;
 import dev.stator.tools.importexport.ImportExportException;
 import dev.stator.tools.load.BenchException;
 import java.io.IOException;
@@ -59,6 +60,8 @@ public final class ToolsCommand {
             case "export" -> new ExportCommand(out, err, environment).spec();
             case "import" -> new ImportCommand(out, err, environment).spec();
             case "tail" -> new TailCommand(out, err, environment).spec();
+            case "reset" -> new ResetCommand(new Terminal(out, environment)).spec();
+            case "requests" -> new RequestsCommand(new Terminal(out, environment), err).spec();
             case "admin" -> new AdminCommand(out, environment).spec();
             case "support-bundle" -> new SupportBundleCommand(out, environment).spec();
             case "canary" -> new CanaryCommand(out, err, environment).spec();

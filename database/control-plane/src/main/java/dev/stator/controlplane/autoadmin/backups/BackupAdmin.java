@@ -72,6 +72,11 @@ public final class BackupAdmin {
         return maintenance.isIdle();
     }
 
+    /** Returns whether a restore reads the backup, or is about to. */
+    public boolean isRead(Backup backup) {
+        return rules.isRead(backup);
+    }
+
     public void request(AdminRequest.AboutBackups request, Consumer<AdminResponse> reply) {
         if (context.records().isLoaded() && context.records().level() < FeatureLevel.RESTORES) {
             context.answerAsLeader(() -> Compatibility.answerOfOlder(request), reply);

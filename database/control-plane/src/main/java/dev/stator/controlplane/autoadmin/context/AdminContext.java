@@ -24,6 +24,7 @@ import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.scheduling.TaskQueue;
+import dev.stator.protocol.throttling.ThrottlingMode;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.LinkedHashMap;
@@ -236,6 +237,14 @@ public final class AdminContext {
     public Throttling throttling() {
         return Throttling.of(host().configuredThrottling(), records.throttling())
                 .atLevel(records.level());
+    }
+
+    /**
+     * Returns whether tables have as few partitions as they can. In memory a partition costs more
+     * than a test's items, and only throttling gives it a cap.
+     */
+    public boolean savesPartitions() {
+        return host().isInMemory() && throttling().mode() == ThrottlingMode.OFF;
     }
 
     /** Returns the node's display name, also for recently removed nodes. */

@@ -1,6 +1,7 @@
 package dev.stator.controlplane.autoadmin.context;
 
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.jobs.JobWorker;
@@ -16,6 +17,11 @@ import java.util.function.Consumer;
 public interface AdminHost {
     /** Called once for each table whose settings name a key for encryption at rest. */
     void encryptionKeyNamed(TableDescriptor table);
+
+    /** Called when a table's record was read or written, before its partitions learn of it. */
+    void tableChanged(TableDescriptor table);
+
+    void tableRemoved(TableId table);
 
     /** Returns the highest feature level that every node of the cluster currently offers. */
     int offeredLevel();
@@ -48,6 +54,9 @@ public interface AdminHost {
      * stays in the shard of its parent, so a table never spreads further.
      */
     int shardsOfEachTable();
+
+    /** Returns whether the whole cluster is in the memory of this process. */
+    boolean isInMemory();
 
     /**
      * Answers a request about the replicas of this node.

@@ -2,6 +2,7 @@ package dev.stator.controlplane.autoadmin.records;
 
 import dev.stator.model.Item;
 import dev.stator.model.key.XxHash64;
+import dev.stator.model.table.GlobalTable;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.MemberDescriptor;
 import dev.stator.model.table.PartitionDescriptor;
@@ -273,6 +274,22 @@ public record TableRecord(
                         table.withSettings(streams.isEmpty() ? settings.withStream(null) : settings)
                                 .withStatus(TableStatus.DELETING))
                 .withStreamEnded();
+    }
+
+    /**
+     * Returns the next version, which deletes the table and leaves nothing of it: no stream, no
+     * system backup, and no replica that other regions are told about.
+     */
+    public TableRecord discarded() {
+        TableSettings settings =
+                table.settings()
+                        .withDeletionProtection(false)
+                        .withRecovery(null)
+                        .withStream(null)
+                        .withGlobal(null)
+                        .withFormer(GlobalTable.FormerReplicas.NONE);
+        return changed(table.withSettings(settings).withStatus(TableStatus.DELETING))
+                .with(version + 1, List.of(), isDefined);
     }
 
     // ---- Streams

@@ -85,11 +85,15 @@ final class SplitSelector {
         return requests;
     }
 
-    private static List<SplitRequest> widest(
+    private List<SplitRequest> widest(
             TableRecord record,
             List<PartitionDescriptor> partitions,
             TableSettings.Billing billing) {
-        int lacking = InitialPartitions.count(billing) - partitions.size();
+        int wanted =
+                context.savesPartitions()
+                        ? InitialPartitions.fewest(billing)
+                        : InitialPartitions.count(billing);
+        int lacking = wanted - partitions.size();
         if (lacking <= 0
                 || record.splits().stream().anyMatch(split -> split.indexIn(partitions) >= 0)) {
             return List.of();

@@ -168,7 +168,7 @@ final class CreateTask extends TableTask {
         TableDescriptor table =
                 wanted.withIdentity(identity)
                         .withStatus(TableStatus.CREATING)
-                        .withPartitions(layout.partitions(wanted.settings().billing()));
+                        .withPartitions(layout.partitions(wanted.settings()));
         return layout.withIndexes(table);
     }
 }

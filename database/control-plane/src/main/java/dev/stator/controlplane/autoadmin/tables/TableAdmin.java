@@ -180,11 +180,13 @@ public final class TableAdmin {
     }
 
     public void changed(TableRecord record) {
+        context.host().tableChanged(record.table());
         keyWarnings.note(record.table());
         workflows.changed(record);
     }
 
     public void removed(TableId table) {
+        context.host().tableRemoved(table);
         keyWarnings.forget(table);
         workflows.removed(table);
     }

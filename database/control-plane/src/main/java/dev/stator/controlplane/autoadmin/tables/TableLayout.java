@@ -24,6 +24,7 @@ final class TableLayout {
     private final Placement placement;
     private final Counters first;
     private final int shards;
+    private final boolean savesPartitions;
     private int tables;
     private int groups;
 
@@ -35,6 +36,7 @@ final class TableLayout {
                         context.usage().freeCapacity());
         this.first = context.records().counters();
         this.shards = context.host().shardsOfEachTable();
+        this.savesPartitions = context.savesPartitions();
     }
 
     /** Returns the counters after the identifiers that this layout has used. */
@@ -46,9 +48,18 @@ final class TableLayout {
         return new TableId(first.nextTable() + tables++);
     }
 
-    List<PartitionDescriptor> partitions(TableSettings.Billing billing) {
+    /** A table with a stream has its usual partitions, because consumers see them as shards. */
+    List<PartitionDescriptor> partitions(TableSettings settings) {
+        return partitions(settings.billing(), savesPartitions && settings.stream() == null);
+    }
+
+    private List<PartitionDescriptor> partitions(TableSettings.Billing billing, boolean areFewest) {
         List<PartitionDescriptor> partitions = new ArrayList<>();
-        for (KeyRange range : InitialPartitions.ranges(billing, shards)) {
+        List<KeyRange> ranges =
+                areFewest
+                        ? KeyRange.splitEvenly(InitialPartitions.fewest(billing))
+                        : InitialPartitions.ranges(billing, shards);
+        for (KeyRange range : ranges) {
             long group = first.nextGroup() + groups++;
             List<MemberDescriptor> members = new ArrayList<>();
             for (Member member : placement.members(group)) {
@@ -77,9 +88,8 @@ final class TableLayout {
                 newTableId(),
                 partitions(
                         new TableSettings.Billing(
-                                billing.mode(),
-                                index.throughput(),
-                                billing.onDemandSinceMillis())));
+                                billing.mode(), index.throughput(), billing.onDemandSinceMillis()),
+                        savesPartitions));
     }
 
     static boolean hasUnplacedIndexes(TableDescriptor table) {

@@ -15,6 +15,8 @@ import dev.stator.model.admin.PolicyCall;
 import dev.stator.model.admin.RegionCall;
 import dev.stator.model.admin.ReplicationCall;
 import dev.stator.model.admin.ScrubCall;
+import dev.stator.model.admin.TestCall;
+import dev.stator.model.error.ApiError;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.IamResource;
 import dev.stator.router.operations.context.OperationContext;
@@ -28,6 +30,14 @@ import java.util.Optional;
  * router builds the other answers from what auto-admin and the nodes report.
  */
 public record OperatorRequest(Operation operation, OperatorCall<?> call) implements ApiRequest {
+    /**
+     * The router's answer to a test's call that the caller may make. The embedded cluster takes it
+     * as the permission, and runs the call itself.
+     */
+    public static final ApiError NOT_FOR_TESTS =
+            new ApiError.AccessDenied(
+                    "Only 'stator start' serves the calls for tests. This server is a 'stator node'.");
+
     @Override
     public void start(OperationContext context) {
         authorize(context);
@@ -82,6 +92,7 @@ public record OperatorRequest(Operation operation, OperatorCall<?> call) impleme
                                     explain,
                                     new PolicyCall.AccessExplanation(
                                             "", List.of(), Optional.of("Not explained"))));
+            case TestCall<?> _ -> context.fail(NOT_FOR_TESTS);
             case JobCall.ListJobs list -> JobOperations.list(list, context);
             case JobCall.CancelJob cancel -> JobOperations.cancel(cancel, context);
             case JobCall.RestoreArchivedTable restore -> JobOperations.restore(restore, context);

@@ -48,6 +48,29 @@ public record SettingsChange(
                     Optional.empty(),
                     false);
 
+    /** Returns the change that gives a mapping these settings. */
+    public static SettingsChange to(MappingSettings settings) {
+        return new SettingsChange(
+                Optional.of(settings.functionName()),
+                Optional.of(settings.isEnabled()),
+                Optional.of(settings.batchSize()),
+                Optional.of(settings.batchingWindowSeconds()),
+                Optional.of(settings.parallelizationFactor()),
+                Optional.of(settings.recordAgeSecondsMax()),
+                Optional.of(settings.retriesMax()),
+                Optional.of(settings.bisects()),
+                Optional.of(settings.reportsItemFailures()),
+                Optional.of(settings.filterPatterns()),
+                settings.failureDestination()
+                        .map(destination ->
+                                switch (destination) {
+                                    case FailureDestination.Bucket(String name) ->
+                                            "arn:aws:s3:::" + name;
+                                    case FailureDestination.Queue(String arn) -> arn;
+                                }),
+                Optional.of(settings.asksForMetrics()));
+    }
+
     /**
      * Authorizes the function and the destination, and refuses what the account may not use. A
      * mapping keeps a record age or a pattern that it has, even if no new mapping could have it.

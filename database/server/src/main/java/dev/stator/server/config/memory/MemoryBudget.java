@@ -166,6 +166,16 @@ public record MemoryBudget(
         return share(clusterHeapBytes(), 6, 4096 * MIB);
     }
 
+    /** Returns the memory for the recent requests. It is outside the shares. */
+    public long requestLogBytes() {
+        return share(heapBytes, 2, 16 * MIB);
+    }
+
+    /** Returns the memory for the states that tests have saved. It is outside the shares. */
+    public long savedStateBytes() {
+        return heapBytes / PARTS * 8;
+    }
+
     /** Returns the memory for the last day of the tables' metrics. It is outside the shares. */
     public long tableHistoryBytes() {
         return share(clusterHeapBytes(), 1, 10 * MIB);

@@ -5,6 +5,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.Decision;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
@@ -59,6 +60,20 @@ public class ApiCall implements Router.Requester {
         };
     }
 
+    /** Returns a call that runs the action in place of one error. It must not be a dry run. */
+    public ApiCall onError(ApiError expected, Runnable action) {
+        return new ApiCall(this, request, caller) {
+            @Override
+            public void fail(ApiError error) {
+                if (error.equals(expected)) {
+                    action.run();
+                } else {
+                    super.fail(error);
+                }
+            }
+        };
+    }
+
     ParseMemory parseMemory(int textBytes) {
         return exchange.reservation().forParsing(textBytes);
     }
@@ -73,6 +88,11 @@ public class ApiCall implements Router.Requester {
      */
     public boolean isProbe() {
         return isProbe;
+    }
+
+    /** Returns whether the client has left, or has had an error for waiting too long. */
+    public boolean isOver() {
+        return exchange.isOver() || hasLeft();
     }
 
     public CallerIdentity caller() {
@@ -144,6 +164,11 @@ public class ApiCall implements Router.Requester {
     @Override
     public void charge(long costNanos) {
         exchange.accounting().charge(costNanos);
+    }
+
+    @Override
+    public void consumed(ConsumedUnits units) {
+        exchange.consumed(units);
     }
 
     @Override

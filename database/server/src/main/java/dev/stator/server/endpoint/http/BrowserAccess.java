@@ -3,6 +3,7 @@ package dev.stator.server.endpoint.http;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.config.WebOrigins;
+import dev.stator.server.endpoint.console.ConsoleSite;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.function.Predicate;
@@ -24,24 +25,34 @@ public record BrowserAccess(WebOrigins origins, Predicate<String> hosts) {
     /** Refuses a request that a browser sends for a page which this server has not served. */
     void refuseOtherOrigins(HttpRequest request, RequestTarget target) {
         String origin = request.headers().get(HttpHeaderNames.ORIGIN);
-        // Browsers send this header only to HTTPS and local addresses. It survives a proxy.
-        String relation = request.headers().get("sec-fetch-site");
         String cause =
                 origin != null && allowed(origin) == null
                         ? ": the setting 'allowedOrigins' does not list it"
                         : "";
 
-        if (origin != null
-                && !(relation == null
-                        ? isSameOrigin(target, origin)
-                        : relation.equals("same-origin"))) {
+        if (origin != null && !isSameOrigin(request, target, origin)) {
             throw new ApiException(
                     new ApiError.AccessDenied(
                             "A web page of another origin may not make this call" + cause));
         }
     }
 
-    private static boolean isSameOrigin(RequestTarget target, String origin) {
+    /** Returns whether a browser has sent the request for this server's console. */
+    static boolean isOfConsole(HttpRequest request, RequestTarget target) {
+        String origin = request.headers().get(HttpHeaderNames.ORIGIN);
+        return origin != null
+                && isSameOrigin(request, target, origin)
+                && request.headers()
+                        .get(HttpHeaderNames.REFERER, "")
+                        .startsWith(origin + ConsoleSite.PATH);
+    }
+
+    private static boolean isSameOrigin(HttpRequest request, RequestTarget target, String origin) {
+        // Browsers send this header only to HTTPS and local addresses. It survives a proxy.
+        String relation = request.headers().get("sec-fetch-site");
+        if (relation != null) {
+            return relation.equals("same-origin");
+        }
         return origin.equalsIgnoreCase("http://" + target.host())
                 || origin.equalsIgnoreCase("https://" + target.host());
     }

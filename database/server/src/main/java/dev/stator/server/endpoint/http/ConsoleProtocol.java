@@ -12,6 +12,7 @@ import dev.stator.server.endpoint.json.ParseMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 import java.util.Optional;
@@ -21,7 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the requests below {@code /console}. Pages of other origins cannot read its responses.
+ * Answers the requests below {@code /console}, and leads a browser there from {@code /}. Pages of
+ * other origins cannot read its responses.
  */
 final class ConsoleProtocol implements ClientProtocol {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleProtocol.class);
@@ -42,12 +44,21 @@ final class ConsoleProtocol implements ClientProtocol {
     @Override
     public boolean accepts(RequestHead head) {
         if (head.target().isRoot()) {
-            return false;
+            return isNavigation(head);
         }
         String path = head.target().pathAndQuery();
         return head.isPost()
                 ? FileConversion.at(path).isPresent()
                 : head.isGetOrHead() && ConsoleSite.nameIn(path).isPresent();
+    }
+
+    /**
+     * Returns whether a person has opened the URL in a browser. The Accept header does not show
+     * that: Java's HTTP client asks for HTML too.
+     */
+    private static boolean isNavigation(RequestHead head) {
+        return head.method().equals(HttpMethod.GET)
+                && head.headers().contains(HttpHeaderNames.UPGRADE_INSECURE_REQUESTS);
     }
 
     @Override
@@ -60,7 +71,13 @@ final class ConsoleProtocol implements ClientProtocol {
     public void handle(Exchange exchange, RequestBody body) {
         RequestHead head = exchange.head();
         String path = head.target().pathAndQuery();
-        if (head.isGetOrHead()) {
+        if (head.target().isRoot()) {
+            Response redirect =
+                    HttpResponses.plain(HttpResponseStatus.FOUND, head, ConsoleSite.PATH);
+            header(redirect, "location", ConsoleSite.PATH);
+            header(redirect, "cache-control", "no-store");
+            exchange.respond(redirect);
+        } else if (head.isGetOrHead()) {
             serve(exchange, ConsoleSite.nameIn(path).orElseThrow());
         } else if (DynamoDbProtocol.postsJson(head, body)) {
             checks.requireSameOrigin(head);

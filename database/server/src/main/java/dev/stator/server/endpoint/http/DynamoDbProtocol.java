@@ -1,6 +1,7 @@
 package dev.stator.server.endpoint.http;
 
 import dev.stator.api.catalogue.Operation;
+import dev.stator.api.catalogue.Trait;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.router.operations.ApiRequest;
@@ -30,6 +31,7 @@ final class DynamoDbProtocol implements ClientProtocol {
                     "The access key is not an operator's: its entry in the configuration needs"
                             + " 'operator: true'");
     private static final ApiError MALFORMED = new ApiError.Serialization("");
+    private static final byte[] NO_MEMBERS = {'{', '}'};
 
     private final ApiJson json;
     private final ResponseFormat format;
@@ -90,14 +92,15 @@ final class DynamoDbProtocol implements ClientProtocol {
         try {
             caller = checks.verify(exchange, sent, signingService(head));
             if (operation.isForOperators() && !caller.mayOperate()) {
-                throw new ApiException(NO_OPERATOR);
+                throw new ApiException(refusalOf(operation));
             }
         } catch (ApiException refused) {
             throw unlessMalformed(body, refused);
         }
         exchange.sender().setVerified(caller.accountId());
         exchange.audit().recordBody(body, List.of());
-        if (body.length() == 0) {
+        exchange.log(caller, body);
+        if (body.length() == 0 && !operation.has(Trait.FOR_TESTS)) {
             throw new ApiException(MALFORMED);
         }
         ParseMemory memory = exchange.reservation().forParsing(sent.length());
@@ -108,6 +111,13 @@ final class DynamoDbProtocol implements ClientProtocol {
         } else {
             dispatch(exchange, operation, caller, parse(operation, body, memory));
         }
+    }
+
+    private static ApiError refusalOf(Operation operation) {
+        return operation.has(Trait.FOR_TESTS)
+                ? new ApiError.AccessDenied(
+                        "The access key needs a policy that allows " + operation.action().name())
+                : NO_OPERATOR;
     }
 
     private Operation requireOperation(RequestHead head, RequestBody body) {
@@ -123,7 +133,9 @@ final class DynamoDbProtocol implements ClientProtocol {
     }
 
     private ApiRequest parse(Operation operation, RequestBody body, ParseMemory memory) {
-        return json.read(operation, body.bytes(), body.offset(), body.length(), memory);
+        return body.length() == 0
+                ? json.read(operation, NO_MEMBERS, 0, NO_MEMBERS.length)
+                : json.read(operation, body.bytes(), body.offset(), body.length(), memory);
     }
 
     private void dispatch(

@@ -3,12 +3,17 @@ package dev.stator.server.endpoint.http;
 import dev.stator.api.shapes.ApiResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.router.admission.WaitingRequests;
 import dev.stator.router.metering.RequestOutcome;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.routing.Overload;
+import dev.stator.server.endpoint.http.BodyDecompression.RequestBody;
+import dev.stator.server.endpoint.requests.RequestLog;
+import dev.stator.server.security.signature.CallerIdentity;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpUtil;
+import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -43,6 +48,9 @@ final class Exchange {
     private ResponseFormat format;
     private @Nullable Response response;
 
+    /** Null unless the request is logged. */
+    private @Nullable RequestLogging logging;
+
     Exchange(
             HttpConnection connection,
             RequestHead head,
@@ -75,6 +83,21 @@ final class Exchange {
 
     AuditedRequest audit() {
         return audit;
+    }
+
+    /** Has the request logged when it ends, if the server keeps requests. */
+    void log(CallerIdentity caller, RequestBody body) {
+        RequestLog log = loop().requestLog();
+        if (log != null) {
+            ByteBuffer bytes = ByteBuffer.wrap(body.bytes(), body.offset(), body.length());
+            logging = RequestLogging.begin(log, head, caller, bytes);
+        }
+    }
+
+    void consumed(ConsumedUnits units) {
+        if (logging != null) {
+            logging.add(units);
+        }
     }
 
     ResponseFormat format() {
@@ -165,7 +188,7 @@ final class Exchange {
 
     /** Sends an answer that another thread has serialized. Runs in the event loop. */
     void sendSerialized(ApiResponse answer, Response serialized) {
-        audit.recordEnd(answer);
+        recordEnd(answer);
         if (claim(RequestOutcome.SUCCESS)) {
             accounting.count(RequestOutcome.SUCCESS);
             connection.respond(this, serialized);
@@ -174,8 +197,15 @@ final class Exchange {
         }
     }
 
-    private void answerInLoop(ApiResponse answer) {
+    private void recordEnd(ApiResponse answer) {
         audit.recordEnd(answer);
+        if (logging != null) {
+            logging.succeed(accounting.elapsedNanos());
+        }
+    }
+
+    private void answerInLoop(ApiResponse answer) {
+        recordEnd(answer);
         if (!claim(RequestOutcome.SUCCESS)) {
             return;
         }
@@ -188,6 +218,9 @@ final class Exchange {
 
     void fail(ApiError error) {
         audit.recordEnd(error, format);
+        if (logging != null) {
+            logging.fail(error, format.mappingOf(error), accounting.elapsedNanos());
+        }
         if (!claim(RequestOutcome.of(error))) {
             return;
         }
@@ -201,6 +234,9 @@ final class Exchange {
     /** Sends a finished response, unless the exchange is over. Runs in the event loop. */
     void respond(Response ready) {
         audit.recordEnd(ready.status());
+        if (logging != null) {
+            logging.end(ready.status().code(), accounting.elapsedNanos());
+        }
         if (claim(RequestOutcome.REFUSED)) {
             connection.respond(this, ready);
         } else {

@@ -2,6 +2,7 @@ package dev.stator.server.endpoint.http;
 
 import dev.stator.router.admission.WaitingRequests;
 import dev.stator.server.endpoint.json.ApiJson;
+import dev.stator.server.endpoint.requests.RequestLog;
 import dev.stator.server.monitoring.availability.Measurements;
 import dev.stator.server.monitoring.metrics.RequestMeter;
 import dev.stator.server.network.transport.SocketThreads;
@@ -223,6 +224,11 @@ public final class HttpServer implements AutoCloseable {
      */
     public void countInto(int region, Measurements measurements) {
         loops.values().forEach(loop -> loop.countInto(region, measurements));
+    }
+
+    /** Has the requests of applications logged from now on. */
+    public void logInto(RequestLog log) {
+        loops.values().forEach(loop -> loop.logInto(log));
     }
 
     public int openConnections() {

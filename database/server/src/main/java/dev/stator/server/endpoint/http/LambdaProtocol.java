@@ -89,6 +89,7 @@ final class LambdaProtocol implements ClientProtocol {
         checks.checkOrigin(head, route.operation());
         CallerIdentity caller = checks.authenticate(exchange, sent, signingService(head));
         exchange.audit().recordBody(body, route.members(head.target()));
+        exchange.log(caller, body);
         ApiRequest request =
                 json.readLambda(
                         route.operation(),

@@ -1,5 +1,6 @@
 package dev.stator.server.endpoint.http;
 
+import dev.stator.server.endpoint.requests.RequestLog;
 import dev.stator.server.monitoring.availability.ApplicationReports;
 import dev.stator.server.monitoring.availability.LoopCounts;
 import dev.stator.server.monitoring.availability.Measurements;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that the connections of one event loop share. Any thread may read the index and the
@@ -38,6 +40,8 @@ final class LoopContext {
     private final Map<Integer, ApplicationReports> reports = new ConcurrentHashMap<>();
     private final Map<Integer, LoopCounts> otherRegionCounts = new HashMap<>();
     private final Set<HttpConnection> connections = new LinkedHashSet<>();
+
+    private volatile @Nullable RequestLog requestLog;
 
     LoopContext(int index, EventLoop eventLoop, int backlog, long roundTripNanos) {
         this.pauses = new LoopPauses(backlog, System.nanoTime());
@@ -80,6 +84,16 @@ final class LoopContext {
         return region == 0
                 ? counts
                 : otherRegionCounts.computeIfAbsent(region, _ -> new LoopCounts());
+    }
+
+    /** Has the requests logged from now on. Any thread may call it. */
+    void logInto(RequestLog log) {
+        requestLog = log;
+    }
+
+    /** Returns null unless requests are logged. */
+    @Nullable RequestLog requestLog() {
+        return requestLog;
     }
 
     /** Publishes a region's counts at each tick, from now on. Any thread may call it. */

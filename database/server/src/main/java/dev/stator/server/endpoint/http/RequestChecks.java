@@ -1,6 +1,7 @@
 package dev.stator.server.endpoint.http;
 
 import dev.stator.api.catalogue.Operation;
+import dev.stator.api.catalogue.Trait;
 import dev.stator.model.error.ApiException;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.routing.Overload;
@@ -22,12 +23,17 @@ import org.jspecify.annotations.Nullable;
  * after its signature is verified.
  */
 final class RequestChecks {
+    /** Names the access key of an unsigned call for tests. */
+    private static final String ACCESS_KEY = "x-stator-access-key";
+
     private final SigV4Verifier verifier;
+    private final String region;
     private final BrowserAccess browsers;
     private final int bodyBytesMax;
 
     RequestChecks(SigV4Verifier verifier, HttpServerConfig config) {
         this.verifier = verifier;
+        region = config.region();
         browsers = config.browsers();
         bodyBytesMax = config.limits().bodyBytes();
     }
@@ -53,7 +59,7 @@ final class RequestChecks {
     void checkOrigin(RequestHead head, Operation operation) {
         // A browser may remember a preflight from before the setting changed.
         boolean isUnlisted = head.origin() != null && head.allowedOrigin() == null;
-        if (isUnlisted || operation.isForOperators()) {
+        if (isUnlisted || (operation.isForOperators() && !operation.has(Trait.FOR_TESTS))) {
             requireSameOrigin(head);
         }
     }
@@ -70,6 +76,18 @@ final class RequestChecks {
      */
     CallerIdentity verify(Exchange exchange, RequestBody sent, @Nullable String service) {
         RequestHead head = exchange.head();
+        if (needsNoSignature(head)) {
+            String key = head.headers().get(ACCESS_KEY, "any");
+            return exchange.audit().setSigner(CallerIdentity.ofAnyKey(key, region));
+        }
+        Operation operation = head.operation();
+        if (operation != null
+                && operation.has(Trait.FOR_TESTS)
+                && verifier.isPermissive()
+                && head.headers().contains(ACCESS_KEY)) {
+            throw ApiException.validation(
+                    "The call has both a signature and X-Stator-Access-Key. Send only one.");
+        }
         SignedMessage message =
                 new SignedMessage(
                         head.method().name(),
@@ -79,6 +97,16 @@ final class RequestChecks {
                         sent.offset(),
                         sent.length());
         return exchange.audit().setSigner(verifier.verify(message, service));
+    }
+
+    /** A test may have no SDK at hand, and a signature that is not checked adds nothing. */
+    private boolean needsNoSignature(RequestHead head) {
+        Operation operation = head.operation();
+        return operation != null
+                && operation.has(Trait.FOR_TESTS)
+                && verifier.isPermissive()
+                && !head.headers().contains(HttpHeaderNames.AUTHORIZATION)
+                && !head.target().pathAndQuery().contains("?");
     }
 
     /** Verifies the signature, and lets the connection use its account's queue and memory. */

@@ -55,6 +55,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -247,6 +248,11 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
                             positions,
                             i == GroupId.SYSTEM.shard(shards.size()) ? system : Optional.empty());
         }
+    }
+
+    /** Has the partitions of these tables look for expired items at once. */
+    public void onClockMoved(Set<TableId> tables) {
+        shards.forEach(shard -> shard.onClockMoved(tables));
     }
 
     @Override

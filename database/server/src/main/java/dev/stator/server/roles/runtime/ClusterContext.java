@@ -3,6 +3,7 @@ package dev.stator.server.roles.runtime;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.storagenode.shard.port.ShardPort;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /**
@@ -13,7 +14,7 @@ public interface ClusterContext {
     /**
      * A context that ignores updates. All nodes have one version, and the list of nodes is fixed.
      */
-    ClusterContext NONE = new OfOneProcess(_ -> {});
+    ClusterContext NONE = new OfOneProcess(_ -> {}, false, Optional.empty());
 
     /** Returns whether the node may lead groups. It may not while its wall clock is wrong. */
     boolean mayLead();
@@ -39,11 +40,19 @@ public interface ClusterContext {
     /** Reports the cluster's list of nodes, which may be slightly out of date. */
     void nodesKnown(NodeList nodes);
 
+    /** Returns whether the whole cluster is in the memory of this process. */
+    boolean isInMemory();
+
+    /** Returns empty unless all nodes are in this process. */
+    Optional<AccountClocks> accountClocks();
+
     /**
      * The context of a cluster in one process. All nodes have one version and one clock, and no
      * canaries.
      */
-    record OfOneProcess(IntConsumer onLevel) implements ClusterContext {
+    record OfOneProcess(
+            IntConsumer onLevel, boolean isInMemory, Optional<AccountClocks> accountClocks)
+            implements ClusterContext {
         @Override
         public boolean mayLead() {
             return true;

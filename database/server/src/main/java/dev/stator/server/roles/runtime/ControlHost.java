@@ -4,6 +4,7 @@ import dev.stator.controlplane.autoadmin.context.AdminHost;
 import dev.stator.controlplane.autoadmin.context.ArchivePort;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.jobs.JobWorker;
@@ -62,6 +63,21 @@ record ControlHost(
                 "table {} of account {} asks for encryption with a KMS key. The setting is stored, but Stator encrypts nothing: use encrypted disks",
                 table.name(),
                 table.accountId());
+    }
+
+    @Override
+    public boolean isInMemory() {
+        return clusterContext.isInMemory();
+    }
+
+    @Override
+    public void tableChanged(TableDescriptor table) {
+        clusterContext.accountClocks().ifPresent(clocks -> clocks.tableChanged(table));
+    }
+
+    @Override
+    public void tableRemoved(TableId table) {
+        clusterContext.accountClocks().ifPresent(clocks -> clocks.tableRemoved(table));
     }
 
     @Override

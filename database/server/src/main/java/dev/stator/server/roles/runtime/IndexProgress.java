@@ -1,6 +1,7 @@
 package dev.stator.server.roles.runtime;
 
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.replication.GroupId;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -13,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks which global secondary indexes lag behind their tables, for all nodes of one process. An
- * index follows its table within about a millisecond. A read of the index waits for that, so that a
- * client finds what it has just written.
+ * index follows its table within about a millisecond, unless the process is cold or busy. A read of
+ * the index waits for that, so that a client finds what it has just written.
  *
  * <p>The leaders of a table's partitions report each index's progress before they answer a write.
  * An index that has caught up takes no memory here, and costs its readers one map lookup. Any
@@ -22,7 +23,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class IndexProgress {
     /** The longest wait of a read. It then returns an eventually consistent result. */
-    static final long WAIT_MILLIS_MAX = 20;
+    public static final int WAIT_MILLIS_MAX = 3_000;
+
+    /** A wait leaves this long before the deadline, since a Scan waits in each partition. */
+    private static final int READ_MILLIS = 1_000;
 
     private final Map<TableId, LaggingIndex> indexes = new ConcurrentHashMap<>();
 
@@ -38,8 +42,8 @@ public final class IndexProgress {
         private final Deque<WaitingRead> waits = new ArrayDeque<>();
 
         /**
-         * Adds a read, and drops those that have timed out. All have the same timeout, so these are
-         * at the front.
+         * Adds a read, and drops those that have timed out. Most have the same timeout, so these
+         * are at the front.
          */
         void add(WaitingRead wait) {
             while (!waits.isEmpty() && waits.getFirst().done().isDone()) {
@@ -111,7 +115,7 @@ public final class IndexProgress {
      * @return false, and {@code then} is never called, if the index has caught up, or the id is not
      *     that of an index
      */
-    public boolean await(TableId index, Runnable then) {
+    public boolean await(TableId index, Tenant reader, Runnable then) {
         if (!indexes.containsKey(index)) {
             return false;
         }
@@ -126,7 +130,9 @@ public final class IndexProgress {
         if (lagging == null) {
             return false;
         }
-        done.completeOnTimeout(null, WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS).thenRun(then);
+        int leftMillis = reader.hasDeadline() ? reader.timeLeftMillis() : Integer.MAX_VALUE;
+        int millis = Math.clamp(leftMillis - READ_MILLIS, 0, WAIT_MILLIS_MAX);
+        done.completeOnTimeout(null, millis, TimeUnit.MILLISECONDS).thenRun(then);
         return true;
     }
 }

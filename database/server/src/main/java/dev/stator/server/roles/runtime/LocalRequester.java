@@ -5,6 +5,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.Decision;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.router.routing.Router;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,9 @@ public record LocalRequester(Consumer<ApiResponse> answered, Consumer<ApiError> 
     public boolean isDryRun() {
         return false;
     }
+
+    @Override
+    public void consumed(ConsumedUnits units) {}
 
     @Override
     public void charge(long costNanos) {}

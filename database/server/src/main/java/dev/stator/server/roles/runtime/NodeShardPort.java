@@ -13,6 +13,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.storageengine.changelog.ChangeVisitor;
 import dev.stator.storageengine.store.StoreView;
+import dev.stator.storagenode.partition.ExpiryClock;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
 import dev.stator.storagenode.shard.port.IncomingFile;
 import dev.stator.storagenode.shard.port.ScrubPort;
@@ -344,9 +345,14 @@ final class NodeShardPort implements ShardPort {
     }
 
     @Override
-    public boolean awaitIndex(TableId table, Runnable then) {
+    public boolean awaitIndex(TableId table, Tenant reader, Runnable then) {
         return node.indexes().isPresent()
-                && node.indexes().get().await(table, () -> shard.execute(then));
+                && node.indexes().get().await(table, reader, () -> shard.execute(then));
+    }
+
+    @Override
+    public Optional<ExpiryClock> movedClock(TableId table) {
+        return node.clusterContext().accountClocks().flatMap(clocks -> clocks.ofTable(table));
     }
 
     @Override

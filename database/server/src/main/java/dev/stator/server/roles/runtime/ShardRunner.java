@@ -1,6 +1,7 @@
 package dev.stator.server.roles.runtime;
 
 import dev.stator.archive.spool.Uploader;
+import dev.stator.model.table.TableId;
 import dev.stator.protocol.admission.ClientCalls;
 import dev.stator.protocol.admission.ClientCalls.Arrival;
 import dev.stator.protocol.archive.ArchiveOrders;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -201,6 +203,10 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
             loop.execute(() -> shard.onPartFlushed(node.changes().covered(slice), loop.nowNanos()));
         }
         loop.execute(() -> shard.onStoreFlushed(Map.of(), loop.nowNanos()));
+    }
+
+    public void onClockMoved(Set<TableId> tables) {
+        loop.execute(() -> shard.onClockMoved(tables, loop.nowNanos()));
     }
 
     public void checkpoint(GroupId group) {

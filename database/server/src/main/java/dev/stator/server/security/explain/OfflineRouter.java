@@ -14,6 +14,7 @@ import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.AdminMessage.AdminAnswer;
 import dev.stator.protocol.messages.AdminMessage.AdminCall;
@@ -229,6 +230,9 @@ public final class OfflineRouter {
 
         @Override
         public void awaitsLeader() {}
+
+        @Override
+        public void consumed(ConsumedUnits units) {}
 
         @Override
         public void charge(long costNanos) {}

@@ -35,7 +35,7 @@ public record CallerIdentity(
      * Returns the caller on a server that accepts every key. A key that is an account number
      * selects that account, so that test suites can run side by side.
      */
-    static CallerIdentity ofAnyKey(String accessKeyId, String region) {
+    public static CallerIdentity ofAnyKey(String accessKeyId, String region) {
         boolean account =
                 accessKeyId.length() == ACCOUNT_DIGITS
                         && accessKeyId.chars().allMatch(c -> c >= '0' && c <= '9');

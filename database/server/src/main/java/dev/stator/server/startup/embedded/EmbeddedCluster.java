@@ -1,9 +1,12 @@
 package dev.stator.server.startup.embedded;
 
+import dev.stator.server.accounts.Accounts;
+import dev.stator.server.accounts.TestCallHandler;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.Functions;
+import dev.stator.server.config.SeedConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.config.memory.MemoryBudget;
@@ -11,6 +14,7 @@ import dev.stator.server.endpoint.ClientListener;
 import dev.stator.server.endpoint.Routers;
 import dev.stator.server.endpoint.http.ApiHandler;
 import dev.stator.server.endpoint.http.RemoteAccess;
+import dev.stator.server.endpoint.requests.RequestLog;
 import dev.stator.server.monitoring.ProcessMetrics;
 import dev.stator.server.monitoring.metrics.MetricsEndpoint;
 import dev.stator.server.roles.buckets.Buckets;
@@ -21,9 +25,12 @@ import dev.stator.server.security.audit.AuditLog;
 import dev.stator.server.security.sts.IssuerKeys;
 import dev.stator.server.startup.launch.RunningServer;
 import dev.stator.server.startup.launch.StartException;
+import dev.stator.server.startup.launch.StartFailure;
 import dev.stator.server.startup.launch.StartFailures;
+import dev.stator.server.startup.seed.SeedException;
 import dev.stator.storageengine.store.NativeLibraryException;
 import dev.stator.storageengine.store.RocksPartitionStore;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,12 +45,16 @@ import java.util.stream.Stream;
  * endpoint and within one memory budget.
  */
 public final class EmbeddedCluster implements RunningServer {
+    private static final long INDEX_POLL_MILLIS = 10;
+    private static final int INDEX_POLLS_MAX = 3_000;
+
     private final List<EmbeddedRegion> regions = new ArrayList<>();
     private final List<String> warnings;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile Optional<String> stopReason = Optional.empty();
     private final ClientListener http;
+    private final TestCallHandler testCalls;
     private final Optional<MetricsEndpoint> metrics;
 
     public EmbeddedCluster(EmbeddedConfig config) throws StartException, InterruptedException {
@@ -69,8 +80,19 @@ public final class EmbeddedCluster implements RunningServer {
             for (RegionPlan plan : plans) {
                 regions.add(new EmbeddedRegion(plan, shared));
             }
-            EmbeddedHandler handler = new EmbeddedHandler(routersOf(settings), config);
+            Accounts accounts =
+                    new Accounts(
+                            regions.stream().map(EmbeddedRegion::forAccounts).toList(),
+                            config,
+                            memory);
+            Optional<RequestLog> log =
+                    config.keepsRequests()
+                            ? Optional.of(new RequestLog(memory.requestLogBytes()))
+                            : Optional.empty();
+            this.testCalls = new TestCallHandler(routersOf(settings), accounts, log, config);
+            EmbeddedHandler handler = new EmbeddedHandler(testCalls, config);
             this.http = listen(config, memory, handler);
+            log.ifPresent(http.server()::logInto);
             loader.join();
             for (EmbeddedRegion region : regions) {
                 region.startNodes(http, this::allStopped);
@@ -80,7 +102,7 @@ public final class EmbeddedCluster implements RunningServer {
                 region.awaitReadiness();
             }
             if (config.seed().isPresent()) {
-                regions.getFirst().seed(config.seed().get(), regions);
+                seed(accounts, config.firstAccountId(), config.seed().get());
             }
             handler.onSeeded();
             Endpoint bound = new Endpoint(config.http().host(), http.address().getPort());
@@ -90,6 +112,25 @@ public final class EmbeddedCluster implements RunningServer {
         } catch (StartException | InterruptedException | RuntimeException e) {
             close();
             throw e;
+        }
+    }
+
+    /** Loads the seed before any client is served. The next start completes an interrupted load. */
+    private void seed(Accounts accounts, String accountId, SeedConfig seed)
+            throws StartException, InterruptedException {
+        try {
+            accounts.seed(accountId, seed, regions.getFirst().seedProgressFile().orElse(null));
+        } catch (IOException | SeedException e) {
+            throw new StartException(new StartFailure.Other("seed: " + StartFailures.describe(e)));
+        }
+        for (int polls = 0;
+                !regions.stream().allMatch(EmbeddedRegion::areIndexesCaughtUp);
+                polls++) {
+            if (polls == INDEX_POLLS_MAX) {
+                seed.report().accept("the global indexes are still catching up");
+                return;
+            }
+            Thread.sleep(INDEX_POLL_MILLIS);
         }
     }
 
@@ -204,6 +245,9 @@ public final class EmbeddedCluster implements RunningServer {
     public synchronized void close() {
         if (!closing.compareAndSet(false, true)) {
             return;
+        }
+        if (testCalls != null) {
+            testCalls.close();
         }
         regions.forEach(EmbeddedRegion::stopConsumers);
         if (metrics != null) {

@@ -12,6 +12,7 @@ import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.roles.archive.ProcessArchive;
 import dev.stator.server.roles.node.LocalTransport;
 import dev.stator.server.roles.node.NodeRuntime;
+import dev.stator.server.roles.runtime.AccountClocks;
 import dev.stator.server.roles.runtime.ClusterContext;
 import dev.stator.server.roles.runtime.FreeSpace;
 import dev.stator.server.roles.runtime.IndexProgress;
@@ -69,6 +70,7 @@ final class EmbeddedNodes implements AutoCloseable {
             LocalTransport transport,
             RouterCaches caches,
             IndexProgress indexes,
+            AccountClocks clocks,
             List<? extends LoopHost> threads,
             int shards,
             MemoryBudget memory,
@@ -90,12 +92,7 @@ final class EmbeddedNodes implements AutoCloseable {
     private final List<Thread> restarts = new ArrayList<>();
     private final CountDownLatch closing = new CountDownLatch(1);
     private final CountDownLatch levelRaised = new CountDownLatch(1);
-    private final ClusterContext clusterContext =
-            new ClusterContext.OfOneProcess(level -> {
-                if (level == FeatureLevel.HIGHEST) {
-                    levelRaised.countDown();
-                }
-            });
+    private final ClusterContext clusterContext;
     private int permanentlyStopped;
 
     /**
@@ -113,6 +110,15 @@ final class EmbeddedNodes implements AutoCloseable {
         this.shared = shared;
         this.vectors = SharedVectorCache.soft(shared.memory().vectorCacheBytes());
         this.allStopped = allStopped;
+        this.clusterContext =
+                new ClusterContext.OfOneProcess(
+                        level -> {
+                            if (level == FeatureLevel.HIGHEST) {
+                                levelRaised.countDown();
+                            }
+                        },
+                        zones.isInMemory(),
+                        Optional.of(shared.clocks()));
     }
 
     /** Returns a live view of the nodes, which reflects restarts. */

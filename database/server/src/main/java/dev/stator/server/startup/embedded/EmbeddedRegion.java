@@ -4,10 +4,9 @@ import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.nodes.NodeList;
-import dev.stator.server.config.Credential;
+import dev.stator.server.accounts.Region;
 import dev.stator.server.config.DataLocation;
 import dev.stator.server.config.Endpoint;
-import dev.stator.server.config.SeedConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.config.memory.MemoryBudget;
@@ -27,6 +26,7 @@ import dev.stator.server.roles.globaltables.SiteFingerprint;
 import dev.stator.server.roles.node.LocalTransport;
 import dev.stator.server.roles.node.NodeRuntime;
 import dev.stator.server.roles.node.ShardCount;
+import dev.stator.server.roles.runtime.AccountClocks;
 import dev.stator.server.roles.runtime.IndexProgress;
 import dev.stator.server.roles.runtime.JobPorts;
 import dev.stator.server.roles.runtime.KnownThrottling;
@@ -39,11 +39,7 @@ import dev.stator.server.roles.triggers.FunctionCatalog;
 import dev.stator.server.startup.background.BackgroundParts;
 import dev.stator.server.startup.background.Monitors;
 import dev.stator.server.startup.launch.StartException;
-import dev.stator.server.startup.launch.StartFailure;
-import dev.stator.server.startup.launch.StartFailures;
-import dev.stator.server.startup.seed.SeedException;
 import io.netty.channel.DefaultEventLoop;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -61,9 +57,6 @@ final class EmbeddedRegion {
     /** The name in the history and the alarms of a process without regions. */
     private static final String NAME = "embedded";
 
-    private static final long INDEX_POLL_MILLIS = 10;
-    private static final int INDEX_POLLS_MAX = 3_000;
-
     private final long startedNanos = System.nanoTime();
     private final RegionPlan plan;
     private final ProcessResources process;
@@ -71,6 +64,7 @@ final class EmbeddedRegion {
     private final ProcessArchive archive;
     private final KnownThrottling throttling;
     private final IndexProgress indexes = new IndexProgress();
+    private final AccountClocks clocks = new AccountClocks();
     private final LocalTransport transport = new LocalTransport();
     private final DefaultEventLoop monitorLoop = new DefaultEventLoop();
     private final ProcessMonitor monitor;
@@ -205,6 +199,7 @@ final class EmbeddedRegion {
                 transport,
                 new RouterCaches(routers::tablesChanged, 0),
                 indexes,
+                clocks,
                 nodeThreads(http.threads(), shards),
                 shards,
                 process.memory,
@@ -234,34 +229,22 @@ final class EmbeddedRegion {
         background.all().forEach(part -> part.start().run());
     }
 
-    /**
-     * Loads the seed before any client is served. The next start completes an interrupted load.
-     *
-     * @param regions all regions of this process, this one first
-     */
-    void seed(SeedConfig seed, List<EmbeddedRegion> regions)
-            throws StartException, InterruptedException {
-        List<Credential> credentials = plan.access().credentials();
-        String account =
-                credentials.isEmpty()
-                        ? Credential.DEFAULT_ACCOUNT_ID
-                        : credentials.getFirst().accountId();
-        try {
-            routers.seed(
-                    seed,
-                    plan.directory().map(path -> path.resolve("seed")).orElse(null),
-                    account,
-                    regions.stream().map(EmbeddedRegion::routers).toList());
-        } catch (IOException | SeedException e) {
-            throw new StartException(new StartFailure.Other("seed: " + StartFailures.describe(e)));
-        }
-        for (int polls = 0; !regions.stream().allMatch(it -> it.indexes.isCaughtUp()); polls++) {
-            if (polls == INDEX_POLLS_MAX) {
-                seed.report().accept("the global indexes are still catching up");
-                return;
-            }
-            Thread.sleep(INDEX_POLL_MILLIS);
-        }
+    Region forAccounts() {
+        return new Region(
+                plan.access().regionName(),
+                routers,
+                monitorLoop,
+                clocks,
+                tables -> nodes().forEach(node -> node.onClockMoved(tables)));
+    }
+
+    /** Returns the file that records what a seed has loaded; empty in memory. */
+    Optional<Path> seedProgressFile() {
+        return plan.directory().map(path -> path.resolve("seed"));
+    }
+
+    boolean areIndexesCaughtUp() {
+        return indexes.isCaughtUp();
     }
 
     void setDiagnostics(ProcessMetrics metrics) {

@@ -498,4 +498,8 @@ final class ZoneDirectories {
             LOG.warn("closing a data directory failed: {}", e.toString());
         }
     }
+
+    boolean isInMemory() {
+        return data instanceof DataLocation.InMemory;
+    }
 }

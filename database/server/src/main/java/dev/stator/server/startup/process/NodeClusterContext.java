@@ -5,8 +5,10 @@ import dev.stator.protocol.nodes.NodeList;
 import dev.stator.server.network.rpc.AnnouncedLevels;
 import dev.stator.server.network.rpc.RpcTransport;
 import dev.stator.server.network.rpc.WallClocks;
+import dev.stator.server.roles.runtime.AccountClocks;
 import dev.stator.server.roles.runtime.ClusterContext;
 import dev.stator.server.roles.runtime.KnownThrottling;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -59,5 +61,15 @@ record NodeClusterContext(
     @Override
     public void nodesKnown(NodeList present) {
         nodes.update(present);
+    }
+
+    @Override
+    public boolean isInMemory() {
+        return false;
+    }
+
+    @Override
+    public Optional<AccountClocks> accountClocks() {
+        return Optional.empty();
     }
 }

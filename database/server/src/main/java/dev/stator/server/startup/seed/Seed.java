@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 public final class Seed {
     private static final long POLL_MILLIS = 20;
 
-    private final Path directory;
+    private final SeedFolder folder;
     private final SequencedMap<String, LocalCalls> regions;
     private final LocalCalls calls;
     private final SeedProgress progress;
     private final Consumer<String> report;
 
     /**
-     * Prepares a seed.
+     * Reads a seed's definitions.
      *
      * @param regions the server's regions; the first gets the seed, and the others get replicas
      * @param progressFile the file that records what was loaded; null if the data does not outlive
@@ -43,8 +43,13 @@ public final class Seed {
             SeedConfig config,
             SequencedMap<String, LocalCalls> regions,
             @Nullable Path progressFile)
-            throws IOException {
-        this.directory = config.path();
+            throws IOException, SeedException {
+        try {
+            this.folder =
+                    new SeedFolder(config.path(), List.copyOf(regions.keySet()), config.report());
+        } catch (UnreadableFileException e) {
+            throw new SeedException(e.withoutFlags());
+        }
         this.report = config.report();
         this.regions = regions;
         this.calls = regions.firstEntry().getValue();
@@ -60,7 +65,6 @@ public final class Seed {
     public void load(Predicate<String> hasFunction, List<String> queues)
             throws IOException, InterruptedException, SeedException {
         try {
-            SeedFolder folder = new SeedFolder(directory, List.copyOf(regions.keySet()), report);
             List<TableDefinition> global = new ArrayList<>();
             for (TableDefinition table : folder.tables()) {
                 if (progress.isDone(table.name())) {
@@ -153,10 +157,13 @@ public final class Seed {
         }
     }
 
-    private TableDescription awaitActive(String table) throws InterruptedException {
+    private TableDescription awaitActive(String table) throws InterruptedException, SeedException {
         while (true) {
             Optional<TableDescription> found = calls.describe(table);
-            if (found.isPresent() && found.get().tableStatus() == TableStatus.ACTIVE) {
+            if (found.isEmpty()) {
+                throw new SeedException("the table " + table + " was deleted while it was seeded");
+            }
+            if (found.get().tableStatus() == TableStatus.ACTIVE) {
                 return found.get();
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);

@@ -26,8 +26,8 @@ record SeedTriggers(
         Predicate<String> hasFunction,
         List<String> queues,
         Consumer<String> report) {
-    private static final long POLL_MILLIS = 20;
-    private static final int POLLS_MAX = 1_500;
+    private static final long POLL_MILLIS = 2;
+    private static final int POLLS_MAX = 15_000;
 
     /**
      * Creates the triggers and waits until they read their streams, so that one at LATEST gets a
@@ -52,7 +52,9 @@ record SeedTriggers(
             while (!created.isEmpty() && !isCreating(created.getLast())) {
                 created.removeLast();
             }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            if (!created.isEmpty()) {
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
         }
         if (!created.isEmpty()) {
             report.accept("some triggers are still being created");

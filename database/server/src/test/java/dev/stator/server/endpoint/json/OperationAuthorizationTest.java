@@ -32,6 +32,7 @@ import dev.stator.model.table.TableStatus;
 import dev.stator.model.table.Throughput;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.AdminMessage;
 import dev.stator.protocol.messages.Envelope;
@@ -430,6 +431,9 @@ class OperationAuthorizationTest {
         public boolean isDryRun() {
             return false;
         }
+
+        @Override
+        public void consumed(ConsumedUnits units) {}
 
         @Override
         public void charge(long costNanos) {}

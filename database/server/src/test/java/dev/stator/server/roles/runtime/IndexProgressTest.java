@@ -3,6 +3,7 @@ package dev.stator.server.roles.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.model.table.TableId;
+import dev.stator.protocol.items.Tenant;
 import dev.stator.replication.GroupId;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -12,18 +13,18 @@ class IndexProgressTest {
     private static final TableId INDEX = new TableId(7);
     private static final GroupId FIRST = new GroupId(1);
     private static final GroupId SECOND = new GroupId(2);
-    private static final long TIMEOUT_SECONDS = 30;
 
     private final IndexProgress progress = new IndexProgress();
+    private Tenant reader = Tenant.NONE;
 
     private CountDownLatch await() {
         CountDownLatch over = new CountDownLatch(1);
-        assertThat(progress.await(INDEX, over::countDown)).isTrue();
+        assertThat(progress.await(INDEX, reader, over::countDown)).isTrue();
         return over;
     }
 
     private void assertNothingToWaitFor() {
-        assertThat(progress.await(INDEX, () -> {})).isFalse();
+        assertThat(progress.await(INDEX, reader, () -> {})).isFalse();
     }
 
     @Test
@@ -34,7 +35,7 @@ class IndexProgressTest {
         progress.progressed(INDEX, FIRST, 20, 10);
         progress.progressed(INDEX, FIRST, 20, 20);
         assertNothingToWaitFor();
-        assertThat(progress.await(new TableId(8), () -> {})).isFalse();
+        assertThat(progress.await(new TableId(8), reader, () -> {})).isFalse();
     }
 
     @Test
@@ -59,8 +60,10 @@ class IndexProgressTest {
     }
 
     @Test
-    void aReadDoesNotWaitForEver() throws InterruptedException {
+    void aReadDoesNotWaitBeyondItsDeadline() throws InterruptedException {
+        reader = new Tenant(1, 1_020);
         progress.progressed(INDEX, FIRST, 20, 10);
-        assertThat(await().await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(await().await(IndexProgress.WAIT_MILLIS_MAX - 1, TimeUnit.MILLISECONDS))
+                .isTrue();
     }
 }

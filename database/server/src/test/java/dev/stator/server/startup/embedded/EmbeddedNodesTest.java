@@ -10,6 +10,7 @@ import dev.stator.server.config.Settings;
 import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.roles.archive.ProcessArchive;
 import dev.stator.server.roles.node.LocalTransport;
+import dev.stator.server.roles.runtime.AccountClocks;
 import dev.stator.server.roles.runtime.IndexProgress;
 import dev.stator.server.roles.runtime.JobPorts;
 import dev.stator.server.roles.runtime.KnownThrottling;
@@ -32,6 +33,7 @@ class EmbeddedNodesTest {
                         new LocalTransport(),
                         RouterCaches.ELSEWHERE,
                         new IndexProgress(),
+                        new AccountClocks(),
                         LoopThread.forNodesOfOneProcess(2),
                         2,
                         MemoryBudget.ofProcess(3),

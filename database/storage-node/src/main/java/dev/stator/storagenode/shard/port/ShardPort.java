@@ -11,6 +11,7 @@ import dev.stator.protocol.store.StoreRange;
 import dev.stator.protocol.store.StoreRanges;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
+import dev.stator.storagenode.partition.ExpiryClock;
 import dev.stator.storagenode.partition.PartitionHost.Collector;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
 import dev.stator.storagenode.vector.VectorCache;
@@ -209,13 +210,16 @@ public interface ShardPort {
     void indexRepairChanged(GroupId source, TableId index, boolean repairs);
 
     /**
-     * Waits a short while at most until a global secondary index has all earlier writes to its
+     * Waits a few seconds at most until a global secondary index has all earlier writes to its
      * table.
      *
      * @param table the table or index that is read
      * @return false if no write is known to be missing, in which case {@code then} never runs
      */
-    boolean awaitIndex(TableId table, Runnable then);
+    boolean awaitIndex(TableId table, Tenant reader, Runnable then);
+
+    /** Returns the time that a test has set for a table's account, if any. */
+    Optional<ExpiryClock> movedClock(TableId table);
 
     /**
      * Returns whether the node's disk is full. Clients' writes are then refused, and reads go on.

@@ -28,6 +28,7 @@ import dev.stator.replication.Invariants;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.ReplicationGroup;
+import dev.stator.storagenode.partition.ExpiryClock;
 import dev.stator.storagenode.partition.Partition;
 import dev.stator.storagenode.partition.PartitionHost;
 import dev.stator.storagenode.partition.PartitionHost.Collector;
@@ -214,6 +215,7 @@ public final class ReplicaStorage implements PartitionHost {
                         && shard.port()
                                 .awaitIndex(
                                         new TableId(descriptor.tableId()),
+                                        call.tenant(),
                                         () -> handle(from, call, slot));
         if (!waits) {
             handle(from, call, slot);
@@ -596,6 +598,13 @@ public final class ReplicaStorage implements PartitionHost {
     @Override
     public long wallClockMillis() {
         return shard.port().wallClockMillis();
+    }
+
+    @Override
+    public ExpiryClock expiryClock() {
+        return shard.port()
+                .movedClock(new TableId(descriptor.tableId()))
+                .orElseGet(() -> ExpiryClock.atMillis(wallClockMillis()));
     }
 
     @Override
