@@ -7,7 +7,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -32,11 +32,14 @@ final class HostProcess {
         return SHARED;
     }
 
-    synchronized URI startCluster(Optional<String> argument) {
+    synchronized URI startCluster(List<String> flags) {
         if (process == null || !process.isAlive()) {
             startProcess();
         }
-        String answer = ask("start" + argument.map(text -> " " + text).orElse(""));
+        StringBuilder command = new StringBuilder("start");
+        // A command is one line, and its words follow tabs.
+        flags.forEach(flag -> command.append('\t').append(flag.replaceAll("\\s", " ")));
+        String answer = ask(command.toString());
         if (!answer.startsWith(STARTED)) {
             throw new StatorException("Stator did not start: " + answer);
         }

@@ -1,7 +1,7 @@
 package dev.stator.testing;
 
 import java.net.URI;
-import java.util.Optional;
+import java.util.List;
 
 /**
  * A whole cluster in memory, for tests: three zones, on a free port of this machine, empty. Any
@@ -21,8 +21,6 @@ import java.util.Optional;
  * second. May be used by any thread.
  */
 public final class Stator implements AutoCloseable {
-    private static final String THROTTLING_TAG = "stator:throttling";
-
     private final URI endpoint;
     private final String region;
 
@@ -41,7 +39,7 @@ public final class Stator implements AutoCloseable {
      * @throws StatorException where it cannot start, with what to do about it
      */
     public static Stator start() {
-        return new Stator(HostProcess.shared().startCluster(Optional.empty()));
+        return new Stator(HostProcess.shared().startCluster(List.of()));
     }
 
     /**
@@ -51,7 +49,9 @@ public final class Stator implements AutoCloseable {
      * @throws StatorException where it cannot start, with what to do about it
      */
     public static Stator startWithLambdaEndpoint(URI url) {
-        return new Stator(HostProcess.shared().startCluster(Optional.of(url.toASCIIString())));
+        return new Stator(
+                HostProcess.shared()
+                        .startCluster(List.of("--lambda-endpoint=" + url.toASCIIString())));
     }
 
     /**
@@ -62,9 +62,9 @@ public final class Stator implements AutoCloseable {
      * @throws StatorException where it cannot start, with what to do about it
      */
     public static Stator startWithRegions(String... regions) {
-        String names = String.join(",", regions).replaceAll("\\s", " "); // A command is one line.
+        String names = String.join(",", regions);
         return new Stator(
-                HostProcess.shared().startCluster(Optional.of("--regions=" + names)), regions[0]);
+                HostProcess.shared().startCluster(List.of("--regions=" + names)), regions[0]);
     }
 
     /** Returns the URL for clients, for example {@code http://127.0.0.1:41234}. */
@@ -79,17 +79,21 @@ public final class Stator implements AutoCloseable {
      * @throws StatorException if there is no such table
      */
     public void throttleAlways(String table) {
-        new TableTags(endpoint, region, table).set(THROTTLING_TAG, "always");
+        sharedAccount().throttleAlways(table);
     }
 
     /** As {@link #throttleAlways}, but only for requests beyond the table's capacity and burst. */
     public void throttleAtCapacity(String table) {
-        new TableTags(endpoint, region, table).set(THROTTLING_TAG, "provisioned");
+        sharedAccount().throttleAtCapacity(table);
     }
 
     /** Ends the throttling of a table. */
     public void stopThrottling(String table) {
-        new TableTags(endpoint, region, table).remove(THROTTLING_TAG);
+        sharedAccount().stopThrottling(table);
+    }
+
+    private StatorAccount sharedAccount() {
+        return StatorAccount.shared(endpoint, region);
     }
 
     /** Ends the cluster; its data is gone. A second call changes nothing. */

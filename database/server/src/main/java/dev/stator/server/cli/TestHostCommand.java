@@ -2,6 +2,7 @@ package dev.stator.server.cli;
 
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.ConfigFile;
+import dev.stator.server.config.SeedConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.startup.launch.RunningServer;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.slf4j.event.Level;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,14 +26,14 @@ import picocli.CommandLine.Model.CommandSpec;
  * outlives the tests.
  *
  * <ul>
- *   <li>{@code start}, alone, with a Lambda endpoint or with {@code --regions=NAMES}, is answered
- *       by {@code started URL} or {@code failed REASON}.
+ *   <li>{@code start}, with flags such as {@code --regions=NAMES} that each follow a tab, is
+ *       answered by {@code started URL} or {@code failed REASON}.
  *   <li>{@code stop URL} is answered by {@code stopped URL}, even if no cluster has that URL.
  * </ul>
  */
 final class TestHostCommand implements Callable<Integer> {
-    private static final String START = "start ";
-    private static final String REGIONS = Setting.REGIONS.flag() + "=";
+    private static final List<Setting<?>> OF_A_CLUSTER =
+            List.of(Setting.REGIONS, Setting.LAMBDA_ENDPOINT, Setting.SEED);
     private static final String STOP = "stop ";
 
     private final ServerLauncher launcher;
@@ -65,17 +67,10 @@ final class TestHostCommand implements Callable<Integer> {
     }
 
     private String answer(String line) throws InterruptedException {
-        if (line.equals("start")) {
-            return start(flags.given());
-        }
-        if (line.startsWith(START)) {
+        List<String> words = List.of(line.split("\t", -1));
+        if (words.getFirst().equals("start")) {
             try {
-                String rest = line.substring(START.length());
-                return start(
-                        rest.startsWith(REGIONS)
-                                ? flags.given()
-                                        .with(Setting.REGIONS, rest.substring(REGIONS.length()))
-                                : flags.given().with(Setting.LAMBDA_ENDPOINT, rest));
+                return start(settingsOf(words.subList(1, words.size())));
             } catch (ConfigException e) {
                 return "failed " + e.line();
             }
@@ -91,18 +86,36 @@ final class TestHostCommand implements Callable<Integer> {
         return "failed no such command: " + line;
     }
 
+    private Settings settingsOf(List<String> words) {
+        Settings settings = flags.given();
+        for (String word : words) {
+            String[] parts = word.split("=", 2);
+            Setting<?> setting =
+                    OF_A_CLUSTER.stream()
+                            .filter(each -> parts.length == 2 && each.flag().equals(parts[0]))
+                            .findFirst()
+                            .orElseThrow(() -> new ConfigException("no such flag: " + word));
+            settings = settings.with(setting, parts[1]);
+        }
+        return settings;
+    }
+
     private String start(Settings given) throws InterruptedException {
         Settings settings =
                 given.with(Setting.HOST, "127.0.0.1")
                         .with(Setting.PORT, "0")
-                        .with(Setting.IN_MEMORY, "true");
+                        .with(Setting.IN_MEMORY, "true")
+                        .with(Setting.SEED_EACH_ACCOUNT, Boolean.toString(given.has(Setting.SEED)));
+        Optional<SeedConfig> seed =
+                given.get(Setting.SEED).map(path -> new SeedConfig(path, _ -> {}));
         try {
-            RunningServer server = launcher.start(ConfigFile.empty().embedded(settings));
+            RunningServer server =
+                    launcher.start(ConfigFile.empty().embedded(settings).withSeed(seed));
             String url = "http://127.0.0.1:" + server.httpAddress().getPort();
             running.put(url, server);
             return "started " + url;
         } catch (StartException e) {
-            return "failed " + e.failure();
+            return "failed " + e.failure().toString().replaceAll("\\R", " ");
         }
     }
 }
