@@ -7,4 +7,5 @@ export default [
     languageOptions: { globals: globals.node },
     rules: { curly: 'error', eqeqeq: 'error', 'no-shadow': 'error', 'no-var': 'error', 'prefer-const': 'error' },
   },
+  { files: ['examples/*.test.cjs'], languageOptions: { globals: globals.jest } },
 ];

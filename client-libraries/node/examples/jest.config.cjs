@@ -1,0 +1,3 @@
+const { withStator } = require('stator-db/jest');
+
+module.exports = withStator({ seed: 'seed' }, { testMatch: ['**/*.test.cjs'] });

@@ -1,0 +1,104 @@
+// The calls for tests. CommonJS, because Jest loads it; without fetch, because jsdom has none.
+const { randomInt } = require('node:crypto');
+const { request } = require('node:http');
+
+/** @typedef {import('./types/testing.cjs').Account} Account */
+
+/** @param {string} name */
+function variable(name) {
+  const value = process.env[name];
+  if (value === undefined) {
+    throw new Error("stator: no server runs. Add withStator() to Jest's configuration, or stator() to Vitest's plugins.");
+  }
+  return value;
+}
+
+/**
+ * @param {string} key
+ * @param {string} operation
+ * @param {object} members
+ * @returns {Promise<any>}
+ */
+function call(key, operation, members = {}) {
+  const headers = {
+    'Content-Type': 'application/json',
+    'X-Amz-Target': `StatorAdmin_20261221.${operation}`,
+    'X-Stator-Access-Key': key,
+  };
+  return new Promise((resolve, reject) => {
+    const fail = (/** @type {string} */ why) => reject(new Error(`stator: ${operation} has failed: ${why}`));
+    request(variable('STATOR_TEST_ENDPOINT'), { method: 'POST', headers, agent: false }, (response) => {
+      let text = '';
+      response.setEncoding('utf8');
+      response.on('data', (more) => (text += more));
+      response.on('error', (error) => fail(error.message));
+      response.on('end', () => (response.statusCode === 200 ? resolve(JSON.parse(text)) : fail(text)));
+    })
+      .on('error', (error) => fail(error.message))
+      .end(JSON.stringify(members));
+  });
+}
+
+/**
+ * @param {string} key
+ * @returns {Promise<import('./types/testing.cjs').RecordedRequest[]>}
+ */
+async function requestsOf(key) {
+  const all = [];
+  let page = { Last: 0, More: true, Incomplete: false, Requests: /** @type {any[]} */ ([]) };
+  while (page.More) {
+    page = await call(key, 'GetRequests', { After: page.Last });
+    if (page.Incomplete) {
+      throw new Error('stator: some requests are gone: the server keeps the last 10,000 of all tests, within 16 MiB.');
+    }
+    all.push(...page.Requests);
+  }
+  return all.map((each) => ({
+    time: new Date(each.Time),
+    region: each.Region,
+    operation: each.Operation,
+    body: each.Body,
+    truncated: each.Truncated,
+    status: each.Status,
+    error: each.Error,
+    message: each.Message,
+    readUnits: each.ReadUnits,
+    writeUnits: each.WriteUnits,
+  }));
+}
+
+/**
+ * @param {() => string} key
+ * @returns {Account}
+ */
+function accountOf(key) {
+  const send = async (/** @type {string} */ operation, members = {}) => void (await call(key(), operation, members));
+  return {
+    get config() {
+      return {
+        endpoint: variable('STATOR_TEST_ENDPOINT'),
+        region: variable('AWS_REGION'),
+        credentials: { accessKeyId: key(), secretAccessKey: 'any' },
+      };
+    },
+    reset: () => send('ResetAccount'),
+    drop: () => send('DropAccount'),
+    saveState: (name) => send('SaveState', { Name: name }),
+    restoreState: (name) => send('RestoreState', { Name: name }),
+    deleteState: (name) => send('DeleteState', { Name: name }),
+    emptyTable: (table) => send('EmptyTable', { TableName: table }),
+    setTime: (time) => send('SetTime', { Time: time.toISOString() }),
+    advanceTime: (seconds) => send('SetTime', { AdvanceSeconds: seconds }),
+    requests: () => requestsOf(key()),
+  };
+}
+
+/** Workers do not know of each other, so the key is random. */
+function newAccount() {
+  const key = String(randomInt(10 ** 11, 10 ** 12));
+  return accountOf(() => key);
+}
+
+const account = accountOf(() => variable('STATOR_TEST_KEY'));
+
+module.exports = { account, newAccount };

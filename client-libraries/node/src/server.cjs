@@ -1,0 +1,54 @@
+// Starts the server of a test run. CommonJS, because Jest's configuration may be.
+const { spawn } = require('node:child_process');
+const { createHash } = require('node:crypto');
+const { resolve } = require('node:path');
+const { createInterface } = require('node:readline');
+
+/**
+ * Starts a server, unless this run has one with these flags. Its endpoint goes into a variable, which workers inherit.
+ * @param {import('./types/testing.cjs').Options} options
+ * @returns {Promise<import('./hooks.cjs').Settings>} the same in each run, so that Jest's cache stays valid
+ */
+async function serve(options) {
+  const unknown = Object.keys(options).find((name) => !['seed', 'flags', 'reset'].includes(name));
+  if (unknown !== undefined) {
+    throw new Error(`stator: there is no option '${unknown}'. The options are seed, flags and reset.`);
+  }
+  const flags = flagsOf(options);
+  const variable = `STATOR_TEST_${createHash('sha256').update(JSON.stringify(flags)).digest('hex').slice(0, 16)}`;
+  process.env[variable] ??= await start(flags);
+  return { variable, reset: options.reset ?? true };
+}
+
+/** @param {import('./types/testing.cjs').Options} options */
+function flagsOf({ seed, flags = [] }) {
+  const hasOrigins = flags.some((flag) => flag.startsWith('--allowed-origins'));
+  return [
+    ...['--in-memory', '--host=127.0.0.1', '--port=0', '--json', '--stop-on-eof'],
+    ...(hasOrigins ? [] : ['--allowed-origins=localhost']), // the origin of jsdom
+    ...(seed === undefined ? [] : [`--seed=${resolve(seed)}`, '--seed-each-account']),
+    ...flags,
+  ];
+}
+
+/**
+ * The server ends with its standard input, which the system closes however this process ends.
+ * @param {string[]} flags
+ * @returns {Promise<string>} the endpoint
+ */
+async function start(flags) {
+  const { executable } = await import('./program.js');
+  const child = spawn(executable(), ['start', ...flags], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const line = await new Promise((resolveLine, reject) => {
+    createInterface({ input: child.stdout }).on('line', (text) => text.startsWith('{') && resolveLine(text));
+    child.on('error', reject);
+    child.on('exit', (code, signal) => reject(new Error(`stator: the server did not start: it ended with ${signal ?? code}.`)));
+  });
+  child.unref();
+  for (const pipe of [child.stdin, child.stdout]) {
+    /** @type {import('node:net').Socket} */ (/** @type {unknown} */ (pipe)).unref();
+  }
+  return JSON.parse(line).endpoint;
+}
+
+module.exports = { serve };

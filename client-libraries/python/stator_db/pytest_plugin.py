@@ -1,0 +1,90 @@
+"""Gives each test of pytest an account of one server. It does nothing unless the configuration asks for it."""
+
+from __future__ import annotations
+
+import math
+import os
+from importlib import metadata
+
+import pytest
+
+from .testing import Account, Server, StatorError
+
+# The workers of xdist inherit this variable from the process that has started the server.
+_ENDPOINT = "STATOR_TEST_ENDPOINT"
+_ACCOUNT = pytest.StashKey[Account]()
+_SERVER = pytest.StashKey[Server]()
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addini("stator", "Run a Stator server for the tests. stator_seed implies it.", type="bool", default=False)
+    parser.addini("stator_seed", "The directory of 'stator start --seed', relative to the root directory.")
+    parser.addini("stator_flags", "Further flags of 'stator start'.", type="args")
+    parser.addini("stator_reset", "Whether each test begins anew.", type="bool", default=True)
+
+
+def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
+    """Sets the variables before the application is imported, which may create its clients then."""
+    seed = early_config.getini("stator_seed")
+    arguments = early_config.known_args_namespace
+    if not (seed or early_config.getini("stator")) or arguments.help or arguments.version:
+        return
+    environment = pytest.MonkeyPatch()
+    early_config.add_cleanup(environment.undo)
+    if "PYTEST_XDIST_WORKER" not in os.environ or _ENDPOINT not in os.environ:
+        try:
+            server = Server(early_config.rootpath / seed if seed else None, early_config.getini("stator_flags"))
+        except (OSError, StatorError) as error:
+            raise pytest.UsageError(f"stator: {error}") from error
+        early_config.add_cleanup(server.close)
+        early_config.stash[_SERVER] = server
+        environment.setenv(_ENDPOINT, server.endpoint)
+    account = Account(os.environ[_ENDPOINT], os.environ.get("AWS_DEFAULT_REGION") or "us-east-1")
+    early_config.stash[_ACCOUNT] = account
+    _point_to(account, environment)
+
+
+def _point_to(account: Account, environment: pytest.MonkeyPatch) -> None:
+    environment.setenv("AWS_ENDPOINT_URL_DYNAMODB", account.endpoint)
+    environment.setenv("AWS_ENDPOINT_URL_DYNAMODB_STREAMS", account.endpoint)
+    environment.setenv("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "false")
+    environment.setenv("AWS_DEFAULT_REGION", account.region)
+    environment.setenv("AWS_ACCESS_KEY_ID", account.access_key_id)
+    environment.setenv("AWS_SECRET_ACCESS_KEY", account.secret_access_key)
+    for name in ("AWS_PROFILE", "AWS_SESSION_TOKEN", "AWS_SECURITY_TOKEN"):
+        environment.delenv(name, raising=False)
+
+
+def pytest_report_header(config: pytest.Config) -> list[str]:
+    server = config.stash.get(_SERVER, None)
+    return [] if server is None else [f"stator: {server.endpoint}", *server.log().splitlines()]
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    if _SERVER in config.stash and _botocore_version() < (1, 31):
+        warning = "this botocore ignores AWS_ENDPOINT_URL_DYNAMODB. A client without **stator.config calls AWS."
+        config.issue_config_time_warning(pytest.PytestConfigWarning(f"stator: {warning}"), stacklevel=2)
+
+
+def _botocore_version() -> tuple[float, ...]:
+    try:
+        return tuple(int(part) for part in metadata.version("botocore").split(".")[:2])
+    except metadata.PackageNotFoundError:
+        return (math.inf,)
+
+
+@pytest.fixture(autouse=True)
+def _stator_reset(pytestconfig: pytest.Config) -> None:
+    """A worker keeps one key, because a client reads the variables only once. Dropping the account makes it new."""
+    account = pytestconfig.stash.get(_ACCOUNT, None)
+    if account is not None and pytestconfig.getini("stator_reset"):
+        account.drop()
+
+
+@pytest.fixture(scope="session")
+def stator(pytestconfig: pytest.Config) -> Account:
+    """The account of the current test."""
+    account = pytestconfig.stash.get(_ACCOUNT, None)
+    if account is None:
+        raise pytest.UsageError("stator: no server runs. Set stator_seed, or stator = true, in pytest's configuration.")
+    return account

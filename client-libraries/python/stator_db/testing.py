@@ -1,0 +1,168 @@
+"""A server and its accounts, for an application's tests."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import secrets
+import subprocess
+import tempfile
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime, timedelta, timezone
+from pathlib import Path
+from typing import Any
+from urllib.parse import urlsplit
+
+from ._program import executable
+
+_TIMEOUT_SECONDS = 60
+
+
+class StatorError(Exception):
+    """The server has not started, or has refused a call."""
+
+
+@dataclass(frozen=True)
+class RecordedRequest:
+    """A request that an account has sent. Its units are those of the tables and their indexes together."""
+
+    time: datetime
+    region: str
+    operation: str
+    body: str
+    """The JSON as it was sent, or its first 64 KiB if it is truncated."""
+    truncated: bool
+    status: int
+    error: str | None
+    """The name of the exception, such as ValidationException."""
+    message: str | None
+    read_units: float
+    write_units: float
+
+
+class Account:
+    """A new account of a server. It begins with the seed."""
+
+    def __init__(self, endpoint: str, region: str = "us-east-1") -> None:
+        self.endpoint = endpoint
+        self.region = region
+        # Workers do not know of each other, so the key is random.
+        self.access_key_id = str(10**11 + secrets.randbelow(9 * 10**11))
+        self.secret_access_key = "any"
+
+    @property
+    def config(self) -> dict[str, str]:
+        """The arguments for boto3's client() and resource()."""
+        return {
+            "endpoint_url": self.endpoint,
+            "region_name": self.region,
+            "aws_access_key_id": self.access_key_id,
+            "aws_secret_access_key": self.secret_access_key,
+        }
+
+    def reset(self) -> None:
+        """Returns the account to the seed, or to empty."""
+        self._call("ResetAccount")
+
+    def drop(self) -> None:
+        """Deletes all that the account has, and its saved states."""
+        self._call("DropAccount")
+
+    def save_state(self, name: str) -> None:
+        """Saves the tables with their items and settings, the triggers and the time."""
+        self._call("SaveState", Name=name)
+
+    def restore_state(self, name: str) -> None:
+        self._call("RestoreState", Name=name)
+
+    def delete_state(self, name: str) -> None:
+        self._call("DeleteState", Name=name)
+
+    def empty_table(self, table: str) -> None:
+        """Deletes each item of a table, as DeleteItem does."""
+        self._call("EmptyTable", TableName=table)
+
+    def set_time(self, time: datetime) -> None:
+        """Stops the clock by which items expire at this time. It returns once the expired items are deleted."""
+        self._call("SetTime", Time=time.astimezone(timezone.utc).isoformat())
+
+    def advance_time(self, duration: timedelta) -> None:
+        """As set_time, with a time so many whole seconds after the account's current one."""
+        self._call("SetTime", AdvanceSeconds=int(duration.total_seconds()))
+
+    def requests(self) -> list[RecordedRequest]:
+        """Returns the requests since the last reset. It fails if the server no longer keeps them all."""
+        found: list[RecordedRequest] = []
+        page: dict[str, Any] = {"Last": 0, "More": True}
+        while page["More"]:
+            page = self._call("GetRequests", After=page["Last"])
+            if page["Incomplete"]:
+                raise StatorError("some requests are gone: the server keeps the last 10,000 of all tests, in 16 MiB")
+            found.extend(map(_recorded, page["Requests"]))
+        return found
+
+    def _call(self, operation: str, **members: object) -> Any:
+        headers = {
+            "Content-Type": "application/json",
+            "X-Amz-Target": f"StatorAdmin_20261221.{operation}",
+            "X-Stator-Access-Key": self.access_key_id,
+        }
+        # Unlike urllib, this uses no proxy that the environment names.
+        connection = http.client.HTTPConnection(urlsplit(self.endpoint).netloc, timeout=_TIMEOUT_SECONDS)
+        try:
+            connection.request("POST", "/", json.dumps(members), headers)
+            response = connection.getresponse()
+            text = response.read().decode()
+        except (OSError, http.client.HTTPException) as error:
+            raise StatorError(f"{operation} has failed: {error}") from error
+        finally:
+            connection.close()
+        if response.status != http.client.OK:
+            raise StatorError(f"{operation} has failed: {text}")
+        return json.loads(text)
+
+
+def _recorded(each: dict[str, Any]) -> RecordedRequest:
+    return RecordedRequest(
+        time=datetime.fromisoformat(each["Time"].replace("Z", "+00:00")),
+        region=each["Region"],
+        operation=each["Operation"],
+        body=each["Body"],
+        truncated=each["Truncated"],
+        status=each["Status"],
+        error=each.get("Error"),
+        message=each.get("Message"),
+        read_units=each["ReadUnits"],
+        write_units=each["WriteUnits"],
+    )
+
+
+class Server:
+    """A server in memory. It ends with its standard input, which the system closes however this process ends."""
+
+    def __init__(self, seed: Path | None = None, flags: Sequence[str] = ()) -> None:
+        command = [str(executable()), "start", "--in-memory", "--host=127.0.0.1", "--port=0", "--json", "--stop-on-eof"]
+        if not any(flag.startswith("--allowed-origins") for flag in flags):
+            command.append("--allowed-origins=none")
+        if seed is not None:
+            command += [f"--seed={seed}", "--seed-each-account"]
+        self._log = tempfile.TemporaryFile("a+", errors="replace")
+        self._process = subprocess.Popen(
+            [*command, *flags], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self._log, text=True
+        )
+        line = next((line for line in self._process.stdout or () if line.startswith("{")), None)
+        if line is None:
+            log = self.log()
+            self.close()
+            raise StatorError(f"the server did not start: it ended with {self._process.returncode}.\n{log}")
+        self.endpoint: str = json.loads(line)["endpoint"]
+
+    def log(self) -> str:
+        """Returns what the server has printed so far: what it says of the seed, and its warnings."""
+        self._log.seek(0)
+        return self._log.read().strip()
+
+    def close(self) -> None:
+        self._process.communicate(timeout=_TIMEOUT_SECONDS)
+        self._log.close()

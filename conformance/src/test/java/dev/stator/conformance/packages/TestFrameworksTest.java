@@ -1,0 +1,157 @@
+package dev.stator.conformance.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.stator.conformance.clients.Installed;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the examples of docs/use/testing.md with the real frameworks, on the built packages. */
+@Tag("soak")
+class TestFrameworksTest {
+    private static final Path LIBRARIES = Checkout.ROOT.resolve("client-libraries");
+    private static final int COPIES = 3;
+
+    @TempDir private Path directory;
+
+    /** Returns the files of a kind of package, for all platforms with an installed Java. */
+    private static List<String> packaged(String kind) throws Exception {
+        String script = Checkout.ROOT.resolve("bin/package").toString();
+        // Each line has a file's path, and then its size.
+        return Checkout.run(Checkout.ROOT, script, kind + ":portable")
+                .lines()
+                .filter(line -> line.startsWith("/"))
+                .map(line -> line.substring(0, line.lastIndexOf(' ')))
+                .toList();
+    }
+
+    private Path copyOf(Path example) throws Exception {
+        Checkout.run(directory, "cp", "-R", example.toString(), "a project");
+        return directory.resolve("a project");
+    }
+
+    /** Runs a command with a profile that does not exist, as a developer's would be in the way. */
+    private static String run(Path project, String... command) throws Exception {
+        return Checkout.run(project, inEnvironment(command).toArray(String[]::new));
+    }
+
+    private static List<String> inEnvironment(String... command) {
+        return Stream.concat(
+                        Stream.of(
+                                "env",
+                                "NO_COLOR=1",
+                                "AWS_PROFILE=absent",
+                                "AWS_EC2_METADATA_DISABLED=true",
+                                "JAVA_HOME=" + System.getProperty("java.home")),
+                        Stream.of(command))
+                .toList();
+    }
+
+    @Test
+    void jestAndVitest() throws Exception {
+        Path project = copyOf(LIBRARIES.resolve("node/examples"));
+        List<String> install =
+                new ArrayList<>(List.of("npm", "install", "--no-audit", "--no-fund"));
+        install.addAll(packaged("npm"));
+        run(project, install.toArray(String[]::new));
+        for (String type : List.of("cjs", "mjs")) {
+            for (int copy = 1; copy < COPIES; copy++) {
+                Files.copy(
+                        project.resolve("sessions.test." + type),
+                        project.resolve(copy + ".test." + type));
+            }
+        }
+
+        assertThat(run(project, "node_modules/.bin/jest", "--maxWorkers=2", "--no-cache"))
+                .contains(6 * COPIES + " passed");
+        assertThat(run(project, "node_modules/.bin/vitest", "run", "--maxWorkers=2"))
+                .contains(8 * COPIES + " passed");
+        theServerEndsWithAKilled(project, "node_modules/.bin/jest");
+        theServerEndsWithAKilled(project, "node_modules/.bin/vitest", "run");
+    }
+
+    @Test
+    void pytest() throws Exception {
+        String pytest = System.getenv("PYTEST");
+        String python =
+                pytest == null ? "python3" : Path.of(pytest).resolveSibling("python").toString();
+        Installed.require(
+                Installed.works(directory, python, "-c", "import boto3, xdist"),
+                "pytest with xdist and boto3 is not installed");
+        Path project = copyOf(LIBRARIES.resolve("python/examples"));
+        run(project, python, "-m", "venv", "--system-site-packages", "../venv");
+        run(project, "../venv/bin/pip", "install", "--no-index", packaged("wheel").getLast());
+        Files.writeString(
+                project.resolve("test_environment.py"),
+                """
+                import os
+                import boto3
+
+                client = boto3.client("dynamodb")
+                assert client.meta.endpoint_url == os.environ["STATOR_TEST_ENDPOINT"]
+
+                def test_a_client_from_the_import_has_the_account(stator):
+                    stator.empty_table("sessions")
+                    assert client.scan(TableName="sessions")["Count"] == 0
+                """);
+
+        assertThat(run(project, "../venv/bin/python", "-m", "pytest", "-n2")).contains("8 passed");
+        theServerEndsWithAKilled(project, "../venv/bin/python", "-m", "pytest");
+    }
+
+    @Test
+    void go() throws Exception {
+        Installed.require(Installed.works(directory, "go", "version"), "Go is not installed");
+        Path project = copyOf(Checkout.ROOT.resolve("examples/go/sessions"));
+
+        assertThat(
+                        run(
+                                project,
+                                "PATH=" + Checkout.ROOT + ":" + System.getenv("PATH"),
+                                "GO111MODULE=off",
+                                "GOPATH=/usr/share/gocode",
+                                "GOCACHE=" + directory.resolve("cache"),
+                                "go",
+                                "test",
+                                "-v"))
+                .contains("--- PASS: TestNoTestSeesAnother/c");
+    }
+
+    private static void theServerEndsWithAKilled(Path project, String... runner) throws Exception {
+        Process process =
+                new ProcessBuilder(inEnvironment(runner))
+                        .directory(project.toFile())
+                        .redirectErrorStream(true)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        try {
+            ProcessHandle server =
+                    await().atMost(Duration.ofMinutes(1))
+                            .until(
+                                    () ->
+                                            process.descendants()
+                                                    .filter(TestFrameworksTest::isServer)
+                                                    .findFirst(),
+                                    Optional::isPresent)
+                            .orElseThrow();
+            process.toHandle().destroyForcibly();
+            await().atMost(Duration.ofMinutes(1)).until(() -> !isServer(server));
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** A process that has ended has no command line, even if nobody has waited for it yet. */
+    private static boolean isServer(ProcessHandle process) {
+        return process.info().commandLine().orElse("").matches(".*/java .*--stop-on-eof.*");
+    }
+}
