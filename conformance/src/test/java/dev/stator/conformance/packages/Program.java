@@ -97,14 +97,14 @@ final class Program implements AutoCloseable {
         readTheItem("music");
     }
 
-    private static AttributeDefinition string(String name) {
+    static AttributeDefinition string(String name) {
         return AttributeDefinition.builder()
                 .attributeName(name)
                 .attributeType(ScalarAttributeType.S)
                 .build();
     }
 
-    private static KeySchemaElement key(String name, KeyType type) {
+    static KeySchemaElement key(String name, KeyType type) {
         return KeySchemaElement.builder().attributeName(name).keyType(type).build();
     }
 
@@ -160,7 +160,7 @@ final class Program implements AutoCloseable {
                     "plays",
                     AttributeValue.fromN("1"));
 
-    private DynamoDbClient client() {
+    DynamoDbClient client() {
         return DynamoDbClient.builder()
                 .endpointOverride(endpoint)
                 .region(Region.US_EAST_1)

@@ -95,6 +95,7 @@ record AccountRemoval(List<RegionalAccount> regions) {
         } while (remaining.isPresent());
         for (RegionalAccount account : regions) {
             removeTokens(account);
+            account.region().routers().onTablesDeleted();
             account.region().clocks().set(account.id(), Optional.empty());
         }
     }

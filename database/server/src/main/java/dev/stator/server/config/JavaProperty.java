@@ -47,7 +47,7 @@ public enum JavaProperty {
             "stator.changeLog.budgetMiB",
             ValuePattern.ANY,
             "",
-            "The disk space for stream records on a node. The default is a tenth of the space that is free at the start, and at least 1 GiB (a tenth of a disk below 10 GiB). With --in-memory it is 64."),
+            "The disk space for stream records on a node. The default is a tenth of the space that is free at the start, and at least 1 GiB (a tenth of a disk below 10 GiB). With --in-memory it is 64, or a 32nd of a smaller heap than 2 GiB."),
     DIRECT_FILES(
             FileDisk.DIRECT_PROPERTY,
             ValuePattern.ANY,

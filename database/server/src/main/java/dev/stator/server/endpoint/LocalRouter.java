@@ -13,11 +13,17 @@ import dev.stator.server.roles.runtime.LocalRequester;
 import dev.stator.server.roles.runtime.RouterRunner;
 import dev.stator.server.startup.seed.LocalCalls;
 import io.netty.channel.EventLoop;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 
 /** Runs API calls within this process, without HTTP. They block, so no event loop may call it. */
-public record LocalRouter(RouterRunner router, EventLoop loop, Caller caller)
+public record LocalRouter(
+        RouterRunner router,
+        EventLoop loop,
+        Caller caller,
+        Function<ApiRequest, Optional<ApiError>> refusalOf)
         implements LocalCalls {
     private static final int ATTEMPTS_MAX = 20;
 
@@ -30,6 +36,10 @@ public record LocalRouter(RouterRunner router, EventLoop loop, Caller caller)
 
     @Override
     public ApiResponse call(ApiRequest request) throws InterruptedException {
+        Optional<ApiError> refusal = refusalOf.apply(request);
+        if (refusal.isPresent()) {
+            throw new ApiException(refusal.get());
+        }
         return retrying(() -> callOnce(request));
     }
 

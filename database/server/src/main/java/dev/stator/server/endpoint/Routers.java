@@ -2,6 +2,7 @@ package dev.stator.server.endpoint;
 
 import dev.stator.model.admin.ControlCall.ListRemarks;
 import dev.stator.model.admin.ControlCall.Remarks;
+import dev.stator.model.error.ApiError;
 import dev.stator.model.policy.Policy;
 import dev.stator.model.policy.PolicyMistake;
 import dev.stator.protocol.admin.AdminRequest;
@@ -15,6 +16,7 @@ import dev.stator.protocol.messages.Recipients;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.replication.NodeId;
 import dev.stator.router.consumertable.RequestPort;
+import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.admin.OperatorRequest;
 import dev.stator.router.operations.admin.OperatorResponse;
 import dev.stator.router.operations.context.RemoteRegions;
@@ -28,6 +30,7 @@ import dev.stator.router.routing.RouterLimits;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.config.Identities;
 import dev.stator.server.config.memory.MemoryBudget;
+import dev.stator.server.endpoint.heap.HeapGuard;
 import dev.stator.server.endpoint.http.ApiCall;
 import dev.stator.server.endpoint.http.ApiHandler;
 import dev.stator.server.endpoint.json.PolicyReader;
@@ -99,6 +102,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     private volatile Supplier<Identities> identities;
     private final StoredPolicies policies;
     private volatile TriggerRules triggerRules = TriggerRules.NO_FUNCTIONS;
+    private volatile Optional<HeapGuard> heap = Optional.empty();
     private volatile Function<Executor, RemoteRegions> link = _ -> RemoteRegions.NONE;
 
     /**
@@ -160,6 +164,20 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
      */
     public void useRemoteRegions(Function<Executor, RemoteRegions> remoteRegions) {
         link = remoteRegions;
+    }
+
+    /** Has data refused that would not fit. Must be called before the first request. */
+    public void guard(HeapGuard guard) {
+        heap = Optional.of(guard);
+    }
+
+    /** Reports that tables have been deleted without a client's DeleteTable. */
+    public void onTablesDeleted() {
+        heap.ifPresent(HeapGuard::onFreed);
+    }
+
+    private Optional<ApiError> refusalOf(ApiRequest request) {
+        return heap.isEmpty() ? Optional.empty() : heap.get().refusalOf(request);
     }
 
     /** Follows the reloads of the credentials. Any thread may call it. */
@@ -259,6 +277,11 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
 
     @Override
     public void handle(ApiCall call) {
+        Optional<ApiError> refusal = refusalOf(call.request());
+        if (refusal.isPresent() && !call.isDryRun()) {
+            call.fail(refusal.get());
+            return;
+        }
         RouterRunner router = router(call.eventLoopIndex(), call.eventLoop());
         router.run(call.request(), callerOf(call, access), requesterOf(call));
     }
@@ -402,7 +425,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
      */
     public LocalRouter local(String accountId, EventLoop loop) {
         Caller caller = new Caller(accountId, Caller.INTERNAL_KEY, access.regionName());
-        return new LocalRouter(router(SEED, loop), loop, caller);
+        return new LocalRouter(router(SEED, loop), loop, caller, this::refusalOf);
     }
 
     public TriggerRules triggerRules() {

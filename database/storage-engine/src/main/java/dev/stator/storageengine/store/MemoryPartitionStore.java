@@ -93,11 +93,19 @@ public final class MemoryPartitionStore implements PartitionStore {
 
     private volatile State current;
 
+    private final int unflushedMax;
+
     public MemoryPartitionStore() {
-        this(State.EMPTY);
+        this(State.EMPTY, UNFLUSHED_WRITES_MAX);
     }
 
-    private MemoryPartitionStore(State state) {
+    /** Returns a store that keeps no earlier state, so that what is deleted is freed at once. */
+    public static MemoryPartitionStore withoutCrashes() {
+        return new MemoryPartitionStore(State.EMPTY, 0);
+    }
+
+    private MemoryPartitionStore(State state, int unflushedMax) {
+        this.unflushedMax = unflushedMax;
         durable = state;
         current = state;
     }
@@ -114,7 +122,7 @@ public final class MemoryPartitionStore implements PartitionStore {
             failed.written(batches);
             unflushed.addLast(state);
             writes++;
-            if (unflushed.size() > UNFLUSHED_WRITES_MAX) {
+            if (unflushed.size() > unflushedMax) {
                 durable = unflushed.removeFirst();
                 ingested.removeIf(file -> file.afterWrites() <= writes - unflushed.size());
             }
@@ -154,7 +162,7 @@ public final class MemoryPartitionStore implements PartitionStore {
                 state = state.with(file.rows());
             }
         }
-        return new MemoryPartitionStore(state);
+        return new MemoryPartitionStore(state, unflushedMax);
     }
 
     /** Returns a store that holds what a crash would certainly leave of this one now. */

@@ -68,8 +68,9 @@ public final class NodeFiles implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeFiles.class);
 
-    /** The budget of a change log that is kept in memory. */
-    private static final long CHANGES_IN_MEMORY_BYTES = 64L << 20;
+    /** The budget of a change log that is kept in memory. Each of three nodes has one. */
+    private static final long CHANGES_IN_MEMORY_BYTES =
+            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 32);
 
     private static final boolean LOSES_UNSYNCED =
             JavaProperty.UNSYNCED.text().equals(Optional.of("lost"));
@@ -327,7 +328,7 @@ public final class NodeFiles implements AutoCloseable {
 
     public PartitionStore openStore(MemoryBudget memory) throws IOException {
         if (areInMemory()) {
-            return new MemoryPartitionStore();
+            return MemoryPartitionStore.withoutCrashes();
         }
         Path directory = path.get().resolve(STORE_DIRECTORY);
         RocksStoreOptions sized = StoreSizing.of(memory);

@@ -12,6 +12,7 @@ import dev.stator.server.config.Settings;
 import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.endpoint.ClientListener;
 import dev.stator.server.endpoint.Routers;
+import dev.stator.server.endpoint.heap.HeapGuard;
 import dev.stator.server.endpoint.http.ApiHandler;
 import dev.stator.server.endpoint.http.RemoteAccess;
 import dev.stator.server.endpoint.requests.RequestLog;
@@ -79,6 +80,10 @@ public final class EmbeddedCluster implements RunningServer {
             checkListeners(config, plans);
             for (RegionPlan plan : plans) {
                 regions.add(new EmbeddedRegion(plan, shared));
+            }
+            if (config.isInMemory()) {
+                HeapGuard heap = HeapGuard.ofProcess();
+                regions.forEach(region -> region.routers().guard(heap));
             }
             Accounts accounts =
                     new Accounts(

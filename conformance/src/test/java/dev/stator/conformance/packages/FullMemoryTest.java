@@ -1,0 +1,83 @@
+package dev.stator.conformance.packages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.BillingMode;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
+import software.amazon.awssdk.services.dynamodb.model.KeyType;
+
+/** Fills a server that keeps its data in 512 MiB. */
+@Tag("soak")
+class FullMemoryTest {
+    private static final int TABLES = 2_500;
+    private static final int LARGE_ITEMS_MAX = 2_000;
+
+    @Test
+    void itHoldsAnAccountsTablesAndRefusesItemsUntilSomeAreDeleted(@TempDir Path directory)
+            throws Exception {
+        List<String> command =
+                List.of(Checkout.ROOT + "/stator", "start", "--in-memory", "--port=0");
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        environment.put("STATOR_MEMORY", "512m");
+        try (Program server = Program.serve(directory, command, environment);
+                DynamoDbClient client = server.client()) {
+            for (int i = 0; i < TABLES; i++) {
+                create(client, "table" + i);
+            }
+
+            assertThatThrownBy(() ->
+                            IntStream.range(0, LARGE_ITEMS_MAX)
+                                    .forEach(i -> put(client, "table0", i)))
+                    .hasMessageContaining("memory is full");
+
+            assertThat(client.scan(scan -> scan.tableName("table0").limit(1)).count()).isOne();
+            client.deleteItem(delete -> delete.tableName("table0").key(Map.of("id", text("0"))));
+            client.deleteTable(delete -> delete.tableName("table0"));
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .untilAsserted(() -> put(client, "table1", 0));
+        }
+    }
+
+    private static void put(DynamoDbClient client, String table, int id) {
+        Map<String, AttributeValue> item =
+                Map.of("id", text(Integer.toString(id)), "text", text("x".repeat(390_000)));
+        client.putItem(put -> put.tableName(table).item(item));
+    }
+
+    private static AttributeValue text(String value) {
+        return AttributeValue.fromS(value);
+    }
+
+    private static void create(DynamoDbClient client, String name) {
+        client.createTable(table ->
+                table.tableName(name)
+                        .billingMode(BillingMode.PAY_PER_REQUEST)
+                        .attributeDefinitions(
+                                Stream.of("id", "one", "two").map(Program::string).toList())
+                        .keySchema(Program.key("id", KeyType.HASH))
+                        .globalSecondaryIndexes(index("one"), index("two")));
+    }
+
+    private static GlobalSecondaryIndex index(String attribute) {
+        return GlobalSecondaryIndex.builder()
+                .indexName(attribute)
+                .keySchema(Program.key(attribute, KeyType.HASH))
+                .projection(projection -> projection.projectionType("ALL"))
+                .build();
+    }
+}

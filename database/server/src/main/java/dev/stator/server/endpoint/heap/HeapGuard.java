@@ -1,0 +1,86 @@
+package dev.stator.server.endpoint.heap;
+
+import dev.stator.api.catalogue.Operation;
+import dev.stator.model.error.ApiError;
+import dev.stator.router.operations.ApiRequest;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Refuses tables and writes while the data fills the heap. Reads and deletes go on. Any thread may
+ * use it.
+ *
+ * <p>It measures, because items, replicas, logs and caches all share the heap. Only a full
+ * collection shows what is live, so it asks for one when the heap seems full, and again before it
+ * keeps refusing.
+ */
+public final class HeapGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(HeapGuard.class);
+
+    /** The rest is for requests in flight, and for the collector. */
+    static final double LIVE_MAX = 0.7;
+
+    /** The distance from {@link #LIVE_MAX} keeps a heap just below it from constant collections. */
+    static final double MEASURE_AT = 0.77;
+
+    /** While the heap is full, it waits this many times as long as a collection has taken. */
+    static final int PAUSE_FACTOR = 10;
+
+    private static final String ADVICE =
+            "The server's memory is full. Delete tables or items, drop the accounts of finished tests, or start it with more memory, such as STATOR_MEMORY=4g.";
+    private static final ApiError NO_TABLES = new ApiError.LimitExceeded(ADVICE);
+
+    /** SDKs would retry a LimitExceededException for a long time. */
+    private static final ApiError NO_WRITES = new ApiError.Validation(ADVICE);
+
+    private final Heap heap;
+    private final LongSupplier nanos;
+    private volatile boolean isFull;
+    private long measureAtNanos;
+
+    HeapGuard(Heap heap, LongSupplier nanos) {
+        this.heap = heap;
+        this.nanos = nanos;
+    }
+
+    public static HeapGuard ofProcess() {
+        return new HeapGuard(new JavaHeap(), System::nanoTime);
+    }
+
+    /** Returns the error for a request that must not run. It may stop the process for a while. */
+    public Optional<ApiError> refusalOf(ApiRequest request) {
+        if (isFull && request.operation() == Operation.DELETE_TABLE) {
+            onFreed();
+        }
+        if (request.operation().isReadOnly() || (!isFull && heap.usedAtMost() < MEASURE_AT)) {
+            return Optional.empty();
+        }
+        boolean addsItems = Growth.addsItems(request);
+        return (addsItems || Growth.addsTable(request)) && isFullNow()
+                ? Optional.of(addsItems ? NO_WRITES : NO_TABLES)
+                : Optional.empty();
+    }
+
+    /** Has the next request measure again, because tables are deleted. */
+    public synchronized void onFreed() {
+        measureAtNanos = nanos.getAsLong();
+    }
+
+    private synchronized boolean isFullNow() {
+        if (isFull ? nanos.getAsLong() - measureAtNanos >= 0 : heap.used() >= MEASURE_AT) {
+            long beganNanos = nanos.getAsLong();
+            heap.collect();
+            long endedNanos = nanos.getAsLong();
+            measureAtNanos = endedNanos + PAUSE_FACTOR * (endedNanos - beganNanos);
+            boolean wasFull = isFull;
+            isFull = heap.used() >= LIVE_MAX;
+            if (isFull && !wasFull) {
+                LOG.warn(
+                        "the memory is full: tables and writes are refused until some are deleted");
+            }
+        }
+        return isFull;
+    }
+}
