@@ -72,7 +72,10 @@ class ConfigFileTest {
                  queues: [{arn: 'arn:aws:sqs:r:123456789012:q', url: 'http://a', accounts: '123456789012'}]}
                 """;
         String second =
-                "{archiveSize: 64, policyMode: log, strict: false, credentials: [{accessKeyId: a, secretAccessKey: b}]}";
+                """
+                {archiveSize: 64, policyMode: log, strict: false, allowReset: true, requestLog: true,
+                 credentials: [{accessKeyId: a, secretAccessKey: b}]}
+                """;
         String third =
                 "{region: a, peers: [{region: b, endpoints: ['http://b'], secret: %s, accounts: '123456789012'}]}"
                         .formatted("s".repeat(32));
@@ -332,7 +335,7 @@ class ConfigFileTest {
                 "port:                      | 1: port: has no value",
                 "port: [1]                  | 1: port: expected a single value",
                 "port: {a: 1}               | 1: port: expected a single value",
-                "~host: localhost\nprot: 1~ | 2: prot: unknown key; known at the top level: host, port, dataDir, inMemory, credentialsFile, region, tls, credentials, policyMode, strict, iamRoles, issuers, sessionKeys, allowedOrigins, allowedHosts, trustedProxies, console",
+                "~host: localhost\nprot: 1~ | 2: prot: unknown key; known at the top level: host, port, dataDir, inMemory, allowReset, requestLog, credentialsFile, region, tls, credentials, policyMode, strict, iamRoles, issuers, sessionKeys, allowedOrigins, allowedHosts, trustedProxies, console",
                 "iamRoles: [] | 1: iamRoles: belongs in the file that has the list 'credentials'",
                 "scrubPeriod: 0s | 1: scrubPeriod: '0s' is not a period from 1s to 365d",
                 "throttling: on | 1: throttling: 'on' is not one of off, report, provisioned",
