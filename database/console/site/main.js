@@ -4,6 +4,7 @@ import { useErrorBoundary, useLayoutEffect, useRef, useState } from 'preact/hook
 import {
   chooseRegion,
   connect,
+  isEmbedded,
   isOperator,
   keyId,
   OPERATORS_KEY,
@@ -12,7 +13,7 @@ import {
   requiresKey,
   signOut,
 } from './api/client.js';
-import { CLUSTER_PAGES, DATA_PAGES, manualOf } from './pages.js';
+import { CLUSTER_PAGES, DATA_PAGES, manualOf, REQUESTS_PAGE } from './pages.js';
 import { SignIn, SwitchAccount } from './sign-in.js';
 import { useAddress } from './ui/address.js';
 import { restart } from './ui/edits.js';
@@ -64,8 +65,11 @@ function Account() {
 
 /** @param {{operates: boolean}} props */
 function Frame({ operates }) {
-  const clusterPages = operates ? CLUSTER_PAGES : [];
-  const pages = [...clusterPages, ...DATA_PAGES];
+  const cluster = { title: 'Cluster', pages: operates ? CLUSTER_PAGES : [] };
+  const menu = isEmbedded()
+    ? [{ title: 'Data', pages: [...DATA_PAGES, REQUESTS_PAGE] }, cluster]
+    : [cluster, { title: 'Data', pages: DATA_PAGES }];
+  const pages = menu.flatMap((group) => group.pages);
   const [name = pages[0].name, ...path] = useAddress().path;
   const page = pages.find((each) => each.name === name);
   const [showsMenu, setShowsMenu] = useState(false);
@@ -87,7 +91,7 @@ function Frame({ operates }) {
         <button type="button" class="menu" aria-expanded=${showsMenu} onClick=${() => setShowsMenu(!showsMenu)}>Menu</button>
       </header>
       <nav aria-label="Pages" onClick=${() => setShowsMenu(false)}>
-        ${links('Cluster', clusterPages, page)} ${links('Data', DATA_PAGES, page)}
+        ${menu.map((group) => links(group.title, group.pages, page))}
       </nav>
       <${Account} />
     </aside>

@@ -10,6 +10,14 @@ export const DATA_PAGES = [
   { name: 'backups', title: 'Backups', manual: 'protect/backups', load: () => import('./data/backups.js') },
 ];
 
+/** @type {Page} Only `stator start` keeps requests. */
+export const REQUESTS_PAGE = {
+  name: 'requests',
+  title: 'Requests',
+  manual: 'use/testing#see-what-the-application-sent',
+  load: () => import('./data/requests.js'),
+};
+
 /** @type {Page[]} */
 export const CLUSTER_PAGES = [
   { name: 'overview', title: 'Overview', manual: 'operate/monitor', load: () => import('./cluster/overview.js') },

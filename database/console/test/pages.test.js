@@ -286,7 +286,7 @@ test('the policy stops inline scripts, and another origin can call only the API'
     return window.ran;
   });
   assert.equal(ran, undefined);
-  await page.goto(SITE.replace('stator.test', 'other.test'));
+  await page.goto(`${SITE.replace('stator.test', 'other.test')}/ready`);
   const readable = (path, target) =>
     page.evaluate(
       ([url, name]) =>

@@ -255,7 +255,7 @@ test('vector indexes are created, find the items near an item, and are deleted',
   await ranks('acb');
   assert.deepEqual((await column(2)).map(Number), [0, 1, 5]);
   await intercept('SearchVectors', (route) => refuse(route, 'too many vectors'));
-  await press(page, 'Search again');
+  await press(page, 'Search');
   await see(page, 'too many vectors');
 
   await visit(page, 'tables/points/indexes');

@@ -7,7 +7,10 @@ import { AWKWARD, PLAIN } from './awkward.js';
 test('an item survives both notations', () => {
   assert.deepEqual(parseItem(itemText(AWKWARD, 'typed'), 'typed'), AWKWARD);
   assert.deepEqual(parseItem(itemText(PLAIN, 'plain'), 'plain'), PLAIN);
-  assert.ok(fitsPlainJson({ M: PLAIN }));
+  assert.deepEqual(
+    Object.keys(PLAIN).filter((name) => !fitsPlainJson(PLAIN[name])),
+    ['nested'],
+  );
   assert.ok(!fitsPlainJson({ L: [{ M: { deep: { SS: ['a'] } } }] }));
 });
 

@@ -36,7 +36,7 @@ export const isError = (error, type) => error instanceof ApiError && error.type 
 export const isDenial = (error) =>
   error instanceof ApiError && error.type === 'AccessDeniedException' && error.message.startsWith('User: ');
 
-let settings = { Region: '', Regions: [''], RequiresKey: true };
+let settings = { Region: '', Regions: [''], RequiresKey: true, Embedded: false };
 /** The server refuses a signature whose time is far from its own, whatever this device's clock says. */
 let clockOffsetMillis = 0;
 /** @type {AccessKey | undefined} */
@@ -52,6 +52,8 @@ export async function connect() {
 }
 
 export const requiresKey = () => settings.RequiresKey;
+/** Whether the server is that of `stator start`, which has the calls for tests. */
+export const isEmbedded = () => settings.Embedded;
 export const region = () => settings.Region;
 export const regions = () => settings.Regions;
 /** @param {string} name the region for which this tab signs from its next load on */
@@ -151,6 +153,9 @@ export const callAsOperator = (operation, request = {}, signal = undefined) =>
     request,
     AbortSignal.any([AbortSignal.timeout(OPERATOR_MILLIS_MAX), ...(signal ? [signal] : [])]),
   );
+
+/** Loading a seed can take longer than an operator's call may. */
+export const resetAccount = () => callTarget('StatorAdmin_20261221.ResetAccount', {});
 
 export const OPERATORS_KEY =
   "an access key with 'operator: true', or with a policy that allows stator:List* and stator:Describe*";

@@ -60,8 +60,14 @@ const FILTER = {
 /** @param {Partition} partition */
 const requests = (partition) => partition.ReadsPerSecond + partition.WritesPerSecond;
 
-/** @param {Partition} a @param {Partition} b */
-const busiestFirst = (a, b) => requests(b) - requests(a) || b.SizeBytes - a.SizeBytes;
+/** @param {Partition} partition */
+const isProbed = (partition) => Number(partition.Table === '(canaries)');
+
+/**
+ * The probes' requests would put their table before all that are idle.
+ * @param {Partition} a @param {Partition} b
+ */
+const busiestFirst = (a, b) => isProbed(a) - isProbed(b) || requests(b) - requests(a) || b.SizeBytes - a.SizeBytes;
 
 /** @param {Partition[]} rows */
 const list = (rows, whenEmpty = 'There are no partitions.') =>

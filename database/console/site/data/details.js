@@ -1,17 +1,14 @@
 // The settings of a table, and what empties and deletes it.
 import { h } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
-import { call } from '../api/client.js';
-import { emptyTable } from '../items/batches.js';
-import { useProgress } from '../items/progress.js';
+import { useEffect } from 'preact/hooks';
 import { go } from '../ui/address.js';
-import { counted, time } from '../ui/format.js';
+import { time } from '../ui/format.js';
 import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
-import { button, card, facts, notice, shown } from '../ui/parts.js';
-import { ConfirmByName } from './confirm.js';
+import { button, card, facts, shown } from '../ui/parts.js';
 import { useSettingsDialog } from './edit-settings.js';
 import { keySummary } from './keys.js';
+import { useRemoval } from './removal.js';
 import { SETTINGS } from './settings.js';
 
 /** @import {TabProps} from './table.js' */
@@ -27,42 +24,19 @@ function SettingRow({ table, setting, onEdit }) {
 
 /** @param {TabProps} props */
 function Removal({ table, onChange }) {
-  const { TableName: name, DeletionProtectionEnabled: isProtected } = table;
-  const [asked, setAsked] = useState(/** @type {View} */ (undefined));
-  const progress = useProgress('deletion', 'deleted');
-  const onClose = () => setAsked(undefined);
-  const deleteItems = async (/** @type {import('../items/batches.js').Control} */ control) => {
-    const { deleted, isEmpty } = await emptyTable(table, control).finally(onChange);
-    const why = control.signal.aborted
-      ? 'You stopped it, and items remain.'
-      : 'Items that were written meanwhile remain.';
-    return notice(
-      `Deleted ${counted(deleted, 'item')}. ${isEmpty ? 'The table is empty.' : why}`,
-      isEmpty ? 'good' : 'warn',
-    );
-  };
-  const askToEmpty = () => {
-    const warning = html`This deletes every item of <strong>${name}</strong>${table.Replicas && ' in all its regions'}. It runs for as long as this page is open.`;
-    const act = async () => void progress.start(deleteItems, table.ItemCount);
-    setAsked(h(ConfirmByName, { verb: 'Empty table', name, warning, act, onClose }));
-  };
-  const askToDelete = () => {
-    const warning = html`This deletes <strong>${name}</strong> with all its items and indexes.${table.Replicas && ' Its replicas in other regions stay.'}`;
-    const act = (/** @type {AbortSignal} */ left) =>
-      call('DeleteTable', { TableName: name }).then(() => left.aborted || go('#/tables'));
-    setAsked(h(ConfirmByName, { verb: 'Delete table', name, warning, act, onClose }));
-  };
+  const isProtected = table.DeletionProtectionEnabled;
+  const removal = useRemoval(onChange);
+  const askToDelete = () => removal.askToDelete(table, (left) => left.aborted || go('#/tables'));
   return html`<div class="padded">
     <div class="removal">
       <p>Delete all items. The settings and indexes stay, and a stream records each deletion.</p>
-      ${button('Empty table', askToEmpty, { disabled: progress.busy })}
+      ${button('Empty table', () => removal.askToEmpty(table), { disabled: removal.busy })}
     </div>
-    ${progress.view}
     <div class="removal">
       <p>${isProtected ? 'To delete the table, turn off deletion protection first.' : 'Delete the table with its items and indexes. Its backups stay.'}</p>
-      ${button('Delete table', askToDelete, { disabled: isProtected || progress.busy })}
+      ${button('Delete table', askToDelete, { disabled: isProtected || removal.busy })}
     </div>
-    ${asked}
+    ${removal.view}
   </div>`;
 }
 

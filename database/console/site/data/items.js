@@ -1,22 +1,24 @@
 // The items of a table. The address says what is shown.
 import { h } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { call } from '../api/client.js';
 import { deleteAll } from '../items/batches.js';
+import { Export } from '../items/export.js';
 import { ItemDialog, StoredItemDialog } from '../items/item-dialog.js';
 import { itemGrid } from '../items/item-grid.js';
 import { NearestItems } from '../items/nearest.js';
 import { addressOfPlace, placeIn } from '../items/place.js';
 import { SearchForm } from '../items/search-form.js';
-import { readPage, shownKeys } from '../items/search.js';
+import { FILTER_TYPES, readPage, shownKeys } from '../items/search.js';
 import { keyNames, pick } from '../items/values.js';
 import { go, useAddress } from '../ui/address.js';
 import { dialog } from '../ui/dialog.js';
 import { loadAce } from '../ui/editor.js';
-import { count, counted, rate } from '../ui/format.js';
+import { count, counted, rate, visible } from '../ui/format.js';
 import { pager } from '../ui/grid.js';
 import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
-import { button, failure, notice, shown } from '../ui/parts.js';
+import { button, card, failure, notice, shown } from '../ui/parts.js';
 
 /** @import {Place} from '../items/place.js' */
 /** @import {Search} from '../items/search.js' */
@@ -33,8 +35,23 @@ function whyEmpty({ next, read, place: { search, after } }) {
   if (after) {
     return 'There are no more items.';
   }
-  return search.operation === 'Scan' && search.filters.length === 0 ? 'There are no items yet.' : 'No item matches.';
+  if (search.operation === 'Scan' && search.filters.length === 0) {
+    return 'There are no items yet.';
+  }
+  const compared = search.filters
+    .filter(({ operator }) => !operator.startsWith('attribute_'))
+    .map(
+      ({ path, type }) => `${visible(path, 60)} as ${FILTER_TYPES[/** @type {keyof typeof FILTER_TYPES} */ (type)]}`,
+    );
+  return `No item matches.${compared.length > 0 ? ` Check the types: the filter compares ${compared.join(', ')}.` : ''}`;
 }
+
+/**
+ * Returns the attribute for time to live. A key that may not ask for it sees the items without their dates.
+ * @param {Table} table
+ */
+const useExpiry = ({ TableName }) =>
+  useLoad(() => call('DescribeTimeToLive', { TableName }), [TableName]).value?.TimeToLiveDescription.AttributeName;
 
 /** @param {{table: Table, rows: Item[], onDone: (message: string) => void, onClose: () => void}} props */
 function DeleteItems({ table, rows, onDone, onClose }) {
@@ -73,6 +90,8 @@ function ItemList({ table, page, earlier, move, onDelete }) {
   last.current = page.busy ? (page.value ?? last.current) : page.value;
   const { current } = last;
   const [chosen, setChosen] = useState(/** @type {Item[]} */ ([]));
+  const [exports, setExports] = useState(false);
+  const expiry = useExpiry(table);
   const selected = chosen.filter((row) => current?.items.includes(row));
   const open = useRef((/** @type {Item} */ row) => void row);
   open.current = (row) => void move({ item: pick(row, keyNames(table.KeySchema)) });
@@ -82,8 +101,9 @@ function ItemList({ table, page, earlier, move, onDelete }) {
       current &&
       itemGrid(current.items, shownKeys(table, current.place.search), (row) => open.current(row), whyEmpty(current), {
         selection: { selected, onChange: setChosen },
+        expiry,
       }),
-    [current, chosen],
+    [current, chosen, expiry],
   );
   const turner = (/** @type {Page} */ { place: { page: number, after }, next, read, units }) => {
     const before = number > 2 ? earlier.at(-1) : undefined;
@@ -97,11 +117,15 @@ function ItemList({ table, page, earlier, move, onDelete }) {
       number > 2 && !before && !page.busy ? 'First page' : undefined,
     );
   };
-  return html`<section class="card" aria-label="Items" aria-busy=${page.busy}>
+  const exporter = exports && current && h(Export, { table, search: current.place.search });
+  return html`${exporter && card('Export all pages of the result', exporter)}
+  <section class="card" aria-label="Items" aria-busy=${page.busy}>
     <header>
       <h2>Items returned${current && ` (${count(current.items.length)})`}</h2>
       <div class="row">
         ${button(`Delete items${selected.length > 0 ? ` (${selected.length})` : ''}`, () => onDelete(selected), { disabled: selected.length === 0 })}
+        ${button('Export', () => setExports(true), { disabled: exports || !current })}
+        ${Boolean(table.VectorIndexes?.length) && button('Search vectors', () => move({ near: {} }))}
         ${button('Create item', () => move({ item: 'new' }))}
       </div>
     </header>
@@ -115,6 +139,9 @@ function Explorer({ table, place, earlier }) {
   const page = useLoad(async () => ({ ...(await readPage(table, search, after)), place }), [search, after]);
   const [deleted, setDeleted] = useState(/** @type {Item[] | undefined} */ (undefined));
   const [message, setMessage] = useState('');
+  // A filter that matches nothing leaves the items of before as examples of the types.
+  const examples = useRef(/** @type {Item[]} */ ([]));
+  examples.current = page.value?.items.length ? page.value.items : examples.current;
   const list = addressOfPlace(table, { ...place, item: undefined });
   useEffect(() => (setMessage(''), setDeleted(undefined)), [list]);
   useEffect(() => void (item && (setMessage(''), setDeleted(undefined))), [JSON.stringify(item)]);
@@ -130,7 +157,7 @@ function Explorer({ table, place, earlier }) {
   const onDone = (/** @type {string} */ text) => (setMessage(text), page.reload());
   const editing = { key: JSON.stringify(item), table, place, onDone, onClose: () => move({ item: undefined }) };
   return html`
-    ${h(SearchForm, { table, shown: search, onRun })}
+    ${h(SearchForm, { table, shown: search, examples: examples.current, onRun })}
     ${message && page.error === undefined && notice(message, 'good')}
     ${h(ItemList, { table, page, earlier, move, onDelete: (rows) => (setMessage(''), setDeleted(rows)) })}
     ${item === 'new' ? h(ItemDialog, editing) : item && h(StoredItemDialog, { ...editing, itemKey: item })}

@@ -12,9 +12,11 @@ import { count, rate, time, visible } from '../ui/format.js';
 import { listing, pager } from '../ui/grid.js';
 import { useAction } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
-import { badge, button, card, failure, heading, notice, onSubmit } from '../ui/parts.js';
+import { badge, button, card, failure, field, heading, input, notice, onSubmit } from '../ui/parts.js';
+import { firstWord, isOneSelect, requestsOf } from './script.js';
 import { forgetRuns, pastRuns, remember, STATEMENT_CHARACTERS_MAX } from './statements.js';
 
+/** @import {Request} from './script.js' */
 /** @typedef {{statement: string, tokens: string[], items: Item[], keys: string[], next?: string, units: number}} Result */
 
 const PAGE_ITEMS = 50;
@@ -27,25 +29,22 @@ const DISCARD_STATEMENT = {
 };
 
 /** The editor's text outlives the page, so that a look at a table does not lose it. */
-const draft = { text: '', isEdited: false };
+const draft = { text: '', parameters: '', isEdited: false };
 const isUnsaved = () => draft.isEdited && draft.text.trim() !== '';
 guard({ isUnsaved, scope: 'tab', question: DISCARD_STATEMENT });
 
-/** Comments must end where the server ends them, or an address could pass a write off as a SELECT. */
-const LEADING_COMMENTS = /^(?:\s|--[^\n]*|\/\*.*?\*\/)*/s;
-
-/** @param {string} statement */
-const firstWord = (statement) => /^[a-z]\w*/i.exec(statement.replace(LEADING_COMMENTS, ''))?.[0] ?? '';
-
-/** @param {string} statement */
-const isSelect = (statement) => /^select$/i.test(firstWord(statement));
-
 /**
- * The API takes an unknown first word for an expression, and its message is about that.
+ * The API takes an unknown first word for an expression, and its message is about that. Its message on LIMIT gives no
+ * advice.
  * @param {string} statement
  * @param {unknown} error
  */
 function explained(statement, error) {
+  if (isError(error, 'ValidationException') && String(error).includes('Unsupported clause: LIMIT')) {
+    return new Error(
+      `DynamoDB's PartiQL has no LIMIT. Leave it out: this page shows ${PAGE_ITEMS} items at a time. A program sets the parameter Limit of ExecuteStatement.`,
+    );
+  }
   const word = firstWord(statement);
   return word && !/^(select|insert|update|delete|from|exists)$/i.test(word) && isError(error, 'ValidationException')
     ? new Error(`A statement begins with SELECT, INSERT, UPDATE or DELETE, not with "${word}".`)
@@ -54,18 +53,19 @@ function explained(statement, error) {
 
 /**
  * Only a SELECT has further pages, so no write is repeated.
- * @param {string} statement
+ * @param {Request} request
  * @param {string[]} tokens with which the pages begin, from the second to the wanted one
  * @param {AbortSignal} [signal]
  * @returns {Promise<Result>}
  */
-async function execute(statement, tokens, signal) {
+async function execute(request, tokens, signal) {
+  const statement = request.Statement;
   /** @type {Result} */
   const result = { statement, tokens, items: [], keys: [], next: tokens.at(-1), units: 0 };
   let calls = 0;
   do {
-    const request = { Statement: statement, NextToken: result.next, ReturnConsumedCapacity: 'TOTAL' };
-    const page = await call('ExecuteStatement', { ...request, Limit: PAGE_ITEMS });
+    const paging = { NextToken: result.next, ReturnConsumedCapacity: 'TOTAL', Limit: PAGE_ITEMS };
+    const page = await call('ExecuteStatement', { ...request, ...paging });
     result.items.push(...(page.Items ?? []));
     result.next = page.NextToken;
     result.units += page.ConsumedCapacity?.CapacityUnits ?? 0;
@@ -88,10 +88,11 @@ async function keysIn(statement, item) {
  * Executes a statement, and enters it in the history.
  * @type {typeof execute}
  */
-async function executeAndRemember(statement, tokens, signal) {
+async function executeAndRemember(request, tokens, signal) {
+  const statement = request.Statement;
   let hasFailed = true;
   try {
-    const result = await execute(statement, tokens, signal);
+    const result = await execute(request, tokens, signal);
     hasFailed = false;
     return result;
   } catch (error) {
@@ -99,12 +100,11 @@ async function executeAndRemember(statement, tokens, signal) {
   } finally {
     if (tokens.length === 0 && statement.length <= STATEMENT_CHARACTERS_MAX) {
       remember(statement, hasFailed);
-      draft.isEdited &&= draft.text !== statement;
     }
   }
 }
 
-/** @param {{result: Result, turn: (tokens: string[]) => void}} props */
+/** @param {{result: Result, turn?: (tokens: string[]) => void}} props without `turn`, it has only its first page */
 function Outcome({ result: { statement, tokens, items, keys, next, units }, turn }) {
   const [opened, setOpened] = useState(/** @type {Item | undefined} */ (undefined));
   if (items.length === 0 && /^(insert|update|delete)$/i.test(firstWord(statement))) {
@@ -112,29 +112,58 @@ function Outcome({ result: { statement, tokens, items, keys, next, units }, turn
   }
   return html`<section class="card" aria-label="Items">
     <header><h2>Items returned (${count(items.length)})</h2><code class="value muted">${visible(statement)}</code></header>
-    ${itemGrid(items, keys, setOpened, next ? 'No item matches so far. Choose Next to continue.' : 'No item matches.')}
+    ${itemGrid(items, keys, setOpened, next ? `No item matches so far.${turn ? ' Choose Next to continue.' : ''}` : 'No item matches.')}
     ${pager(
-      `Page ${count(tokens.length + 1)} · Capacity units: ${rate(units)}`,
-      tokens.length > 0 && (() => turn(tokens.slice(0, -1))),
-      next !== undefined && (() => turn([...tokens, next])),
+      `Page ${count(tokens.length + 1)} · Capacity units: ${rate(units)}${next && !turn ? ' · Run it alone to see more' : ''}`,
+      turn !== undefined && tokens.length > 0 && (() => turn(tokens.slice(0, -1))),
+      turn !== undefined && next !== undefined && (() => turn([...tokens, next])),
     )}
     ${opened && itemViewer('Item', [['DynamoDB JSON', opened]], () => setOpened(undefined))}
   </section>`;
 }
 
-/** Runs a statement that is not in the address. The editor may hold another by its end, so the view names it. */
+/** @param {string} text has run, so it is in the history */
+const noteRun = (text) => (draft.isEdited &&= draft.text !== text);
+
+/**
+ * Runs statements that are not in the address, one after the other, until one fails. The editor may hold others by
+ * their end, so the view names them.
+ */
 function useWrite() {
   const action = useAction();
-  const [last, setLast] = useState(/** @type {{statement: string, result?: Result} | undefined} */ (undefined));
-  const start = (/** @type {string} */ statement) =>
+  const [last, setLast] = useState(
+    /** @type {{text: string, total: number, results: Result[]} | undefined} */ (undefined),
+  );
+  const start = (/** @type {string} */ text, /** @type {string} */ parameters) =>
     action.run(async () => {
-      setLast({ statement });
-      setLast({ statement, result: await executeAndRemember(statement, []) });
+      setLast({ text, total: 0, results: [] });
+      const requests = requestsOf(text, parameters);
+      /** @type {Result[]} */
+      const results = [];
+      try {
+        for (const request of requests) {
+          results.push(await executeAndRemember(request, []));
+        }
+      } finally {
+        setLast({ text, total: requests.length, results });
+        if (
+          results.length >= requests.length - 1 &&
+          requests.every((each) => each.Statement.length <= STATEMENT_CHARACTERS_MAX)
+        ) {
+          noteRun(text);
+        }
+      }
     });
   const view = last && [
-    html`<p class="muted">${action.busy ? 'Still running' : 'Last run'}: <code>${visible(last.statement)}</code></p>`,
+    html`<p class="muted">${action.busy ? 'Still running' : 'Last run'}: <code>${visible(last.text)}</code></p>`,
+    last.total > 1 &&
+      last.results.length < last.total &&
+      notice(
+        `Statement ${last.results.length + 1} of ${last.total} has failed. Those before it took effect, and those after it did not run.`,
+        'warn',
+      ),
     failure(action.error),
-    last.result && h(Outcome, { result: last.result, turn: () => {} }),
+    last.results.map((result) => h(Outcome, { result })),
   ];
   return { start, view, busy: action.busy, clearIfEnded: () => action.busy || setLast(undefined) };
 }
@@ -169,33 +198,37 @@ function History({ onChoose }) {
 export default function PartiQL({ path: [table] }) {
   const { hash, parameters, memory } = useAddress();
   const [, redraw] = useState({});
-  const [result, setResult] = useState(/** @type {Result | undefined} */ (undefined));
+  const [result, setResult] = useState(/** @type {(Result & {subject: string}) | undefined} */ (undefined));
   const reading = useAction();
   const writing = useWrite();
   const write = (/** @type {string} */ text, isEdited = false) =>
     redraw({ ...Object.assign(draft, { text, isEdited }) });
   const asked = parameters.get('statement') ?? '';
+  const askedWith = parameters.get('parameters') ?? '';
   const offered = asked || (table ? `SELECT * FROM "${table}"` : '');
+  const subject = JSON.stringify([asked, askedWith]);
   const path = hash.split('?')[0];
   // An address runs only a SELECT, so that neither a link nor a reload writes.
   useLayoutEffect(() => {
     if (offered && !isUnsaved()) {
+      draft.parameters = asked ? askedWith : draft.parameters;
       write(offered);
     }
-    setResult((last) => (last?.statement === asked ? last : undefined));
+    setResult((last) => (last?.subject === subject ? last : undefined));
     reading.replace(async (signal) => {
-      if (isSelect(asked)) {
+      if (isOneSelect(asked)) {
         writing.clearIfEnded();
-        const found = await executeAndRemember(asked, memory ?? [], signal);
-        setResult((last) => (signal.aborted ? last : found));
+        const [request] = requestsOf(asked, askedWith);
+        const found = await executeAndRemember(request, memory ?? [], signal).finally(() => noteRun(asked));
+        setResult((last) => (signal.aborted ? last : { ...found, subject }));
       }
     });
-  }, [asked, memory]);
+  }, [subject, memory]);
   const submit = () =>
     writing.busy ||
-    (isSelect(draft.text) && draft.text.length <= STATEMENT_CHARACTERS_MAX
-      ? go(addressOf(path, { statement: draft.text }), [])
-      : (write(draft.text, true), go(path), writing.start(draft.text)));
+    (isOneSelect(draft.text) && draft.text.length <= STATEMENT_CHARACTERS_MAX
+      ? go(addressOf(path, { statement: draft.text, parameters: draft.parameters }), [])
+      : (write(draft.text, true), go(path), writing.start(draft.text, draft.parameters)));
   const choose = async (/** @type {string} */ statement) => {
     if (!isUnsaved() || (await ask(DISCARD_STATEMENT))) {
       write(statement);
@@ -203,16 +236,25 @@ export default function PartiQL({ path: [table] }) {
     }
   };
   const onChange = (/** @type {string} */ text) => write(text, true);
+  const setParameters = (/** @type {string} */ text) => redraw({ ...Object.assign(draft, { parameters: text }) });
+  const oneRequest = () => {
+    const [first, ...others] = requestsOf(draft.text, draft.parameters);
+    if (others.length > 0) {
+      throw new Error('Code is written for one statement, and the editor has several.');
+    }
+    return first;
+  };
   return html`
-    ${heading('PartiQL editor', 'Runs one SELECT, INSERT, UPDATE or DELETE statement at a time.')}
+    ${heading('PartiQL editor', 'Runs SELECT, INSERT, UPDATE and DELETE. Separate several statements with semicolons.')}
     <form class="card padded" onSubmit=${onSubmit(submit)}>
       ${editor({ label: 'Statement', language: 'partiql', text: draft.text, onChange })}
+      ${field('Parameters, one for each question mark', input(draft.parameters, setParameters, { placeholder: '["Acme", 5]' }))}
       ${hint(html`Ctrl-Enter runs it. Example: <code>SELECT * FROM "music" WHERE artist = 'Acme'</code>`)}
       <div class="row">
         <button class="primary" aria-busy=${reading.busy || writing.busy} aria-disabled=${writing.busy} disabled=${!draft.text.trim()}>Run</button>
         ${table && button('Scan table', () => choose(`SELECT * FROM "${table}"`))}
         <span class="grow"></span>
-        ${h(CopyAsCode, { operation: 'ExecuteStatement', request: () => ({ Statement: draft.text }) })}
+        ${h(CopyAsCode, { operation: 'ExecuteStatement', request: oneRequest })}
       </div>
     </form>
     ${writing.view} ${failure(reading.error)}

@@ -1,7 +1,7 @@
 // The list of tables.
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
-import { call, isDenial, isError } from '../api/client.js';
+import { call, isDenial, isEmbedded, isError } from '../api/client.js';
 import { indexesOf } from '../items/search.js';
 import { go } from '../ui/address.js';
 import { bytes, count, counted } from '../ui/format.js';
@@ -12,6 +12,7 @@ import { button, field, heading, input, onSubmit, shown, status } from '../ui/pa
 import { CAPACITY, capacityOf } from './capacity.js';
 import { CreateTable } from './create-table.js';
 import { keySummary } from './keys.js';
+import { useRemoval } from './removal.js';
 import { TablePage } from './table.js';
 
 const DELETED = 'Deleted';
@@ -53,12 +54,16 @@ function useDescriptions() {
       redraw();
     }
   };
-  return (/** @type {string} */ name) => {
-    if (!asked.has(name)) {
-      asked.add(name);
-      describe(name);
-    }
-    return known.get(name) ?? '…';
+  return {
+    /** @param {string} name */
+    of(name) {
+      if (!asked.has(name)) {
+        asked.add(name);
+        describe(name);
+      }
+      return known.get(name) ?? '…';
+    },
+    refresh: () => (asked.clear(), redraw()),
   };
 }
 
@@ -73,11 +78,12 @@ function OpenByName() {
 
 function TableList() {
   const names = useLoad(listTables, [], 10 * REFRESH_MILLIS);
-  const describe = useDescriptions();
+  const descriptions = useDescriptions();
+  const removal = useRemoval(() => (names.reload(), descriptions.refresh()));
   const [creates, setCreates] = useState(false);
   /** @type {(show: (table: Table) => View, tellsWhyNot?: boolean) => (name: string) => View} */
   const described = (show, tellsWhyNot) => (name) => {
-    const table = describe(name);
+    const table = descriptions.of(name);
     return typeof table === 'object' ? show(table) : tellsWhyNot && html`<span class="muted">${table}</span>`;
   };
   /** @type {import('../ui/grid.js').Column<string>[]} */
@@ -94,6 +100,15 @@ function TableList() {
     { title: 'Capacity', cell: described((table) => CAPACITY.summary(capacityOf({ table }))) },
     { title: 'Items', kind: 'number', cell: described((table) => count(table.ItemCount)) },
     { title: 'Size', kind: 'number', cell: described((table) => bytes(table.TableSizeBytes)) },
+    {
+      title: 'Actions',
+      kind: 'actions',
+      cell: described((table) => [
+        button('Empty', () => removal.askToEmpty(table), { kind: 'link', disabled: removal.busy }),
+        ' ',
+        button('Delete', () => removal.askToDelete(table), { kind: 'link', disabled: removal.busy }),
+      ]),
+    },
   ];
   const total = names.value
     ? `${counted(names.value.length, 'table')}${names.isPartial ? ' so far' : ''}`
@@ -101,12 +116,18 @@ function TableList() {
       ? ''
       : '…';
   const filter = { label: 'Find a table', text: (/** @type {string} */ name) => name };
+  const all = names.isPartial || names.error ? [] : (names.value ?? []);
+  const disabled = removal.busy || all.length === 0;
   return html`
-    ${heading(
-      'Tables',
-      total,
+    ${heading('Tables', total, [
+      isEmbedded() && [
+        button('Empty all', () => removal.askToEmptyAll(all), { disabled }),
+        button('Delete all', () => removal.askToDeleteAll(all), { disabled }),
+        button('Reset', removal.askToReset, { disabled: removal.busy }),
+      ],
       button('Create table', () => setCreates(true), { kind: 'primary' }),
-    )}
+    ])}
+    ${removal.view}
     <section class="card">
       ${shown(names, (rows) => listing({ columns, rows, filter, isStacked: true, whenEmpty: 'This account has no tables yet.' }))}
       ${isDenial(names.error) && h(OpenByName, {})}

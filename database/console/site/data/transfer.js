@@ -2,9 +2,11 @@
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
 import { writeAll } from '../items/batches.js';
-import { CONVERTED_MIB_MAX, EXPORTED_MIB_MAX, exportTable, itemOf, readFile } from '../items/files.js';
+import { Export } from '../items/export.js';
+import { CONVERTED_MIB_MAX, itemOf, readFile } from '../items/files.js';
 import { itemGrid } from '../items/item-grid.js';
 import { useProgress } from '../items/progress.js';
+import { FULL_SCAN } from '../items/search.js';
 import { keyNames } from '../items/values.js';
 import { count, counted, visible } from '../ui/format.js';
 import { useLoad } from '../ui/hooks.js';
@@ -19,30 +21,6 @@ const ENCODINGS = ['', 'windows-1252', 'windows-1250', 'windows-1251', 'Shift_JI
   name,
   name || 'Unicode',
 ]);
-
-/** @param {{table: Table}} props */
-function Export({ table }) {
-  const transfer = useProgress('export', 'read');
-  const save = (/** @type {'jsonl' | 'csv'} */ format) => () =>
-    transfer.start(async (control) => {
-      const { items, content } = await exportTable(table, format, control);
-      const link = Object.assign(document.createElement('a'), {
-        href: URL.createObjectURL(content),
-        download: `${table.TableName}.${format}`,
-      });
-      link.click();
-      setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-      return notice(`Exported ${counted(items, 'item')} to ${link.download}.`, 'good');
-    });
-  return html`<div class="padded">
-    <p class="muted">
-      Both formats keep every type and digit. JSON Lines holds up to ${EXPORTED_MIB_MAX} MiB here, CSV ${CONVERTED_MIB_MAX} MiB.
-      ${' '}<code>stator export</code> has no limit.
-    </p>
-    <div class="row">${button('Export JSON Lines', save('jsonl'), { disabled: transfer.busy })} ${button('Export CSV', save('csv'), { disabled: transfer.busy })}</div>
-    ${transfer.view}
-  </div>`;
-}
 
 /** @param {string} text such as `price:N,zip:S` */
 const parseTypes = (text) =>
@@ -59,11 +37,22 @@ const parseTypes = (text) =>
       }),
   );
 
+/**
+ * The server's advice names the flags of `stator import`. This form has fields for three of them.
+ * @param {string} advice
+ */
+const forThisForm = (advice) =>
+  advice
+    .replace('; --types ', '; the attribute type ')
+    .replace('--decimal-comma', '"Decimal comma"')
+    .replace('give --encoding=', 'choose the encoding ')
+    .replace('see --encoding', 'choose another encoding');
+
 /** @param {Messages} messages @param {string} title @param {import('../ui/parts.js').Tone} tone */
 const messageList = ({ Count, First }, title, tone) =>
   Count > 0 &&
   html`<div class="notice messages ${tone}" tabindex="0">
-    <strong>${title}</strong>${First.map((message) => html`<div>${visible(message, 600)}</div>`)}
+    <strong>${title}</strong>${First.map((message) => html`<div>${visible(forThisForm(message), 600)}</div>`)}
     ${Count > First.length && `and ${count(Count - First.length)} more`}
   </div>`;
 
@@ -76,7 +65,11 @@ function Import({ table }) {
   const transfer = useProgress('import', 'written');
   const { file } = chosen;
   const read = useLoad(
-    async () => file && readFile(table, file, { Types: parseTypes(types), Encoding, DecimalComma }),
+    async () =>
+      file &&
+      readFile(table, file, { Types: parseTypes(types), Encoding, DecimalComma }).catch((error) =>
+        Promise.reject(Object.assign(error, { message: forThisForm(error.message) })),
+      ),
     [chosen.number, types, Encoding, DecimalComma],
   );
   const choose = (/** @type {{target: HTMLInputElement}} */ event) => (
@@ -122,5 +115,8 @@ function Import({ table }) {
 
 /** @param {import('./table.js').TabProps} props */
 export default function Transfer({ table }) {
-  return [card('Import a file', h(Import, { table })), card('Export the table', h(Export, { table }))];
+  return [
+    card('Import a file', h(Import, { table })),
+    card('Export the table', h(Export, { table, search: FULL_SCAN })),
+  ];
 }

@@ -102,8 +102,9 @@ export default function Triggers({ table, onChange }) {
   const [isCreating, setCreating] = useState(false);
   const editor = useSettingsDialog(onChange);
   const streamArn = table.StreamSpecification?.StreamEnabled ? table.LatestStreamArn : undefined;
+  const firstStep = html` The operator must ${manualLink('use/triggers#name-the-functions', 'name the function')} first.`;
   const help = streamArn
-    ? html`A trigger posts each change of the table to a function. The operator must ${manualLink('use/triggers#name-the-functions', 'name the function')} first.`
+    ? ['A trigger posts each change of the table to a function.', triggers.value?.length === 0 && firstStep]
     : 'A trigger reads the stream of its table, which is off.';
   return [
     card(

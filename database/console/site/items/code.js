@@ -28,8 +28,11 @@ function literal(value, language) {
   if (typeof value !== 'object' || value === null) {
     return typeof value === 'boolean' ? language.truth(value) : quoted(String(value));
   }
+  if (Array.isArray(value)) {
+    return `[${value.map((each) => literal(each, language)).join(', ')}]`;
+  }
   const member = (/** @type {[string, unknown]} */ [name, inner]) =>
-    `${quoted(name)}: ${name === 'B' ? language.bytes(quoted(String(inner))) : literal(inner, language)}`;
+    `${quoted(name)}: ${name === 'B' && typeof inner === 'string' ? language.bytes(quoted(inner)) : literal(inner, language)}`;
   return `{${members(value).map(member).join(', ')}}`;
 }
 

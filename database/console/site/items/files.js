@@ -1,6 +1,7 @@
 // Files in and out. The server converts them, with the readers and writers of `stator import` and `stator export`.
 import { call, post } from '../api/client.js';
 import { patiently } from './batches.js';
+import { requestOf } from './search.js';
 import { keyNames } from './values.js';
 
 /** @import {Control, WriteRequest} from './batches.js' */
@@ -62,8 +63,8 @@ export async function readFile(table, file, options) {
   return { requests: [...byKey.values()], replaced: Requests.length - byKey.size, notes: Notes, badRows: BadRows };
 }
 
-/** @param {Table} table @param {'jsonl' | 'csv'} format @param {Control} control */
-export async function exportTable(table, format, { signal, onProgress }) {
+/** @param {Table} table @param {import('./search.js').Search} search @param {'jsonl' | 'csv'} format @param {Control} control */
+export async function exportItems(table, search, format, { signal, onProgress }) {
   const mibMax = format === 'csv' ? CONVERTED_MIB_MAX : EXPORTED_MIB_MAX;
   /** @type {Blob[]} */
   const pages = [];
@@ -71,8 +72,8 @@ export async function exportTable(table, format, { signal, onProgress }) {
   /** @type {Item | undefined} */
   let start;
   do {
-    const request = { TableName: table.TableName, ConsistentRead: true, ExclusiveStartKey: start };
-    const { Items = [], LastEvaluatedKey } = (await patiently(() => call('Scan', request), signal)) ?? {};
+    const request = { ...requestOf(table, search), ExclusiveStartKey: start };
+    const { Items = [], LastEvaluatedKey } = (await patiently(() => call(search.operation, request), signal)) ?? {};
     pages.push(new Blob(Items.map((Item) => `${JSON.stringify({ Item })}\n`)));
     if (signal.aborted) {
       throw new Error('The export was stopped. No file was saved.');

@@ -106,7 +106,16 @@ async function recognize(table, { text, notation }) {
   const key = attribute(plain, table.KeySchema[0].AttributeName);
   if (key && !key.M) {
     // In DynamoDB JSON, a key that has lost its type is a mistake, and must not turn the other values into maps.
-    return notation === 'typed' && Object.values(plain).some(looksTyped) ? parseItem(text, 'typed') : plain;
+    if (notation === 'typed' && Object.values(plain).some(looksTyped)) {
+      return parseItem(text, 'typed');
+    }
+    const mixed = Object.keys(plain).find((name) => !fitsPlainJson(plain[name]));
+    if (mixed !== undefined) {
+      throw new Error(
+        `${quoted(mixed)} has DynamoDB JSON in it, but the key is plain JSON. Write the whole item in one of them. Sets, binary values and maps with one key such as "SS" need DynamoDB JSON.`,
+      );
+    }
+    return plain;
   }
   try {
     return parseItem(text, 'typed');
@@ -142,8 +151,10 @@ export function ItemDialog({ table, place, stored, onDone, onClose }) {
   const convert = (/** @type {Notation} */ notation) =>
     conversion.replace(async (signal) => {
       const item = await recognize(table, draft);
-      if (notation === 'plain' && !fitsPlainJson({ M: item })) {
-        throw new Error('Plain JSON has no sets and no binary values, and this item has one.');
+      if (notation === 'plain' && !Object.values(item).every(fitsPlainJson)) {
+        throw new Error(
+          'Plain JSON has no sets, no binary values and no maps with one key such as "SS", and this item has one.',
+        );
       }
       const converted = { ...written(item, keys, notation), unedited: written(original, keys, notation).text };
       setDraft((last) => (last.text === draft.text && !signal.aborted ? converted : last));
@@ -171,7 +182,7 @@ export function ItemDialog({ table, place, stored, onDone, onClose }) {
           ['plain', 'Plain JSON'],
           ['typed', 'DynamoDB JSON'],
         ])}
-        ${hint(`Paste either. Ctrl-Enter ${deletes ? 'deletes' : 'saves'}.`)}
+        ${hint(`Paste a whole item in either. Ctrl-Enter ${deletes ? 'deletes' : 'saves'}.`)}
       </div>
       ${editor({ label: 'Item', language: 'json', text: draft.text, onChange })} ${failure(conversion.error)}
       ${deletes && notice('Delete this item? This cannot be undone.', 'warn')}

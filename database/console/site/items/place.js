@@ -9,7 +9,8 @@ import { parseItem } from './values.js';
  * @property {number} page from 1
  * @property {Item} [after] the key after which the page begins
  * @property {Item | 'new'} [item] the key of the open item
- * @property {Item} [near] the key of the item whose nearest items are shown instead of the page
+ * @property {Item} [near] the key of the item whose nearest items are shown instead of the page; empty if the user
+ *   gives the vector
  * @property {string} [vectorIndex] in which they are sought; by default the first
  */
 

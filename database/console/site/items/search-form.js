@@ -15,6 +15,7 @@ import {
   keyConditions,
   PAGE_SIZES,
   requestOf,
+  typeAt,
 } from './search.js';
 import { KEY_TYPES } from './values.js';
 
@@ -59,9 +60,12 @@ function keyFields(table, search, onChange) {
   return fields(controls, hasSortKey && formOf(search, onChange).checkbox('Sort descending', 'descends'));
 }
 
-/** @param {Filter} filter @param {(filter: Filter) => void} onChange @param {View} remove */
-function filterFields(filter, onChange, remove) {
-  const form = formOf(filter, onChange);
+/** @param {Item[]} examples @param {Filter} filter @param {(filter: Filter) => void} onChange @param {View} remove */
+function filterFields(examples, filter, onChange, remove) {
+  const form = formOf(filter, (changed) => {
+    const type = changed.path === filter.path ? undefined : typeAt(changed.path, examples);
+    onChange({ ...changed, type: type ?? changed.type });
+  });
   return html`<div class="fields filter">
     ${form.text('Attribute name or path', 'path', { required: true })}
     ${form.select('Condition', 'operator', FILTER_OPERATORS)}
@@ -70,8 +74,11 @@ function filterFields(filter, onChange, remove) {
   </div>`;
 }
 
-/** @param {{table: Table, shown: Search, onRun: (search: Search) => void}} props `shown` is that of the address */
-export function SearchForm({ table, shown, onRun }) {
+/**
+ * @param {{table: Table, shown: Search, examples: Item[], onRun: (search: Search) => void}} props `shown` is the search
+ *   of the address. A filter takes its type from the `examples`
+ */
+export function SearchForm({ table, shown, examples, onRun }) {
   const [search, setSearch] = useState(shown);
   useLayoutEffect(() => setSearch(shown), [JSON.stringify(shown)]);
   const form = formOf(search, setSearch);
@@ -88,7 +95,7 @@ export function SearchForm({ table, shown, onRun }) {
       form.select('Page size', 'pageSize', PAGE_SIZES),
     )}
     ${search.operation === 'Query' && keyFields(table, search, setSearch)}
-    ${eachOf(search.filters, form.set('filters'), filterFields)}
+    ${eachOf(search.filters, form.set('filters'), (filter, change, remove) => filterFields(examples, filter, change, remove))}
     ${
       search.filters.length > 0 &&
       hint(

@@ -1,6 +1,6 @@
 // Turns the form of the items tab into Scan and Query, and reads their pages.
 import { call } from '../api/client.js';
-import { KEY_TYPES, keyNames, keyType, pick, quoted } from './values.js';
+import { attribute, KEY_TYPES, keyNames, keyType, pick, quoted, typeOf } from './values.js';
 
 /** @typedef {{operator: string, value: string, upper: string}} Comparison */
 /** @typedef {Comparison & {path: string, type: string}} Filter */
@@ -102,8 +102,33 @@ export function stepsOf(path) {
   }
 }
 
+/**
+ * Returns the type with which a filter should compare the path, if one of the items has a value there. For a set that
+ * is the type of its members.
+ * @param {string} path
+ * @param {Item[]} items
+ */
+export function typeAt(path, items) {
+  let steps;
+  try {
+    steps = stepsOf(path.trim());
+  } catch {
+    return undefined; // The user is still typing it.
+  }
+  const valueIn = (/** @type {Item} */ item) =>
+    steps.reduce(
+      (outer, { name, indexes }) =>
+        (indexes.match(/\d+/g) ?? []).reduce((list, at) => list?.L?.[Number(at)], attribute(outer?.M ?? {}, name)),
+      /** @type {Value | undefined} */ ({ M: item }),
+    );
+  return items
+    .map(valueIn)
+    .map((value) => (value ? typeOf(value).replace(/^([SNB])S$/, '$1') : ''))
+    .find((type) => type !== 'NULL' && Object.hasOwn(FILTER_TYPES, type));
+}
+
 /** @param {string} type @param {string} text @returns {Value} */
-function typed(type, text) {
+export function typed(type, text) {
   if (type === 'BOOL' && !/^(true|false)$/i.test(text.trim())) {
     throw new Error(`A Boolean is true or false, not "${text}".`);
   }

@@ -38,13 +38,13 @@ export const quoted = (text) =>
   /^[\w .-]*$/.test(text) ? `"${text}"` : JSON.stringify(text).replace(INVISIBLE, escaped);
 
 /**
- * Whether plain JSON, which has neither sets nor binary values, can hold the value.
+ * Whether plain JSON can hold the value. It has no sets, no binary values, and no maps that look like typed values.
  * @param {Value} value
  * @returns {boolean}
  */
 export const fitsPlainJson = (value) =>
   value.M
-    ? Object.values(value.M).every(fitsPlainJson)
+    ? !looksTyped(value) && Object.values(value.M).every(fitsPlainJson)
     : (value.L?.every(fitsPlainJson) ?? (value.B ?? value.SS ?? value.NS ?? value.BS) === undefined);
 
 /** @param {string} brackets @param {string[]} members @param {string} indent */
@@ -180,6 +180,34 @@ export function parseItem(text, notation) {
     throw new Error('An item is a JSON object.');
   }
   return notation === 'plain' ? read : asTypedItem(read, '');
+}
+
+/**
+ * Reads the values for the question marks of PartiQL.
+ * @param {string} text a list in plain JSON, or nothing
+ */
+export function parseParameters(text) {
+  const values = text.trim() ? parsePlain(text).L : [];
+  if (!values) {
+    throw new Error('The parameters are a JSON array, such as ["Acme", 5].');
+  }
+  if (!values.every(fitsPlainJson)) {
+    throw new Error('The parameters are plain JSON: write "Acme", not {"S": "Acme"}.');
+  }
+  return values;
+}
+
+/** No digit of a number lies further behind the point. */
+const DECIMALS_MAX = 168;
+
+/** @param {Value} value @returns {bigint | string} what orders the values of one type */
+export function rankOf(value) {
+  const parts = /^(-?\d+)\.?(\d*)(?:e([-+]?\d+))?$/i.exec(value.N ?? '');
+  if (!parts) {
+    return value.S ?? (value.B === undefined ? preview(value) : atob(value.B));
+  }
+  const [, whole, decimals, exponent = 0] = parts;
+  return BigInt(whole + decimals) * 10n ** BigInt(Math.max(0, DECIMALS_MAX + Number(exponent) - decimals.length));
 }
 
 /**

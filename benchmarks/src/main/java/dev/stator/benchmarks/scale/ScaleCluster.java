@@ -140,7 +140,8 @@ final class ScaleCluster implements AutoCloseable {
                                 Optional.empty(),
                                 List.of(),
                                 List.of(),
-                                new AuditLog(Optional.empty(), Settings.NONE, ClientAccess.OPEN)),
+                                new AuditLog(Optional.empty(), Settings.NONE, ClientAccess.OPEN),
+                                /* isEmbedded= */ false),
                         Optional.empty());
         for (int i = 0; i < REAL_NODES; i++) {
             open(members.get(i), files.get(i));

@@ -42,6 +42,13 @@ class ConsoleTest {
               policies: [{Statement: {Effect: Allow, Action: ["stator:List*", "stator:Describe*"], Resource: "*"}}]
             """;
 
+    private static final String SEEDED_TABLE =
+            """
+            {"TableName": "seeded", "BillingMode": "PAY_PER_REQUEST",
+             "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}],
+             "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "S"}]}
+            """;
+
     @BeforeAll
     static void install() throws Exception {
         Installed.nodePackages(CONSOLE);
@@ -86,6 +93,20 @@ class ConsoleTest {
                 Stator.start(directory.resolve("data"), requiringKeys(directory), regions)) {
             String endpoint = "STATOR_ENDPOINT=" + stator.endpoint();
             runs("env", endpoint, browser, "node", "--test", "test/global-tables.test.js");
+        }
+    }
+
+    @Test
+    void thePagesForDevelopersWorkInChromium(@TempDir Path directory) throws Exception {
+        String browser = "CHROMIUM=" + Installed.chromium();
+        Path seed = Files.createDirectory(directory.resolve("seed"));
+        Files.writeString(seed.resolve("seeded.json"), SEEDED_TABLE);
+        Files.writeString(seed.resolve("seeded.csv"), "id\nfirst\n");
+        Path keys = Files.writeString(directory.resolve("keys.yaml"), KEYS);
+        Settings settings = Settings.NONE.with(Setting.CREDENTIALS_FILE, keys.toString());
+        try (Stator stator = Stator.startInMemory(seed, settings)) {
+            String endpoint = "STATOR_ENDPOINT=" + stator.endpoint();
+            runs("env", endpoint, browser, "node", "--test", "test/testing.test.js");
         }
     }
 

@@ -47,13 +47,15 @@ public final class ClientListener implements AutoCloseable {
      * The components that serve the listener's requests.
      *
      * @param regions empty unless this process runs a separate cluster for each region
+     * @param isEmbedded whether the process is that of {@code stator start}
      */
     public record Backend(
             ApiHandler handler,
             Optional<CanaryKey> canaryKey,
             List<RemoteAccess> remoteRegions,
             List<String> regions,
-            AuditLog audit) {}
+            AuditLog audit,
+            boolean isEmbedded) {}
 
     private ClientListener(
             HttpServer http,
@@ -96,7 +98,7 @@ public final class ClientListener implements AutoCloseable {
                         regions.getFirst(),
                         HttpServerConfig.Limits.buffering(memory.requestBytes()),
                         HttpServerConfig.Timeouts.DEFAULT,
-                        console(access, regions),
+                        console(access, regions, backend.isEmbedded),
                         new BrowserAccess(access.origins(), access.hostsAt(endpoint)),
                         access.proxies(),
                         backend.remoteRegions,
@@ -113,9 +115,10 @@ public final class ClientListener implements AutoCloseable {
         }
     }
 
-    private static Optional<ConsoleSite> console(ClientAccess access, List<String> regions) {
+    private static Optional<ConsoleSite> console(
+            ClientAccess access, List<String> regions, boolean isEmbedded) {
         return access.console()
-                ? Optional.of(new ConsoleSite(regions, !access.credentials().isEmpty()))
+                ? Optional.of(new ConsoleSite(regions, !access.credentials().isEmpty(), isEmbedded))
                 : Optional.empty();
     }
 

@@ -52,11 +52,16 @@ public final class ConsoleSite {
     /**
      * @param regions those that the console can sign for: letters, digits and hyphens
      * @param requiresKey whether the server accepts only configured access keys
+     * @param isEmbedded whether the server is that of {@code stator start}
      */
-    public ConsoleSite(List<String> regions, boolean requiresKey) {
+    public ConsoleSite(List<String> regions, boolean requiresKey, boolean isEmbedded) {
         String settings =
-                "{\"Region\":\"%s\",\"Regions\":[\"%s\"],\"RequiresKey\":%b}"
-                        .formatted(regions.getFirst(), String.join("\",\"", regions), requiresKey);
+                "{\"Region\":\"%s\",\"Regions\":[\"%s\"],\"RequiresKey\":%b,\"Embedded\":%b}"
+                        .formatted(
+                                regions.getFirst(),
+                                String.join("\",\"", regions),
+                                requiresKey,
+                                isEmbedded);
         files.put(
                 SETTINGS,
                 SiteFile.of("application/json", NOTHING_ALLOWED, settings.getBytes(UTF_8)));

@@ -181,7 +181,12 @@ public final class EmbeddedCluster implements RunningServer {
                         config.access(),
                         memory,
                         new ClientListener.Backend(
-                                handler, Optional.empty(), remoteRegions, names, auditLog(config)),
+                                handler,
+                                Optional.empty(),
+                                remoteRegions,
+                                names,
+                                auditLog(config),
+                                /* isEmbedded= */ true),
                         Optional.empty());
         regions.forEach(region -> region.routers().follow(listener.keys()));
         Optional<Path> saved =

@@ -297,7 +297,8 @@ final class NodeProcess implements RunningServer {
                                 Optional.of(canaryKey),
                                 link.map(RegionLinks::accesses).orElse(List.of()),
                                 List.of(),
-                                new AuditLog(Optional.of(audit), config.name(), settings, access)),
+                                new AuditLog(Optional.of(audit), config.name(), settings, access),
+                                /* isEmbedded= */ false),
                         threads.http());
         parts.push(server);
         member.routers().follow(server.keys());

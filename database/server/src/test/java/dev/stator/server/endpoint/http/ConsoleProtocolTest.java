@@ -48,7 +48,7 @@ class ConsoleProtocolTest {
                         "us-west-2",
                         Servers.LIMITS,
                         Servers.TIMEOUTS,
-                        Optional.of(new ConsoleSite(List.of("us-west-2"), false)),
+                        Optional.of(new ConsoleSite(List.of("us-west-2"), false, false)),
                         browsers,
                         TrustedProxies.NONE,
                         List.of(),
