@@ -121,8 +121,7 @@ class ManualTest {
     @Test
     void eachThreatNamesATestThatExists() throws IOException {
         List<String> rows =
-                prose(DOCS.resolve("operate/security.md"))
-                        .split("## Threat model", 2)[1]
+                prose(DOCS.resolve("internals/threats.md"))
                         .lines()
                         .filter(line -> line.startsWith("| "))
                         .skip(1)
