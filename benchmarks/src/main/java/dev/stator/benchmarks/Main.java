@@ -3,6 +3,7 @@ package dev.stator.benchmarks;
 import dev.stator.benchmarks.metadata.MemDsCommand;
 import dev.stator.benchmarks.micro.MicroCommand;
 import dev.stator.benchmarks.peers.PeersCommand;
+import dev.stator.benchmarks.peers.TestServersCommand;
 import dev.stator.benchmarks.peers.VectorsCommand;
 import dev.stator.benchmarks.replicated.ArchiverCommand;
 import dev.stator.benchmarks.replicated.StorageCommand;
@@ -34,12 +35,15 @@ public final class Main {
                     case "archiver" ->
                             new CommandLine(new ArchiverCommand())
                                     .execute(rest.toArray(String[]::new));
+                    case "tests" ->
+                            new CommandLine(new TestServersCommand())
+                                    .execute(rest.toArray(String[]::new));
                     case "vectors" ->
                             new CommandLine(new VectorsCommand())
                                     .execute(rest.toArray(String[]::new));
                     default -> {
                         System.err.println(
-                                "usage: micro | storage | memds | archiver | peers | scale | vectors [ARGUMENT...]");
+                                "usage: micro | storage | memds | archiver | peers | scale | tests | vectors [ARGUMENT...]");
                         yield USAGE;
                     }
                 });

@@ -32,7 +32,7 @@ final class MemberProcesses {
     private static final int PORT_MAX = 32_000;
     private static final int PORT_TRIES_MAX = 1_000;
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
-    private static final int POLL_MILLIS = 200;
+    private static final Duration POLL = Duration.ofMillis(200);
     private static final int LOG_TAIL_CHARACTERS = 1_500;
 
     private final Path directory;
@@ -134,6 +134,11 @@ final class MemberProcesses {
 
     /** Waits for something that the members do when they start. */
     void await(String what, Condition condition) throws InterruptedException, BenchException {
+        await(what, POLL, condition);
+    }
+
+    void await(String what, Duration poll, Condition condition)
+            throws InterruptedException, BenchException {
         long began = System.nanoTime();
         String problem = "";
         while (System.nanoTime() - began < START_LIMIT.toNanos()) {
@@ -148,7 +153,7 @@ final class MemberProcesses {
             } catch (IOException e) {
                 problem = ": " + e.getMessage();
             }
-            Thread.sleep(POLL_MILLIS);
+            Thread.sleep(poll);
         }
         throw new BenchException("waited " + START_LIMIT.toSeconds() + " s for " + what + problem);
     }
@@ -190,18 +195,26 @@ final class MemberProcesses {
 
     /** What all members have read from the disk so far, past the page cache (proc_pid_io(5)). */
     long diskReadBytes() {
-        String field = "read_bytes: ";
+        return sumOf("io", "read_bytes:");
+    }
+
+    /** The resident memory of all members (proc_pid_status(5)). */
+    long residentBytes() {
+        return sumOf("status", "VmRSS:") << 10;
+    }
+
+    private long sumOf(String file, String field) {
         List<String> lines = new ArrayList<>();
         for (Process process : processes) {
             try {
-                lines.addAll(Files.readAllLines(Path.of("/proc/" + process.pid() + "/io")));
+                lines.addAll(Files.readAllLines(Path.of("/proc/" + process.pid() + "/" + file)));
             } catch (IOException ended) {
                 // The report names a member that has ended.
             }
         }
         return lines.stream()
                 .filter(line -> line.startsWith(field))
-                .mapToLong(line -> Long.parseLong(line.substring(field.length())))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                 .sum();
     }
 

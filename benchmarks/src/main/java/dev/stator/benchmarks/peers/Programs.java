@@ -43,15 +43,23 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
     }
 
     Program dynoxide() throws IOException, InterruptedException, BenchException {
+        return versioned(fromNpm("dynoxide", "@dynoxide/linux-x64", "dynoxide"));
+    }
+
+    /** It has no flag that prints its version. */
+    Path dynalite() throws IOException, InterruptedException, BenchException {
+        return fromNpm("dynalite", "dynalite", "cli.js");
+    }
+
+    private Path fromNpm(String name, String npmPackage, String file)
+            throws IOException, InterruptedException, BenchException {
         Path prefix = root.resolve("benchmarks/peers/target");
-        String npmPackage = "@dynoxide/linux-x64";
-        Path fetched = prefix.resolve("node_modules/" + npmPackage + "/dynoxide");
-        Path path = installed("dynoxide").orElse(fetched);
+        Path path = installed(name).orElse(prefix.resolve("node_modules", npmPackage, file));
         if (!isProgram(path)) {
-            notes.accept("fetching dynoxide by npm into " + prefix);
+            notes.accept("fetching " + name + " by npm into " + prefix);
             output(List.of("npm", "install", "--no-audit", "--prefix=" + prefix, npmPackage));
         }
-        return versioned(path);
+        return path;
     }
 
     private static Program versioned(Path path)

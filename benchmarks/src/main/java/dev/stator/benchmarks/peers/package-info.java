@@ -1,4 +1,4 @@
-/** Stator beside other databases: bin/bench-peers and bin/bench-vectors. */
+/** Stator beside other databases: bin/bench-peers, bin/bench-tests and bin/bench-vectors. */
 @NullMarked
 package dev.stator.benchmarks.peers;
 
