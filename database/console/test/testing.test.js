@@ -82,6 +82,8 @@ test("the application's requests appear with their errors, as text", async () =>
   assert.equal(await page.locator('main img, main script').count(), 0);
   await press(page, 'Close');
 
+  await api('StatorAdmin_20261221.ResetAccount', {});
+  await see(page, 'None of these requests has failed.');
   await fill({ 'Only errors': false, 'All accounts': true });
   await row('DescribeLimits').getByText('000000000002').waitFor();
 });
@@ -163,13 +165,14 @@ test('PartiQL takes parameters, and runs several statements until one fails', as
   await see(page, `--parameters '[{"S": "b"}]'`);
   await press(page, 'Close');
 
-  // An address runs nothing that also writes.
+  await type(page, `DELETE FROM stated WHERE id = 'a'; AND note = 'another'`);
+  await press(page, 'Run');
+  await see(page, 'Statement 2 does not begin with');
   const statement = `SELECT * FROM stated; DELETE FROM stated WHERE id = 'a'`;
   await visit(page, `partiql?${new URLSearchParams({ statement })}`);
-  await until(async () => (await editorText(page)) === statement);
-  await press(page, 'Run');
-  await see(page, 'Items returned (2)');
-  await see(page, 'The statement succeeded');
+  await see(page, 'It has more than one statement');
+  assert.notEqual(await editorText(page), statement);
+  assert.equal((await items('stated')).length, 2);
 });
 
 test('a pasted vector is searched for, with a filter', async () => {
@@ -189,7 +192,7 @@ test('a pasted vector is searched for, with a filter', async () => {
   const point = (id, x) => ({ id: { S: id }, at: { L: [{ N: `${x}` }, { N: '0' }] }, year: { N: `${x % 2}` } });
   await putAll('points', [...'abc'].map(point));
   await visit(page, 'tables/points');
-  await press(page, 'Search vectors');
+  await page.getByRole('link', { name: 'Search vectors' }).click();
   const search = (values) => fill(values).then(() => press(page, 'Search'));
   await search({ '2 numbers': '[1, 2, 3]' });
   await see(page, 'The vector has 3 numbers, and the index needs 2.');

@@ -9,7 +9,7 @@ import { itemGrid } from '../items/item-grid.js';
 import { NearestItems } from '../items/nearest.js';
 import { addressOfPlace, placeIn } from '../items/place.js';
 import { SearchForm } from '../items/search-form.js';
-import { FILTER_TYPES, readPage, shownKeys } from '../items/search.js';
+import { FILTER_TYPES, FULL_SCAN, readPage, shownKeys } from '../items/search.js';
 import { keyNames, pick } from '../items/values.js';
 import { go, useAddress } from '../ui/address.js';
 import { dialog } from '../ui/dialog.js';
@@ -90,7 +90,7 @@ function ItemList({ table, page, earlier, move, onDelete }) {
   last.current = page.busy ? (page.value ?? last.current) : page.value;
   const { current } = last;
   const [chosen, setChosen] = useState(/** @type {Item[]} */ ([]));
-  const [exports, setExports] = useState(false);
+  const [exported, setExported] = useState(/** @type {Search | undefined} */ (undefined));
   const expiry = useExpiry(table);
   const selected = chosen.filter((row) => current?.items.includes(row));
   const open = useRef((/** @type {Item} */ row) => void row);
@@ -117,15 +117,19 @@ function ItemList({ table, page, earlier, move, onDelete }) {
       number > 2 && !before && !page.busy ? 'First page' : undefined,
     );
   };
-  const exporter = exports && current && h(Export, { table, search: current.place.search });
+  // The export outlives a search that fails, and otherwise follows what is shown.
+  const shownSearch = current?.place.search;
+  useEffect(() => setExported((before) => before && (shownSearch ?? before)), [shownSearch]);
+  const exporter = exported && h(Export, { table, search: exported });
+  const vectors = addressOfPlace(table, { search: FULL_SCAN, page: 1, near: {} });
   return html`${exporter && card('Export all pages of the result', exporter)}
   <section class="card" aria-label="Items" aria-busy=${page.busy}>
     <header>
       <h2>Items returned${current && ` (${count(current.items.length)})`}</h2>
       <div class="row">
         ${button(`Delete items${selected.length > 0 ? ` (${selected.length})` : ''}`, () => onDelete(selected), { disabled: selected.length === 0 })}
-        ${button('Export', () => setExports(true), { disabled: exports || !current })}
-        ${Boolean(table.VectorIndexes?.length) && button('Search vectors', () => move({ near: {} }))}
+        ${button('Export', () => setExported(shownSearch), { disabled: exported !== undefined || !current })}
+        ${Boolean(table.VectorIndexes?.length) && html`<a class="button" href=${vectors}>Search vectors</a>`}
         ${button('Create item', () => move({ item: 'new' }))}
       </div>
     </header>

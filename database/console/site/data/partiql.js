@@ -1,19 +1,19 @@
 import { h } from 'preact';
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { call, isError } from '../api/client.js';
 import { CopyAsCode } from '../items/code-dialog.js';
 import { itemGrid, itemViewer } from '../items/item-grid.js';
 import { keyNames } from '../items/values.js';
 import { addressOf, go, useAddress } from '../ui/address.js';
 import { editor } from '../ui/editor.js';
-import { ask, guard } from '../ui/edits.js';
+import { ask, guard, useGuard } from '../ui/edits.js';
 import { hint } from '../ui/form.js';
 import { count, rate, time, visible } from '../ui/format.js';
 import { listing, pager } from '../ui/grid.js';
 import { useAction } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { badge, button, card, failure, field, heading, input, notice, onSubmit } from '../ui/parts.js';
-import { firstWord, isOneSelect, requestsOf } from './script.js';
+import { beginsRight, firstWord, isOneSelect, requestsOf, statementsIn } from './script.js';
 import { forgetRuns, pastRuns, remember, STATEMENT_CHARACTERS_MAX } from './statements.js';
 
 /** @import {Request} from './script.js' */
@@ -21,11 +21,20 @@ import { forgetRuns, pastRuns, remember, STATEMENT_CHARACTERS_MAX } from './stat
 
 const PAGE_ITEMS = 50;
 const CALLS_PER_PAGE_MAX = 40;
+/** Of several statements, the last ones show their results. */
+const RESULTS_MAX = 10;
 const DISCARD_STATEMENT = {
   title: 'Discard your PartiQL statement?',
-  text: 'It has not run, so it is not in the history.',
+  text: 'It is not in the history, which keeps single statements that have run, without their parameters.',
   stay: 'Keep it',
   leave: 'Discard',
+};
+
+const STOP_STATEMENTS = {
+  title: 'Stop the statements?',
+  text: 'Those that have not begun will not run if you leave this page.',
+  stay: 'Stay',
+  leave: 'Stop and leave',
 };
 
 /** The editor's text outlives the page, so that a look at a table does not lose it. */
@@ -46,7 +55,7 @@ function explained(statement, error) {
     );
   }
   const word = firstWord(statement);
-  return word && !/^(select|insert|update|delete|from|exists)$/i.test(word) && isError(error, 'ValidationException')
+  return word && !beginsRight(statement) && isError(error, 'ValidationException')
     ? new Error(`A statement begins with SELECT, INSERT, UPDATE or DELETE, not with "${word}".`)
     : error;
 }
@@ -132,38 +141,42 @@ const noteRun = (text) => (draft.isEdited &&= draft.text !== text);
 function useWrite() {
   const action = useAction();
   const [last, setLast] = useState(
-    /** @type {{text: string, total: number, results: Result[]} | undefined} */ (undefined),
+    /** @type {{text: string, total: number, done: number, results: Result[]} | undefined} */ (undefined),
   );
+  const [left] = useState(() => new AbortController());
+  useEffect(() => () => left.abort(), []);
+  const isScript = last !== undefined && last.total > 1;
+  useGuard({ isUnsaved: () => action.busy && isScript, scope: 'page', question: STOP_STATEMENTS });
   const start = (/** @type {string} */ text, /** @type {string} */ parameters) =>
     action.run(async () => {
-      setLast({ text, total: 0, results: [] });
+      let run = { text, total: 0, done: 0, results: /** @type {Result[]} */ ([]) };
+      setLast(run);
       const requests = requestsOf(text, parameters);
-      /** @type {Result[]} */
-      const results = [];
+      setLast((run = { ...run, total: requests.length }));
       try {
-        for (const request of requests) {
-          results.push(await executeAndRemember(request, []));
+        while (run.done < run.total && !left.signal.aborted) {
+          const result = await executeAndRemember(requests[run.done], []);
+          run = { ...run, done: run.done + 1, results: [...run.results, result].slice(-RESULTS_MAX) };
         }
       } finally {
-        setLast({ text, total: requests.length, results });
-        if (
-          results.length >= requests.length - 1 &&
-          requests.every((each) => each.Statement.length <= STATEMENT_CHARACTERS_MAX)
-        ) {
+        setLast(run);
+        if (requests.length === 1 && !requests[0].Parameters && text.length <= STATEMENT_CHARACTERS_MAX) {
           noteRun(text);
         }
       }
     });
+  const outcomes = useMemo(() => last?.results.map((result) => h(Outcome, { result })), [last]);
   const view = last && [
     html`<p class="muted">${action.busy ? 'Still running' : 'Last run'}: <code>${visible(last.text)}</code></p>`,
-    last.total > 1 &&
-      last.results.length < last.total &&
+    isScript &&
+      action.error !== undefined &&
       notice(
-        `Statement ${last.results.length + 1} of ${last.total} has failed. Those before it took effect, and those after it did not run.`,
+        `Statement ${last.done + 1} of ${last.total} has failed. Those before it took effect, and those after it did not run. Unless the server has refused it, it may have taken effect too.`,
         'warn',
       ),
     failure(action.error),
-    last.results.map((result) => h(Outcome, { result })),
+    last.done > RESULTS_MAX && notice(`${last.done} statements succeeded. These are the last ${RESULTS_MAX}.`),
+    outcomes,
   ];
   return { start, view, busy: action.busy, clearIfEnded: () => action.busy || setLast(undefined) };
 }
@@ -194,6 +207,14 @@ function History({ onChoose }) {
   );
 }
 
+function oneRequest() {
+  const [first, ...others] = requestsOf(draft.text, draft.parameters);
+  if (others.length > 0) {
+    throw new Error('Code is written for one statement, and the editor has several.');
+  }
+  return first;
+}
+
 /** @param {import('../pages.js').PageProps} props */
 export default function PartiQL({ path: [table] }) {
   const { hash, parameters, memory } = useAddress();
@@ -203,7 +224,10 @@ export default function PartiQL({ path: [table] }) {
   const writing = useWrite();
   const write = (/** @type {string} */ text, isEdited = false) =>
     redraw({ ...Object.assign(draft, { text, isEdited }) });
-  const asked = parameters.get('statement') ?? '';
+  const inAddress = parameters.get('statement') ?? '';
+  // A link could hide a write below a SELECT.
+  const hasSeveral = statementsIn(inAddress).length > 1;
+  const asked = hasSeveral ? '' : inAddress;
   const askedWith = parameters.get('parameters') ?? '';
   const offered = asked || (table ? `SELECT * FROM "${table}"` : '');
   const subject = JSON.stringify([asked, askedWith]);
@@ -236,14 +260,8 @@ export default function PartiQL({ path: [table] }) {
     }
   };
   const onChange = (/** @type {string} */ text) => write(text, true);
-  const setParameters = (/** @type {string} */ text) => redraw({ ...Object.assign(draft, { parameters: text }) });
-  const oneRequest = () => {
-    const [first, ...others] = requestsOf(draft.text, draft.parameters);
-    if (others.length > 0) {
-      throw new Error('Code is written for one statement, and the editor has several.');
-    }
-    return first;
-  };
+  const setParameters = (/** @type {string} */ text) =>
+    redraw({ ...Object.assign(draft, { parameters: text, isEdited: true }) });
   return html`
     ${heading('PartiQL editor', 'Runs SELECT, INSERT, UPDATE and DELETE. Separate several statements with semicolons.')}
     <form class="card padded" onSubmit=${onSubmit(submit)}>
@@ -257,6 +275,7 @@ export default function PartiQL({ path: [table] }) {
         ${h(CopyAsCode, { operation: 'ExecuteStatement', request: oneRequest })}
       </div>
     </form>
+    ${hasSeveral && failure('This address is not valid. It has more than one statement.')}
     ${writing.view} ${failure(reading.error)}
     ${result && h(Outcome, { result, turn: (tokens) => reading.busy || go(hash, tokens) })}
     ${h(History, { onChoose: choose })}

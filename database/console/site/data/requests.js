@@ -8,26 +8,38 @@ import { useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
 import { badge, button, checkbox, facts, heading, notice, shown } from '../ui/parts.js';
 
-/** @typedef {{requests: RecentRequest[], last: number, isIncomplete: boolean}} Followed The newest request is first. */
+/** @typedef {{requests: RecentRequest[], isIncomplete: boolean}} Followed The newest request is first. */
 
 const REQUESTS_MAX = 1000;
 const REFRESH_MILLIS = 1000;
 /** A busy server can get requests faster than the page reads them. */
 const PAGES_PER_REFRESH_MAX = 40;
 /** @type {Followed} */
-const NOTHING = { requests: [], last: 0, isIncomplete: false };
+const NOTHING = { requests: [], isIncomplete: false };
 
-/** @param {Followed} known @param {boolean} AllAccounts @param {AbortSignal} signal */
+/**
+ * Asks again for the newest known request. If the server has it no more, it has been reset or restarted, and the list
+ * begins anew.
+ * @param {Followed} known @param {boolean} AllAccounts @param {AbortSignal} signal
+ * @returns {Promise<Followed>}
+ */
 async function follow(known, AllAccounts, signal) {
+  const newest = known.requests.at(0);
+  let { requests, isIncomplete } = newest ? known : NOTHING;
+  let After = newest ? newest.Number - 1 : 0;
   for (let pages = 0, more = true; more && pages < PAGES_PER_REFRESH_MAX; pages++) {
-    const page = await callAsOperator('GetRequests', { After: known.last, AllAccounts }, signal);
-    const hasRestarted = page.Last < known.last;
-    const all = [...page.Requests.toReversed(), ...known.requests];
-    const isIncomplete = known.isIncomplete || page.Incomplete || all.length > REQUESTS_MAX;
-    known = hasRestarted ? NOTHING : { requests: all.slice(0, REQUESTS_MAX), last: page.Last, isIncomplete };
-    more = page.More || hasRestarted;
+    const page = await callAsOperator('GetRequests', { After, AllAccounts }, signal);
+    if (newest && pages === 0) {
+      const first = page.Requests.shift();
+      if (first?.Number !== newest.Number || first.Time !== newest.Time) {
+        return follow(NOTHING, AllAccounts, signal);
+      }
+    }
+    const all = [...page.Requests.toReversed(), ...requests];
+    isIncomplete ||= page.Incomplete || all.length > REQUESTS_MAX;
+    [requests, After, more] = [all.slice(0, REQUESTS_MAX), page.Last, page.More];
   }
-  return known;
+  return { requests, isIncomplete };
 }
 
 /** @param {RecentRequest} request */

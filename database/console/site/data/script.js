@@ -16,8 +16,11 @@ const LEADING_COMMENTS = /^(?:\s|--[^\n]*|\/\*.*?\*\/)*/s;
 /** @param {string} statement */
 export const firstWord = (statement) => /^[a-z]\w*/i.exec(statement.replace(LEADING_COMMENTS, ''))?.[0] ?? '';
 
+/** @param {string} statement */
+export const beginsRight = (statement) => /^(select|insert|update|delete|from|exists)$/i.test(firstWord(statement));
+
 /** @param {string} text */
-function statementsIn(text) {
+export function statementsIn(text) {
   const statements = [];
   let start = 0;
   let marks = 0;
@@ -48,6 +51,11 @@ export function requestsOf(text, parameters) {
   const statements = statementsIn(text);
   if (statements.length === 0 || statements.length > STATEMENTS_MAX) {
     throw new Error(`The editor runs 1 to ${STATEMENTS_MAX} statements at a time, not ${statements.length}.`);
+  }
+  // After a stray semicolon, a write would run without the rest of its condition.
+  const stray = statements.findIndex((each) => !beginsRight(each.text));
+  if (statements.length > 1 && stray >= 0) {
+    throw new Error(`Statement ${stray + 1} does not begin with SELECT, INSERT, UPDATE or DELETE. Nothing has run.`);
   }
   const needed = statements.reduce((sum, { marks }) => sum + marks, 0);
   const values = needed > 0 ? parseParameters(parameters) : [];

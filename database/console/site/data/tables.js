@@ -1,14 +1,14 @@
 // The list of tables.
 import { h } from 'preact';
-import { useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { call, isDenial, isEmbedded, isError } from '../api/client.js';
 import { indexesOf } from '../items/search.js';
 import { go } from '../ui/address.js';
 import { bytes, count, counted } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
-import { pause, useLoad } from '../ui/hooks.js';
+import { pause, useAction, useLoad } from '../ui/hooks.js';
 import { html } from '../ui/html.js';
-import { button, field, heading, input, onSubmit, shown, status } from '../ui/parts.js';
+import { button, failure, field, heading, input, onSubmit, shown, status } from '../ui/parts.js';
 import { CAPACITY, capacityOf } from './capacity.js';
 import { CreateTable } from './create-table.js';
 import { keySummary } from './keys.js';
@@ -79,7 +79,13 @@ function OpenByName() {
 function TableList() {
   const names = useLoad(listTables, [], 10 * REFRESH_MILLIS);
   const descriptions = useDescriptions();
-  const removal = useRemoval(() => (names.reload(), descriptions.refresh()));
+  const removal = useRemoval(names.reload);
+  const listings = useRef(0);
+  // An application deletes and creates tables under the same names.
+  useEffect(
+    () => void (names.value && !names.isPartial && listings.current++ > 0 && descriptions.refresh()),
+    [names.value],
+  );
   const [creates, setCreates] = useState(false);
   /** @type {(show: (table: Table) => View, tellsWhyNot?: boolean) => (name: string) => View} */
   const described = (show, tellsWhyNot) => (name) => {
@@ -116,18 +122,23 @@ function TableList() {
       ? ''
       : '…';
   const filter = { label: 'Find a table', text: (/** @type {string} */ name) => name };
-  const all = names.isPartial || names.error ? [] : (names.value ?? []);
-  const disabled = removal.busy || all.length === 0;
+  const fresh = useAction();
+  const forAll = (/** @type {(names: string[]) => void} */ ask) => () =>
+    fresh.replace(async (signal) => {
+      const all = await listTables(signal, () => {});
+      return signal.aborted || ask(all);
+    });
+  const disabled = removal.busy || fresh.busy;
   return html`
     ${heading('Tables', total, [
       isEmbedded() && [
-        button('Empty all', () => removal.askToEmptyAll(all), { disabled }),
-        button('Delete all', () => removal.askToDeleteAll(all), { disabled }),
+        button('Empty all', forAll(removal.askToEmptyAll), { disabled }),
+        button('Delete all', forAll(removal.askToDeleteAll), { disabled }),
         button('Reset', removal.askToReset, { disabled: removal.busy }),
       ],
       button('Create table', () => setCreates(true), { kind: 'primary' }),
     ])}
-    ${removal.view}
+    ${failure(fresh.error)} ${removal.view}
     <section class="card">
       ${shown(names, (rows) => listing({ columns, rows, filter, isStacked: true, whenEmpty: 'This account has no tables yet.' }))}
       ${isDenial(names.error) && h(OpenByName, {})}

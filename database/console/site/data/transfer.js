@@ -1,6 +1,7 @@
 // Import and export of a file.
 import { h } from 'preact';
 import { useState } from 'preact/hooks';
+import { ApiError } from '../api/client.js';
 import { writeAll } from '../items/batches.js';
 import { Export } from '../items/export.js';
 import { CONVERTED_MIB_MAX, itemOf, readFile } from '../items/files.js';
@@ -68,7 +69,7 @@ function Import({ table }) {
     async () =>
       file &&
       readFile(table, file, { Types: parseTypes(types), Encoding, DecimalComma }).catch((error) =>
-        Promise.reject(Object.assign(error, { message: forThisForm(error.message) })),
+        Promise.reject(error instanceof ApiError ? new ApiError(error.type, forThisForm(error.message)) : error),
       ),
     [chosen.number, types, Encoding, DecimalComma],
   );
