@@ -3,6 +3,7 @@ const { spawn } = require('node:child_process');
 const { createHash } = require('node:crypto');
 const { resolve } = require('node:path');
 const { createInterface } = require('node:readline');
+const { pointTo } = require('./variables.cjs');
 
 /**
  * Starts a server, unless this run has one with these flags. Its endpoint goes into a variable, which workers inherit.
@@ -17,6 +18,7 @@ async function serve(options) {
   const flags = flagsOf(options);
   const variable = `STATOR_TEST_${createHash('sha256').update(JSON.stringify(flags)).digest('hex').slice(0, 16)}`;
   process.env[variable] ??= await start(flags);
+  pointTo(variable); // A global set-up runs in this process, and must not reach AWS.
   return { variable, reset: options.reset ?? true };
 }
 

@@ -47,6 +47,8 @@ def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
 def _point_to(account: Account, environment: pytest.MonkeyPatch) -> None:
     environment.setenv("AWS_ENDPOINT_URL_DYNAMODB", account.endpoint)
     environment.setenv("AWS_ENDPOINT_URL_DYNAMODB_STREAMS", account.endpoint)
+    if not os.environ.get("AWS_ENDPOINT_URL") and not os.environ.get("AWS_ENDPOINT_URL_LAMBDA"):
+        environment.setenv("AWS_ENDPOINT_URL_LAMBDA", account.endpoint)  # for the calls on triggers
     environment.setenv("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "false")
     environment.setenv("AWS_DEFAULT_REGION", account.region)
     environment.setenv("AWS_ACCESS_KEY_ID", account.access_key_id)
@@ -77,7 +79,13 @@ def _botocore_version() -> tuple[float, ...]:
 def _stator_reset(pytestconfig: pytest.Config) -> None:
     """A worker keeps one key, because a client reads the variables only once. Dropping the account makes it new."""
     account = pytestconfig.stash.get(_ACCOUNT, None)
-    if account is not None and pytestconfig.getini("stator_reset"):
+    if account is None:
+        return
+    # With another key, the tests would share an account that nothing resets.
+    for name, value in ("AWS_ACCESS_KEY_ID", account.access_key_id), ("AWS_ENDPOINT_URL_DYNAMODB", account.endpoint):
+        if os.environ.get(name) != value:
+            raise pytest.UsageError(f"stator: the tests have changed {name}. Remove that line: Stator sets it.")
+    if pytestconfig.getini("stator_reset"):
         account.drop()
 
 

@@ -153,6 +153,7 @@ class Server:
         )
         line = next((line for line in self._process.stdout or () if line.startswith("{")), None)
         if line is None:
+            self._process.wait(timeout=_TIMEOUT_SECONDS)
             log = self.log()
             self.close()
             raise StatorError(f"the server did not start: it ended with {self._process.returncode}.\n{log}")
@@ -164,5 +165,6 @@ class Server:
         return self._log.read().strip()
 
     def close(self) -> None:
+        self._process.terminate()  # Closing its input is not enough while a forked child holds that too.
         self._process.communicate(timeout=_TIMEOUT_SECONDS)
         self._log.close()

@@ -1,6 +1,7 @@
 package dev.stator.conformance.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.Installed;
@@ -75,8 +76,23 @@ class TestFrameworksTest {
                 .contains(6 * COPIES + " passed");
         assertThat(run(project, "node_modules/.bin/vitest", "run", "--maxWorkers=2"))
                 .contains(8 * COPIES + " passed");
+        // The files of a worker then share the application's client, and the key that it has read.
+        assertThat(
+                        run(
+                                project,
+                                "node_modules/.bin/vitest",
+                                "run",
+                                "--maxWorkers=1",
+                                "--no-isolate"))
+                .contains(8 * COPIES + " passed");
         theServerEndsWithAKilled(project, "node_modules/.bin/jest");
         theServerEndsWithAKilled(project, "node_modules/.bin/vitest", "run");
+
+        Files.writeString(
+                project.resolve("key.test.cjs"),
+                "process.env.AWS_ACCESS_KEY_ID = 'testing'; test('any', () => {});");
+        assertThatThrownBy(() -> run(project, "node_modules/.bin/jest", "key.test.cjs"))
+                .hasMessageContaining("have changed AWS_ACCESS_KEY_ID");
     }
 
     @Test
@@ -106,6 +122,12 @@ class TestFrameworksTest {
 
         assertThat(run(project, "../venv/bin/python", "-m", "pytest", "-n2")).contains("8 passed");
         theServerEndsWithAKilled(project, "../venv/bin/python", "-m", "pytest");
+
+        Files.writeString(
+                project.resolve("conftest.py"),
+                "import os; os.environ['AWS_ACCESS_KEY_ID'] = 'testing'");
+        assertThatThrownBy(() -> run(project, "../venv/bin/python", "-m", "pytest"))
+                .hasMessageContaining("have changed AWS_ACCESS_KEY_ID");
     }
 
     @Test
