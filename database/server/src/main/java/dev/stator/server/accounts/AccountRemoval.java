@@ -75,6 +75,7 @@ record AccountRemoval(List<RegionalAccount> regions) {
     void removeData() throws InterruptedException {
         Wait wait = new Wait();
         Optional<String> remaining;
+        boolean hasFreed = false;
         do {
             remaining = Optional.empty();
             boolean hasChanged = false;
@@ -87,6 +88,7 @@ record AccountRemoval(List<RegionalAccount> regions) {
                 remaining = remaining.or(step::remaining);
                 hasChanged |= step.hasChanged();
             }
+            hasFreed |= hasChanged;
             if (hasChanged) {
                 wait = new Wait();
             } else if (remaining.isPresent()) {
@@ -95,7 +97,9 @@ record AccountRemoval(List<RegionalAccount> regions) {
         } while (remaining.isPresent());
         for (RegionalAccount account : regions) {
             removeTokens(account);
-            account.region().routers().onTablesDeleted();
+            if (hasFreed) {
+                account.region().routers().onTablesDeleted();
+            }
             account.region().clocks().set(account.id(), Optional.empty());
         }
     }

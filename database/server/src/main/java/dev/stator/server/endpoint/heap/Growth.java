@@ -1,5 +1,6 @@
 package dev.stator.server.endpoint.heap;
 
+import dev.stator.api.shapes.ReplicaUpdate;
 import dev.stator.api.shapes.StatementText;
 import dev.stator.api.shapes.TransactWriteItem;
 import dev.stator.api.shapes.TransactedChange;
@@ -28,15 +29,17 @@ final class Growth {
                     RESTORE_TABLE_TO_POINT_IN_TIME,
                     CREATE_BACKUP ->
                     true;
-            default -> request instanceof UpdateTableRequest update && addsIndex(update);
+            default -> request instanceof UpdateTableRequest update && addsCopy(update);
         };
     }
 
-    private static boolean addsIndex(UpdateTableRequest update) {
+    private static boolean addsCopy(UpdateTableRequest update) {
         return update.globalSecondaryIndexUpdates().orElse(List.of()).stream()
                         .anyMatch(change -> change.create().isPresent())
                 || update.vectorIndexUpdates().orElse(List.of()).stream()
-                        .anyMatch(change -> change.create().isPresent());
+                        .anyMatch(change -> change.create().isPresent())
+                || update.replicaUpdates().stream()
+                        .anyMatch(change -> change.kind() == ReplicaUpdate.Kind.CREATE);
     }
 
     static boolean addsItems(ApiRequest request) {

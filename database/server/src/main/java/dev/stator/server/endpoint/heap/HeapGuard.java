@@ -39,6 +39,7 @@ public final class HeapGuard {
     private final LongSupplier nanos;
     private volatile boolean isFull;
     private long measureAtNanos;
+    private long earliestNanos;
 
     HeapGuard(Heap heap, LongSupplier nanos) {
         this.heap = heap;
@@ -58,9 +59,20 @@ public final class HeapGuard {
             return Optional.empty();
         }
         boolean addsItems = Growth.addsItems(request);
-        return (addsItems || Growth.addsTable(request)) && isFullNow()
-                ? Optional.of(addsItems ? NO_WRITES : NO_TABLES)
-                : Optional.empty();
+        if (addsItems || Growth.addsTable(request)) {
+            return isFullNow() ? Optional.of(addsItems ? NO_WRITES : NO_TABLES) : Optional.empty();
+        }
+        if (isFull) {
+            shortenPause();
+        }
+        return Optional.empty();
+    }
+
+    /** While items are deleted, collections may take half of the time. */
+    private synchronized void shortenPause() {
+        if (earliestNanos - measureAtNanos < 0) {
+            measureAtNanos = earliestNanos;
+        }
     }
 
     /** Has the next request measure again, because tables are deleted. */
@@ -74,6 +86,7 @@ public final class HeapGuard {
             heap.collect();
             long endedNanos = nanos.getAsLong();
             measureAtNanos = endedNanos + PAUSE_FACTOR * (endedNanos - beganNanos);
+            earliestNanos = endedNanos + (endedNanos - beganNanos);
             boolean wasFull = isFull;
             isFull = heap.used() >= LIVE_MAX;
             if (isFull && !wasFull) {

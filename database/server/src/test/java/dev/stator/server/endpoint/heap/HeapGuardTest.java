@@ -74,6 +74,19 @@ class HeapGuardTest {
         assertThat(guard.refusalOf(PUT)).isEmpty();
     }
 
+    @Test
+    void deletedItemsShortenThePause() {
+        live = HeapGuard.MEASURE_AT;
+        assertThat(guard.refusalOf(PUT)).isPresent();
+        live = 0;
+        nowNanos += COLLECTION_NANOS;
+        assertThat(guard.refusalOf(PUT)).isPresent();
+
+        String delete = "{'TableName':'abc','Key':{'k':{'S':'a'}}}";
+        assertThat(guard.refusalOf(request(Operation.DELETE_ITEM, delete))).isEmpty();
+        assertThat(guard.refusalOf(PUT)).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -90,6 +103,7 @@ class HeapGuardTest {
                     true  | EXECUTE_STATEMENT | {'Statement':'INSERT INTO abc VALUE ?'}
                     false | EXECUTE_STATEMENT | {'Statement':' delete from abc where k = 1'}
                     true  | CREATE_BACKUP | {'TableName':'abc','BackupName':'def'}
+                    true  | UPDATE_TABLE | {'TableName':'abc','ReplicaUpdates':[{'Create':{'RegionName':'eu-west-1'}}]}
                     false | UPDATE_TABLE | {'TableName':'abc','DeletionProtectionEnabled':false}
                     false | UPDATE_TABLE | {'TableName':'abc','GlobalSecondaryIndexUpdates':[{'Delete':{'IndexName':'def'}}]}
                     """)
