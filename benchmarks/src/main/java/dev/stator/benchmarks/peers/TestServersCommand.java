@@ -50,7 +50,7 @@ public final class TestServersCommand implements Callable<Integer> {
         void run() throws IOException, InterruptedException, BenchException;
     }
 
-    private record Contender(
+    private record Entrant(
             String name, List<String> command, List<Double> startMillis, List<Double> startMib) {
         boolean isStator() {
             return name.equals("stator");
@@ -76,21 +76,20 @@ public final class TestServersCommand implements Callable<Integer> {
 
     private void compare(Workspace workspace)
             throws IOException, InterruptedException, BenchException {
-        List<Contender> contenders = new ArrayList<>();
+        List<Entrant> entrants = new ArrayList<>();
         for (String name : systems) {
-            contenders.add(
-                    new Contender(name, commandOf(name), new ArrayList<>(), new ArrayList<>()));
+            entrants.add(new Entrant(name, commandOf(name), new ArrayList<>(), new ArrayList<>()));
         }
         for (int round = 0; round < starts; round++) {
-            for (Contender contender : contenders) {
-                measureStart(contender, workspace);
+            for (Entrant entrant : entrants) {
+                measureStart(entrant, workspace);
             }
         }
         System.out.println(
                 "| system | first answer, ms | create, ms | drop, ms | processor time of a test, ms | MiB at start | MiB after the tests | MiB after idling | idle, percent of a core |");
         System.out.println("|---|---|---|---|---|---|---|---|---|");
-        for (Contender contender : contenders) {
-            measureTests(contender, workspace);
+        for (Entrant entrant : entrants) {
+            measureTests(entrant, workspace);
         }
     }
 
@@ -113,22 +112,22 @@ public final class TestServersCommand implements Callable<Integer> {
         };
     }
 
-    private static void measureStart(Contender contender, Workspace workspace)
+    private static void measureStart(Entrant entrant, Workspace workspace)
             throws IOException, InterruptedException, BenchException {
-        MemberProcesses members = workspace.members(contender.name);
-        try (TestServer server = new TestServer(contender.isStator(), members)) {
-            contender.startMillis.add(
-                    millisOf(() -> server.start(contender.command, /* isSeeded= */ false)));
-            contender.startMib.add(members.residentBytes() / MIB);
+        MemberProcesses members = workspace.members(entrant.name);
+        try (TestServer server = new TestServer(entrant.isStator(), members)) {
+            entrant.startMillis.add(
+                    millisOf(() -> server.start(entrant.command, /* isSeeded= */ false)));
+            entrant.startMib.add(members.residentBytes() / MIB);
         }
         workspace.release(members);
     }
 
-    private void measureTests(Contender contender, Workspace workspace)
+    private void measureTests(Entrant entrant, Workspace workspace)
             throws IOException, InterruptedException, BenchException {
-        MemberProcesses members = workspace.members(contender.name);
-        try (TestServer server = new TestServer(contender.isStator(), members)) {
-            server.start(contender.command, /* isSeeded= */ true);
+        MemberProcesses members = workspace.members(entrant.name);
+        try (TestServer server = new TestServer(entrant.isStator(), members)) {
+            server.start(entrant.command, /* isSeeded= */ true);
             server.drop();
             List<Double> creates = new ArrayList<>();
             List<Double> drops = new ArrayList<>();
@@ -146,12 +145,12 @@ public final class TestServersCommand implements Callable<Integer> {
             System.out.printf(
                     Locale.ROOT,
                     "| %s | %,.0f | %.1f | %.1f | %.0f | %.0f | %.0f | %.0f | %.1f |%n",
-                    contender.name,
-                    median(contender.startMillis),
+                    entrant.name,
+                    median(entrant.startMillis),
                     median(creates),
                     median(drops),
                     testMillis,
-                    median(contender.startMib),
+                    median(entrant.startMib),
                     testedMib,
                     members.residentBytes() / MIB,
                     idlePercent);
