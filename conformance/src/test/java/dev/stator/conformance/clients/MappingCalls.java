@@ -1,12 +1,15 @@
 package dev.stator.conformance.clients;
 
+import static java.net.http.HttpResponse.BodyHandlers.ofString;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
 /** Calls Lambda's API of event source mappings, on a server that accepts any key. */
@@ -14,8 +17,14 @@ public record MappingCalls(URI endpoint) {
     private static final String ANY_KEY =
             "AWS4-HMAC-SHA256 Credential=any/20300101/us-east-1/lambda/aws4_request, SignedHeaders=host, Signature=0";
 
+    private static final Duration RETRY_TIME_MAX = Duration.ofSeconds(60);
+
+    /** A busy cluster asks to try again while it creates the table of mappings, and an SDK does. */
+    private static final Predicate<HttpResponse<String>> IS_FINAL =
+            answer -> answer.statusCode() != 503 || !answer.body().contains("Nothing was done");
+
     /** Creates a mapping that begins with the stream's oldest record. */
-    public void create(String streamArn, String function) throws IOException, InterruptedException {
+    public void create(String streamArn, String function) {
         String body =
                 """
                 {"EventSourceArn": "%s", "FunctionName": "%s", "StartingPosition": "TRIM_HORIZON"}
@@ -25,19 +34,20 @@ public record MappingCalls(URI endpoint) {
     }
 
     /** Returns the array of all mappings. */
-    public JsonNode list() throws IOException, InterruptedException {
+    public JsonNode list() {
         return send(HttpRequest.newBuilder(), 200).required("EventSourceMappings");
     }
 
-    private JsonNode send(HttpRequest.Builder request, int status)
-            throws IOException, InterruptedException {
+    private JsonNode send(HttpRequest.Builder request, int status) {
         request.uri(endpoint.resolve("/2015-03-31/event-source-mappings"))
                 .version(HttpClient.Version.HTTP_1_1)
                 .header("X-Amz-Date", "20300101T000000Z")
                 .header("Authorization", ANY_KEY);
         try (HttpClient client = HttpClient.newHttpClient()) {
             HttpResponse<String> answer =
-                    client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+                    await().atMost(RETRY_TIME_MAX)
+                            .pollDelay(Duration.ZERO)
+                            .until(() -> client.send(request.build(), ofString()), IS_FINAL);
             assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
             return Receiver.JSON.readTree(answer.body());
         }
