@@ -9,7 +9,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 
 /** Calls Lambda's API of event source mappings, on a server that accepts any key. */
@@ -18,10 +17,6 @@ public record MappingCalls(URI endpoint) {
             "AWS4-HMAC-SHA256 Credential=any/20300101/us-east-1/lambda/aws4_request, SignedHeaders=host, Signature=0";
 
     private static final Duration RETRY_TIME_MAX = Duration.ofSeconds(60);
-
-    /** A busy cluster asks to try again while it creates the table of mappings, and an SDK does. */
-    private static final Predicate<HttpResponse<String>> IS_FINAL =
-            answer -> answer.statusCode() != 503 || !answer.body().contains("Nothing was done");
 
     /** Creates a mapping that begins with the stream's oldest record. */
     public void create(String streamArn, String function) {
@@ -47,9 +42,16 @@ public record MappingCalls(URI endpoint) {
             HttpResponse<String> answer =
                     await().atMost(RETRY_TIME_MAX)
                             .pollDelay(Duration.ZERO)
-                            .until(() -> client.send(request.build(), ofString()), IS_FINAL);
+                            .until(
+                                    () -> client.send(request.build(), ofString()),
+                                    MappingCalls::isFinal);
             assertThat(answer.statusCode()).as(answer.body()).isEqualTo(status);
             return Receiver.JSON.readTree(answer.body());
         }
+    }
+
+    /** A busy cluster asks to try again while it creates the table of mappings, and an SDK does. */
+    private static boolean isFinal(HttpResponse<String> answer) {
+        return answer.statusCode() != 503 || !answer.body().contains("Nothing was done");
     }
 }
