@@ -18,6 +18,8 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexDescription;
+import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
 
 /** Fills a server that keeps its data in 512 MiB. */
@@ -26,14 +28,22 @@ class FullMemoryTest {
     private static final int TABLES = 2_500;
     private static final int LARGE_ITEMS_MAX = 2_000;
 
-    @Test
-    void itHoldsAnAccountsTablesAndRefusesItemsUntilSomeAreDeleted(@TempDir Path directory)
-            throws Exception {
+    /** These fill half of the heap, so that a copy of them does not fit. */
+    private static final int LARGE_ITEMS = 400;
+
+    @TempDir private Path directory;
+
+    private Program serve() throws Exception {
         List<String> command =
                 List.of(Checkout.ROOT + "/stator", "start", "--in-memory", "--port=0");
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.put("STATOR_MEMORY", "512m");
-        try (Program server = Program.serve(directory, command, environment);
+        return Program.serve(directory, command, environment);
+    }
+
+    @Test
+    void itHoldsAnAccountsTablesAndRefusesItemsUntilSomeAreDeleted() throws Exception {
+        try (Program server = serve();
                 DynamoDbClient client = server.client()) {
             for (int i = 0; i < TABLES; i++) {
                 create(client, "table" + i);
@@ -51,6 +61,47 @@ class FullMemoryTest {
                     .ignoreExceptions()
                     .untilAsserted(() -> put(client, "table1", 0));
         }
+    }
+
+    @Test
+    void anIndexThatDoesNotFitWaitsUntilItemsAreDeleted() throws Exception {
+        try (Program server = serve();
+                DynamoDbClient client = server.client()) {
+            create(client, "large");
+            IntStream.range(0, LARGE_ITEMS).forEach(i -> put(client, "large", i));
+            client.updateTable(table ->
+                    table.tableName("large")
+                            .attributeDefinitions(Program.string("id"))
+                            .globalSecondaryIndexUpdates(update ->
+                                    update.create(index ->
+                                            index.indexName("copy")
+                                                    .keySchema(Program.key("id", KeyType.HASH))
+                                                    .projection(it -> it.projectionType("ALL")))));
+
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() ->
+                            assertThatThrownBy(() -> put(client, "large", 0))
+                                    .hasMessageContaining("memory is full"));
+            assertThat(indexStatuses(client)).contains(IndexStatus.CREATING);
+
+            for (int i = LARGE_ITEMS / 4; i < LARGE_ITEMS; i++) {
+                Map<String, AttributeValue> key = Map.of("id", text(Integer.toString(i)));
+                client.deleteItem(delete -> delete.tableName("large").key(key));
+            }
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() ->
+                            assertThat(indexStatuses(client)).containsOnly(IndexStatus.ACTIVE));
+        }
+    }
+
+    private static List<IndexStatus> indexStatuses(DynamoDbClient client) {
+        return client
+                .describeTable(it -> it.tableName("large"))
+                .table()
+                .globalSecondaryIndexes()
+                .stream()
+                .map(GlobalSecondaryIndexDescription::indexStatus)
+                .toList();
     }
 
     private static void put(DynamoDbClient client, String table, int id) {

@@ -35,6 +35,12 @@ abstract class DeclinedShardPort implements ShardPort {
 
     @Override
     @NotSimulated
+    public final boolean memoryIsFull() {
+        return false;
+    }
+
+    @Override
+    @NotSimulated
     public final void servingChanged(GroupId group, boolean serves) {}
 
     @Override

@@ -66,6 +66,9 @@ public interface FeedHost {
     /** Returns the state of the change records at the last committed entry. */
     ChangeRecords records();
 
+    /** Returns whether a backfill must wait for memory. */
+    boolean memoryIsFull();
+
     /** Hints that a feed waits for the store to apply the committed entries. */
     void expediteStore();
 

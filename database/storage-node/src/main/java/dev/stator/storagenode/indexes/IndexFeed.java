@@ -249,7 +249,7 @@ final class IndexFeed {
             isRepairReported = !isRepairReported;
             host.repairChanged(id, isRepairReported);
         }
-        return state != FeedState.IDLE || isRepairReported;
+        return state != FeedState.IDLE || isRepairReported || (backfills && !hasAllItems());
     }
 
     /** Returns the completion of a read. It does nothing if the feed was closed meanwhile. */
@@ -305,7 +305,10 @@ final class IndexFeed {
         boolean isRepairing = isRepairing();
         boolean lacksItems = isRepairing || (backfills && !hasAllItems());
         long to = lacksItems ? host.appliedLsn() : host.committedLsn();
-        boolean mayReadItems = lacksItems && isAsNewAsIndex() && (!isRepairing || host.serves());
+        boolean mayReadItems =
+                lacksItems
+                        && isAsNewAsIndex()
+                        && (isRepairing ? host.serves() : !host.memoryIsFull());
         if (mayReadItems && (backfillIsNext || !hasRecords)) {
             backfillIsNext = false;
             readItems();

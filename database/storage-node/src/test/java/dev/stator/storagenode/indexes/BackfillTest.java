@@ -149,6 +149,22 @@ class BackfillTest extends FeedSenderFixture {
 
     /** A page with the item is in flight while the item is deleted. */
     @Test
+    void aBackfillWaitsForMemory() {
+        table.put("k", LOW);
+        table.commit();
+        Replica leader = table.table.leader();
+        leader.isMemoryFull = true;
+        table.define(IndexStatus.CREATING);
+        table.settle();
+        assertThat(table.indexed()).isEmpty();
+        assertThat(leader.feedSender.advance()).as("asks for the next tick").isTrue();
+
+        leader.isMemoryFull = false;
+        table.settle();
+        assertThat(table.indexed()).hasSize(1);
+    }
+
+    @Test
     void anItemThatIsDeletedDuringBackfillIsNotInTheIndex() {
         table.put("k", LOW);
         table.commit();

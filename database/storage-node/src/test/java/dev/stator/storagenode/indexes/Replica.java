@@ -48,6 +48,8 @@ final class Replica implements PlainPartitionHost, FeedHost {
     /** What the most recently reported index has not applied. */
     long lacksBytes;
 
+    boolean isMemoryFull;
+
     private final List<StoreBatch> unstored = new ArrayList<>();
 
     /** What is not above was cut off the log, and is in rows or files. */
@@ -256,6 +258,11 @@ final class Replica implements PlainPartitionHost, FeedHost {
     @Override
     public boolean serves() {
         return partition.serves();
+    }
+
+    @Override
+    public boolean memoryIsFull() {
+        return isMemoryFull;
     }
 
     @Override

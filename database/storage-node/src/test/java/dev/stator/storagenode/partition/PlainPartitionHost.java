@@ -21,6 +21,11 @@ public interface PlainPartitionHost extends PartitionHost {
     }
 
     @Override
+    default boolean memoryIsFull() {
+        return false;
+    }
+
+    @Override
     default PartitionResponse notProposed() {
         return Refusals.NOT_PROPOSED;
     }

@@ -50,6 +50,7 @@ final class ScriptedHost implements PlainPartitionHost {
     boolean callersHaveGivenUp;
     Predicate<TestCaller> hasGivenUp = _ -> false;
     boolean isDiskFull;
+    boolean isMemoryFull;
     boolean isCompletingRead;
     long collectionBytesMax = Long.MAX_VALUE;
 
@@ -146,6 +147,11 @@ final class ScriptedHost implements PlainPartitionHost {
     @Override
     public int featureLevel() {
         return featureLevel;
+    }
+
+    @Override
+    public boolean memoryIsFull() {
+        return isMemoryFull;
     }
 
     @Override

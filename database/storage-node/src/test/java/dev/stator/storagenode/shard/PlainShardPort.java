@@ -64,6 +64,11 @@ public interface PlainShardPort extends ShardPort {
     }
 
     @Override
+    default boolean memoryIsFull() {
+        return false;
+    }
+
+    @Override
     default boolean diskIsFull() {
         return false;
     }

@@ -55,7 +55,7 @@ public final class HeapGuard {
         if (isFull && request.operation() == Operation.DELETE_TABLE) {
             onFreed();
         }
-        if (request.operation().isReadOnly() || (!isFull && heap.usedAtMost() < MEASURE_AT)) {
+        if (request.operation().isReadOnly() || hasRoom()) {
             return Optional.empty();
         }
         boolean addsItems = Growth.addsItems(request);
@@ -66,6 +66,15 @@ public final class HeapGuard {
             shortenPause();
         }
         return Optional.empty();
+    }
+
+    /** Returns whether copies of tables must wait. It may stop the process for a while. */
+    public boolean isFull() {
+        return !hasRoom() && isFullNow();
+    }
+
+    private boolean hasRoom() {
+        return !isFull && heap.usedAtMost() < MEASURE_AT;
     }
 
     /** While items are deleted, collections may take half of the time. */
@@ -91,7 +100,7 @@ public final class HeapGuard {
             isFull = heap.used() >= LIVE_MAX;
             if (isFull && !wasFull) {
                 LOG.warn(
-                        "the memory is full: tables and writes are refused until some are deleted");
+                        "the memory is full: until tables or items are deleted, tables and writes are refused, and new indexes, replicas and restores wait");
             }
         }
         return isFull;

@@ -4,6 +4,7 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 
 /**
@@ -14,7 +15,7 @@ public interface ClusterContext {
     /**
      * A context that ignores updates. All nodes have one version, and the list of nodes is fixed.
      */
-    ClusterContext NONE = new OfOneProcess(_ -> {}, false, Optional.empty());
+    ClusterContext NONE = new OfOneProcess(_ -> {}, false, () -> false, Optional.empty());
 
     /** Returns whether the node may lead groups. It may not while its wall clock is wrong. */
     boolean mayLead();
@@ -43,6 +44,9 @@ public interface ClusterContext {
     /** Returns whether the whole cluster is in the memory of this process. */
     boolean isInMemory();
 
+    /** See {@link ShardPort#memoryIsFull}. */
+    boolean memoryIsFull();
+
     /** Returns empty unless all nodes are in this process. */
     Optional<AccountClocks> accountClocks();
 
@@ -51,7 +55,10 @@ public interface ClusterContext {
      * canaries.
      */
     record OfOneProcess(
-            IntConsumer onLevel, boolean isInMemory, Optional<AccountClocks> accountClocks)
+            IntConsumer onLevel,
+            boolean isInMemory,
+            BooleanSupplier isFull,
+            Optional<AccountClocks> accountClocks)
             implements ClusterContext {
         @Override
         public boolean mayLead() {
@@ -76,6 +83,11 @@ public interface ClusterContext {
         @Override
         public boolean isWithdrawn() {
             return false;
+        }
+
+        @Override
+        public boolean memoryIsFull() {
+            return isFull.getAsBoolean();
         }
 
         @Override

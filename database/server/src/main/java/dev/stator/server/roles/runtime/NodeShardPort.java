@@ -356,6 +356,11 @@ final class NodeShardPort implements ShardPort {
     }
 
     @Override
+    public boolean memoryIsFull() {
+        return node.clusterContext().memoryIsFull();
+    }
+
+    @Override
     public boolean diskIsFull() {
         return node.diskIsFull();
     }

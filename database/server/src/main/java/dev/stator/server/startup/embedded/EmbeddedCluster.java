@@ -69,7 +69,11 @@ public final class EmbeddedCluster implements RunningServer {
                         .withRemoteRegions(!plans.getFirst().remoteRegions().isEmpty());
         var shared =
                 new EmbeddedRegion.ProcessResources(
-                        settings, memory, Buckets.of(config), new SharedClock());
+                        settings,
+                        memory,
+                        config.isInMemory() ? Optional.of(HeapGuard.ofProcess()) : Optional.empty(),
+                        Buckets.of(config),
+                        new SharedClock());
         this.warnings = RegionPlan.warningsOf(config);
         Thread loader =
                 Thread.ofPlatform()
@@ -80,10 +84,6 @@ public final class EmbeddedCluster implements RunningServer {
             checkListeners(config, plans);
             for (RegionPlan plan : plans) {
                 regions.add(new EmbeddedRegion(plan, shared));
-            }
-            if (config.isInMemory()) {
-                HeapGuard heap = HeapGuard.ofProcess();
-                regions.forEach(region -> region.routers().guard(heap));
             }
             Accounts accounts =
                     new Accounts(

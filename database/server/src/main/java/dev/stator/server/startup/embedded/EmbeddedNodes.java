@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -74,6 +75,7 @@ final class EmbeddedNodes implements AutoCloseable {
             List<? extends LoopHost> threads,
             int shards,
             MemoryBudget memory,
+            BooleanSupplier memoryIsFull,
             Settings settings,
             ProcessArchive archive,
             JobPorts jobs,
@@ -118,6 +120,7 @@ final class EmbeddedNodes implements AutoCloseable {
                             }
                         },
                         zones.isInMemory(),
+                        shared.memoryIsFull(),
                         Optional.of(shared.clocks()));
     }
 

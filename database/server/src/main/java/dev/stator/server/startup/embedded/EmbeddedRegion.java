@@ -12,6 +12,7 @@ import dev.stator.server.config.Settings;
 import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.endpoint.ClientListener;
 import dev.stator.server.endpoint.Routers;
+import dev.stator.server.endpoint.heap.HeapGuard;
 import dev.stator.server.monitoring.HealthMonitor;
 import dev.stator.server.monitoring.OutageMonitor;
 import dev.stator.server.monitoring.ProcessMetrics;
@@ -76,9 +77,17 @@ final class EmbeddedRegion {
     private @Nullable HealthMonitor health;
     private @Nullable Monitors monitors;
 
-    /** What the regions of a process share. */
+    /**
+     * What the regions of a process share.
+     *
+     * @param heap empty unless the data is in memory
+     */
     record ProcessResources(
-            Settings settings, MemoryBudget memory, Optional<Buckets> buckets, SharedClock clock) {}
+            Settings settings,
+            MemoryBudget memory,
+            Optional<HeapGuard> heap,
+            Optional<Buckets> buckets,
+            SharedClock clock) {}
 
     /** Opens the directories. */
     EmbeddedRegion(RegionPlan plan, ProcessResources process)
@@ -120,6 +129,7 @@ final class EmbeddedRegion {
                                 process.buckets,
                                 process.memory,
                                 () -> FeatureLevel.HIGHEST));
+        process.heap.ifPresent(routers::guard);
         transport.routeRoutersTo(routers);
     }
 
@@ -203,6 +213,7 @@ final class EmbeddedRegion {
                 nodeThreads(http.threads(), shards),
                 shards,
                 process.memory,
+                () -> process.heap.isPresent() && process.heap.get().isFull(),
                 process.settings,
                 archive,
                 new JobPorts(routers.loads(monitorLoop), process.buckets),

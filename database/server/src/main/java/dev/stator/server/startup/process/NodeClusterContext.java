@@ -69,6 +69,11 @@ record NodeClusterContext(
     }
 
     @Override
+    public boolean memoryIsFull() {
+        return false;
+    }
+
+    @Override
     public Optional<AccountClocks> accountClocks() {
         return Optional.empty();
     }

@@ -37,6 +37,7 @@ class EmbeddedNodesTest {
                         LoopThread.forNodesOfOneProcess(2),
                         2,
                         MemoryBudget.ofProcess(3),
+                        () -> false,
                         Settings.NONE,
                         ProcessArchive.ofEmbedded(
                                 Settings.NONE,

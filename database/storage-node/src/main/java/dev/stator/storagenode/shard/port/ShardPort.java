@@ -222,6 +222,12 @@ public interface ShardPort {
     Optional<ExpiryClock> movedClock(TableId table);
 
     /**
+     * Returns whether the node keeps its data in memory, and that is full. New indexes, replicas
+     * and restored tables then wait; the router refuses the writes of clients.
+     */
+    boolean memoryIsFull();
+
+    /**
      * Returns whether the node's disk is full. Clients' writes are then refused, and reads go on.
      */
     boolean diskIsFull();

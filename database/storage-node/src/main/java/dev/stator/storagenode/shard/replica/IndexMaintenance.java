@@ -387,6 +387,11 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     @Override
+    public boolean memoryIsFull() {
+        return shard.port().memoryIsFull();
+    }
+
+    @Override
     public void keepRecordsInLog() {
         if (shard.port().featureLevel() >= FeatureLevel.RECORDS_IN_LOG) {
             replica.partition().metadata().changeRecords(new Command.RecordsInLog());
