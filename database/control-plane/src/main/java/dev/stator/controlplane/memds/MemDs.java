@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A push from an older term, or one that a later push has overtaken, is dropped and not
  *       confirmed. So a deposed auto-admin cannot bring back a removed table, and no tombstones are
  *       needed.
- *   <li>Every push carries a page with all tables in a range of identifiers. The node drops any
- *       other table in that range, which repairs every difference over time.
+ *   <li>A push carries a page with all tables in a range of identifiers, which may be empty. The
+ *       node drops any other table in that range, which repairs every difference over time.
  *   <li>From feature level 6 on, a push has table headers and chunks of their partitions, and
  *       routers get the headers. An answer about a partition that has not arrived yet is flagged as
  *       not current.

@@ -36,10 +36,10 @@ import java.util.function.LongSupplier;
  * pushes serve as heartbeats for the {@link FailureDetector}.
  *
  * <p>At most one push to each node is in flight. It carries the changes that the node has not
- * confirmed, and the next page of the list of all tables. So a node that was down or has restarted
- * catches up by the same work as a node that missed nothing (constant work). A node that is not
- * ready gets page after page without a pause. From feature level 6 on, a table that does not fit
- * into a push continues in the next one.
+ * confirmed. Once in each interval it also has the next page of the list of all tables, however
+ * many changes there are. So a node that was down or has restarted catches up by the same work as a
+ * node that missed nothing (constant work). A node that is not ready gets page after page without a
+ * pause. From feature level 6 on, a table that does not fit into a push continues in the next one.
  *
  * <p>A MemDS node may answer that a table does not exist only for a short time after it was known
  * to be current. So a change is in effect once every node has confirmed it or is down; see {@link
@@ -272,6 +272,8 @@ public final class MemDsFeed {
         private PageCursor page = PageCursor.START;
         private long inFlightCallId;
         private long sentAtNanos;
+        private long pagedAtNanos;
+        private boolean wasReady;
         private long waitNanos = timeoutNanos;
         private long lastAnswered;
 
@@ -294,6 +296,7 @@ public final class MemDsFeed {
         void setHoldsTables(boolean isMemDs) {
             if (holdsTables != isMemDs) {
                 holdsTables = isMemDs;
+                wasReady = false;
                 isEmpty = false;
                 confirmedPage = PageCursor.START;
                 inFlightCallId = 0;
@@ -353,6 +356,11 @@ public final class MemDsFeed {
 
         private TablePage nextPage(PushBuilder draft) {
             TableId after = confirmedPage.tables();
+            if (wasReady && sentAtNanos - pagedAtNanos < INTERVAL_NANOS) {
+                page = confirmedPage;
+                return new TablePage(after, after, List.of());
+            }
+            pagedAtNanos = sentAtNanos;
             page = PageCursor.after(after);
             for (Map.Entry<TableId, PublishedTable> table :
                     published.tailMap(after, false).entrySet()) {
@@ -404,6 +412,7 @@ public final class MemDsFeed {
             }
             sent.forEach(this::confirmed);
             confirmedPage = page;
+            wasReady = answer.ready();
             if (unconfirmed.isEmpty() && answer.ready()) {
                 completeCallId = answer.callId();
             } else {

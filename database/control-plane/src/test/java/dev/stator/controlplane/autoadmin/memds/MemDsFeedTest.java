@@ -32,6 +32,7 @@ import dev.stator.protocol.messages.MetadataMessage.GroupFound;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.messages.MetadataMessage.PartitionFound;
 import dev.stator.protocol.messages.MetadataMessage.PartitionSelector;
+import dev.stator.protocol.messages.MetadataMessage.PushChunks;
 import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
 import dev.stator.protocol.messages.MetadataMessage.RoutesCompared;
 import dev.stator.protocol.messages.MetadataMessage.TableFound;
@@ -139,6 +140,31 @@ class MemDsFeedTest {
 
     private static int bytes(Envelope envelope) {
         return MessageCodec.encode(envelope).length;
+    }
+
+    @Test
+    void frequentChangesRepeatTheOtherTablesOnlyOnceInAnInterval() {
+        publish(active("first", 1, 1));
+        settle();
+        sent.clear();
+
+        for (int i = 2; i < 10; i++) {
+            publish(active("table" + i, 10 * i, 1));
+            settle();
+        }
+        assertThat(pagedTables()).isZero();
+        assertThat(node(NODE_C).tableCount()).isEqualTo(9);
+
+        pass(MemDsFeed.INTERVAL_NANOS);
+        assertThat(pagedTables()).isEqualTo(9 * NODES.size());
+    }
+
+    private int pagedTables() {
+        return sent.stream()
+                .map(Envelope::message)
+                .mapToInt(it ->
+                        it instanceof PushChunks(var push, var _) ? push.page().tables().size() : 0)
+                .sum();
     }
 
     @Test
