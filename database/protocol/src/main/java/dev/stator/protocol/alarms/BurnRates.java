@@ -32,6 +32,9 @@ public final class BurnRates {
     /** Reads and writes, of tables and of their accounts. */
     private static final int KEYS_MAX = 4 * SubjectCounts.SUBJECTS_MAX;
 
+    /** Without failures nothing burns, and a check only forgets the subjects without requests. */
+    private static final int QUIET_CHECK_SECONDS = 60;
+
     private static final double FAST_RATE = 14.4;
     private static final double SLOW_RATE = 6;
     private static final double BUDGET = 1 - AvailabilityReport.OBJECTIVE;
@@ -103,6 +106,9 @@ public final class BurnRates {
     /** Each kind has a bound of its own, so applications cannot crowd out the service. */
     private final Map<Subject.Kind, Map<Key, Windows>> kinds = new EnumMap<>(Subject.Kind.class);
 
+    private boolean hasFailures;
+    private long checkedSecond;
+
     /** A table's requests also count for its account, whose failures are added apart. */
     public void add(Subject subject, RequestCounts counts, long nowSecond) {
         for (Access access : Access.values()) {
@@ -120,6 +126,7 @@ public final class BurnRates {
             return;
         }
         Subject.Kind kind = key.subject.kind();
+        hasFailures |= failed > 0;
         Map<Key, Windows> known = kinds.computeIfAbsent(kind, _ -> new LinkedHashMap<>());
         boolean fits = known.size() < KEYS_MAX || known.containsKey(key);
         Key kept = fits ? key : new Key(kind.others(), key.access);
@@ -131,11 +138,17 @@ public final class BurnRates {
 
     /** Returns what burns now. A table is left out while the whole service burns as quickly. */
     public List<Condition> conditions(long nowSecond) {
+        if (!hasFailures && Math.abs(nowSecond - checkedSecond) < QUIET_CHECK_SECONDS) {
+            return List.of();
+        }
+        checkedSecond = nowSecond;
+        hasFailures = false;
         List<Condition> found = new ArrayList<>();
         Map<Access, AlarmKind> ofService = new EnumMap<>(Access.class);
         for (Map<Key, Windows> known : kinds.values()) {
             for (Windows windows : known.values()) {
                 windows.all.forEach(window -> window.advance(nowSecond));
+                hasFailures |= windows.all.stream().anyMatch(window -> window.failed() > 0);
             }
             known.values().removeIf(windows -> windows.slowLong.requests() == 0);
             boolean isAnyServed = servesAnAccount(known);
