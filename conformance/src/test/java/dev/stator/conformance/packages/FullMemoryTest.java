@@ -19,6 +19,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndex;
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexDescription;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexUpdate;
 import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
 
@@ -69,14 +70,17 @@ class FullMemoryTest {
                 DynamoDbClient client = server.client()) {
             create(client, "large");
             IntStream.range(0, LARGE_ITEMS).forEach(i -> put(client, "large", i));
+            var copy =
+                    GlobalSecondaryIndexUpdate.builder()
+                            .create(index ->
+                                    index.indexName("copy")
+                                            .keySchema(Program.key("id", KeyType.HASH))
+                                            .projection(it -> it.projectionType("ALL")))
+                            .build();
             client.updateTable(table ->
                     table.tableName("large")
                             .attributeDefinitions(Program.string("id"))
-                            .globalSecondaryIndexUpdates(update ->
-                                    update.create(index ->
-                                            index.indexName("copy")
-                                                    .keySchema(Program.key("id", KeyType.HASH))
-                                                    .projection(it -> it.projectionType("ALL")))));
+                            .globalSecondaryIndexUpdates(copy));
 
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() ->

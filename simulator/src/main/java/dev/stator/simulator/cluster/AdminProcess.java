@@ -7,7 +7,6 @@ import dev.stator.controlplane.autoadmin.context.ArchivePort;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort;
 import dev.stator.controlplane.autoadmin.context.StreamPeriods;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.jobs.JobWorker;
@@ -87,7 +86,7 @@ final class AdminProcess {
 
         @Override
         @NotSimulated
-        public void tableRemoved(TableId table) {}
+        public void tableForgotten(TableDescriptor table) {}
 
         @Override
         @NotSimulated

@@ -4,7 +4,6 @@ import dev.stator.controlplane.autoadmin.context.AdminHost;
 import dev.stator.controlplane.autoadmin.context.ArchivePort;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
@@ -105,7 +104,7 @@ public interface PlainAdminHost extends AdminHost {
     default void tableChanged(TableDescriptor table) {}
 
     @Override
-    default void tableRemoved(TableId table) {}
+    default void tableForgotten(TableDescriptor table) {}
 
     @Override
     default boolean isInMemory() {

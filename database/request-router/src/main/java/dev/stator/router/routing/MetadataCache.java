@@ -294,9 +294,20 @@ final class MetadataCache {
         // Unused tables are evicted only while MemDS answers. Without it, the cache is the only
         // source.
         while (tables.size() > RouterLimits.MAX_CACHED_TABLES
+                || (found.isConfirmed && hasTooManyStale())
                 || (found.isConfirmed && isUnused(tables.firstEntry().getValue(), found.asOf))) {
             remove(tables.firstEntry().getKey());
         }
+    }
+
+    /**
+     * Tests make and delete thousands of tables, and in one process each makes all others stale.
+     */
+    private boolean hasTooManyStale() {
+        return environment.inOneProcess()
+                && tables.size() > RouterLimits.MAX_STALE_TABLES
+                && tables.firstEntry().getValue().asOf.changes
+                        != environment.tableChanges().getAsLong();
     }
 
     private static boolean isUnused(CachedTable cached, AsOf at) {

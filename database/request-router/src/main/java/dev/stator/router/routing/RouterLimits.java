@@ -33,6 +33,9 @@ public record RouterLimits(
     /** Beyond this, the least recently used table is evicted. */
     static final int MAX_CACHED_TABLES = 10_000;
 
+    /** Beyond this, a cluster in one process evicts tables that may have changed. */
+    static final int MAX_STALE_TABLES = 100;
+
     /** Beyond this, the least recently used route is evicted. */
     static final int MAX_CACHED_PARTITIONS = 100_000;
 

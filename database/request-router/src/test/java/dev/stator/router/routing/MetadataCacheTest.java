@@ -22,6 +22,7 @@ import dev.stator.protocol.tables.TableContents;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.router.operations.context.OperationContext;
+import dev.stator.router.operations.context.TableReference;
 import dev.stator.router.operations.tables.DeleteTableRequest;
 import dev.stator.router.routing.LittleCluster.Client;
 import dev.stator.router.routing.LittleCluster.End;
@@ -145,6 +146,26 @@ class MetadataCacheTest {
         }
 
         assertThat(knowsRoute()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyAClusterInOneProcessEvictsTablesThatMayHaveChanged(boolean isInOneProcess) {
+        cluster = isInOneProcess ? LittleCluster.inOneProcess() : cluster;
+        cluster.sharesUpdates = true;
+        cluster.inChunks(TABLE);
+        cluster.replica = (_, _) -> new PartitionResponse.Got(Optional.empty(), 0);
+        get(1);
+        cluster.advance(200);
+
+        for (int i = 1; i <= RouterLimits.MAX_STALE_TABLES; i++) {
+            assertThat(knowsRoute()).isTrue();
+            cluster.inChunks(active("other" + i, 100 * i, 1));
+            cluster.bound = List.of(TableReference.named("other" + i));
+            find("other" + i);
+        }
+
+        assertThat(knowsRoute()).isNotEqualTo(isInOneProcess);
     }
 
     private List<Optional<PartitionDescriptor>> partitionOf(long group) {

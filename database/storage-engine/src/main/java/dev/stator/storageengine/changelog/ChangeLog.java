@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.UUID;
@@ -264,6 +265,14 @@ public final class ChangeLog implements AutoCloseable {
     }
 
     /**
+     * Declares that nobody reads a group's entries any more, because its table and streams are
+     * gone. A file that has only such groups is deleted, whatever its age. A restart forgets this.
+     */
+    public void release(GroupId group) {
+        buffer.release(group.value());
+    }
+
+    /**
      * Returns when the newest entries expire, in milliseconds since 1970, or zero if there are
      * none.
      */
@@ -434,17 +443,44 @@ public final class ChangeLog implements AutoCloseable {
         try {
             sealIfShortened();
             damage.checkSizes();
+            Set<Long> released = buffer.released();
+            released.removeIf(hosted::test);
             ChangeFile file = newest;
             if (file != null
                     && (file.sizeBytes() >= options.fileBytes()
-                            || nowMillis - file.oldestMillis() >= options.fileMillis())) {
+                            || nowMillis - file.oldestMillis() >= options.fileMillis()
+                            || isMostlyOf(file, released))) {
                 endNewest();
                 seal(file);
             }
+            deleteFilesOf(released, hosted);
         } catch (IOException e) {
             throw fail(e);
         }
         deleteOld(nowMillis, hosted);
+    }
+
+    /** Such a file is sealed early, so that it can be deleted when its other groups follow. */
+    private static boolean isMostlyOf(ChangeFile file, Set<Long> released) {
+        if (released.isEmpty()) {
+            return false;
+        }
+        Set<Long> groups = file.index().lastLsns().keySet();
+        return 2 * groups.stream().filter(released::contains).count() > groups.size();
+    }
+
+    private void deleteFilesOf(Set<Long> released, LongPredicate hosted) throws IOException {
+        if (released.isEmpty()) {
+            return;
+        }
+        for (ChangeFile file : files.all()) {
+            // A released group is forgotten with its last file, which may go before an older one.
+            if (file.name().sealed()
+                    && file.index().lastLsns().keySet().stream()
+                            .allMatch(group -> released.contains(group) || !buffer.knows(group))) {
+                delete(file, hosted);
+            }
+        }
     }
 
     /**

@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Buffers a change log's unflushed entries, and tracks each group's last and last flushed LSN. Any
@@ -25,6 +27,7 @@ final class EntryBuffer {
     private static final class Group {
         private long lastLsn;
         private long flushedLsn;
+        private boolean isReleased;
         private final List<ChangeLogEntry> unflushed = new ArrayList<>();
     }
 
@@ -86,6 +89,24 @@ final class EntryBuffer {
         known.unflushed.add(entry);
         known.lastLsn = entry.lsn();
         unflushed.put(group, known);
+    }
+
+    synchronized void release(long group) {
+        Group known = groups.get(group);
+        if (known != null) {
+            known.isReleased = true;
+        }
+    }
+
+    /** Returns the groups whose entries nobody reads any more. */
+    synchronized Set<Long> released() {
+        Set<Long> released = new TreeSet<>();
+        groups.forEach((group, known) -> {
+            if (known.isReleased) {
+                released.add(group);
+            }
+        });
+        return released;
     }
 
     /** Forgets a group that has nothing left. */

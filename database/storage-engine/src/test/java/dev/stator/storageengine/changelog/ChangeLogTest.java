@@ -72,6 +72,41 @@ class ChangeLogTest {
     }
 
     @Test
+    void aFileGoesOnceAllItsGroupsAreReleased() throws IOException {
+        give(GROUP, 1, NOW);
+        give(OTHER, 1, NOW);
+        log.flush();
+        log.release(GROUP);
+        log.cleanUp(NOW, _ -> false);
+        assertThat(lsns(OTHER)).containsExactly(1L);
+
+        log.release(OTHER);
+        log.cleanUp(NOW, group -> group == OTHER.value());
+        assertThat(lsns(OTHER)).as("while it is hosted").containsExactly(1L);
+
+        log.cleanUp(NOW, _ -> false);
+        assertThat(log.sizeBytes()).isZero();
+        assertThat(log.lastLsns()).isEmpty();
+    }
+
+    @Test
+    void theNewestFileIsNotKeptOpenForReleasedGroups() throws IOException {
+        log.close();
+        disk.killProcess();
+        log = GivenHistory.open(disk, ChangeLogOptions.keeping(1 << 20, 1 << 20));
+        give(GROUP, 1, NOW);
+        log.flush();
+        log.release(GROUP);
+        give(OTHER, 1, NOW);
+
+        log.cleanUp(NOW, _ -> false);
+        log.flush();
+
+        assertThat(log.lastLsns()).containsOnlyKeys(OTHER.value());
+        assertThat(lsns(OTHER)).containsExactly(1L);
+    }
+
+    @Test
     void aReadingTakesWhatLiesBetweenItsBoundsUntilItIsStopped() throws IOException {
         for (long lsn = 1; lsn <= 20; lsn++) {
             give(GROUP, lsn, NOW + lsn);

@@ -1,7 +1,6 @@
 package dev.stator.controlplane.autoadmin.context;
 
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.jobs.JobWorker;
@@ -21,7 +20,8 @@ public interface AdminHost {
     /** Called when a table's record was read or written, before its partitions learn of it. */
     void tableChanged(TableDescriptor table);
 
-    void tableRemoved(TableId table);
+    /** Called when the last record of a deleted table is gone, and with it the table's streams. */
+    void tableForgotten(TableDescriptor table);
 
     /** Returns the highest feature level that every node of the cluster currently offers. */
     int offeredLevel();

@@ -2,6 +2,7 @@ package dev.stator.controlplane.autoadmin.records;
 
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.encoding.FeatureLevel;
@@ -66,6 +67,8 @@ public final class TableRecords {
     private TreeMap<GroupId, TableId> groups = new TreeMap<>();
     private TreeMap<TableId, TableId> owners = new TreeMap<>();
     private TreeMap<TableId, TableRecord> dropped = new TreeMap<>();
+
+    private Consumer<TableDescriptor> onForgotten = _ -> {};
 
     private final Map<Trait, NavigableMap<TableId, TableRecord>> byTrait =
             new EnumMap<>(Trait.class);
@@ -202,7 +205,13 @@ public final class TableRecords {
         if (!byId.containsKey(record.id()) && !dropped.containsKey(record.id())) {
             partWriter.delete(partsOf(record).names());
             parts.remove(record.id());
+            onForgotten.accept(record.table());
         }
+    }
+
+    /** Sets who learns that the last record of a deleted table is gone. */
+    public void onForgotten(Consumer<TableDescriptor> listener) {
+        onForgotten = listener;
     }
 
     void remember(TableRecord record) {

@@ -37,6 +37,7 @@ public final class TableAdmin {
         this.keyWarnings = keyWarnings;
         this.reader =
                 new TableReader(context.partition(), context.records(), context.descriptions());
+        context.tables().onForgotten(context.host()::tableForgotten);
     }
 
     public void describe(AdminRequest.DescribeTable request, Consumer<AdminResponse> reply) {
@@ -186,7 +187,6 @@ public final class TableAdmin {
     }
 
     public void removed(TableId table) {
-        context.host().tableRemoved(table);
         keyWarnings.forget(table);
         workflows.removed(table);
     }

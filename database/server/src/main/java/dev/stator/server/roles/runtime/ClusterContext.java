@@ -1,10 +1,12 @@
 package dev.stator.server.roles.runtime;
 
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
@@ -15,7 +17,7 @@ public interface ClusterContext {
     /**
      * A context that ignores updates. All nodes have one version, and the list of nodes is fixed.
      */
-    ClusterContext NONE = new OfOneProcess(_ -> {}, false, () -> false, Optional.empty());
+    ClusterContext NONE = new OfOneProcess(_ -> {}, Optional.empty(), Optional.empty());
 
     /** Returns whether the node may lead groups. It may not while its wall clock is wrong. */
     boolean mayLead();
@@ -41,11 +43,16 @@ public interface ClusterContext {
     /** Reports the cluster's list of nodes, which may be slightly out of date. */
     void nodesKnown(NodeList nodes);
 
-    /** Returns whether the whole cluster is in the memory of this process. */
-    boolean isInMemory();
+    /** Returns empty unless the whole cluster is in the memory of this process. */
+    Optional<Memory> memory();
 
-    /** See {@link ShardPort#memoryIsFull}. */
-    boolean memoryIsFull();
+    /**
+     * The memory that holds all data of a cluster.
+     *
+     * @param isFull see {@link ShardPort#memoryIsFull}
+     * @param freeStreams takes a deleted table whose streams nobody can read any more
+     */
+    record Memory(BooleanSupplier isFull, Consumer<TableDescriptor> freeStreams) {}
 
     /** Returns empty unless all nodes are in this process. */
     Optional<AccountClocks> accountClocks();
@@ -55,10 +62,7 @@ public interface ClusterContext {
      * canaries.
      */
     record OfOneProcess(
-            IntConsumer onLevel,
-            boolean isInMemory,
-            BooleanSupplier isFull,
-            Optional<AccountClocks> accountClocks)
+            IntConsumer onLevel, Optional<Memory> memory, Optional<AccountClocks> accountClocks)
             implements ClusterContext {
         @Override
         public boolean mayLead() {
@@ -83,11 +87,6 @@ public interface ClusterContext {
         @Override
         public boolean isWithdrawn() {
             return false;
-        }
-
-        @Override
-        public boolean memoryIsFull() {
-            return isFull.getAsBoolean();
         }
 
         @Override

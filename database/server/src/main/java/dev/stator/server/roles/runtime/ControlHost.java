@@ -4,7 +4,6 @@ import dev.stator.controlplane.autoadmin.context.AdminHost;
 import dev.stator.controlplane.autoadmin.context.ArchivePort;
 import dev.stator.controlplane.autoadmin.context.OldArchivePort;
 import dev.stator.model.table.TableDescriptor;
-import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.jobs.JobWorker;
@@ -67,7 +66,7 @@ record ControlHost(
 
     @Override
     public boolean isInMemory() {
-        return clusterContext.isInMemory();
+        return clusterContext.memory().isPresent();
     }
 
     @Override
@@ -76,8 +75,9 @@ record ControlHost(
     }
 
     @Override
-    public void tableRemoved(TableId table) {
-        clusterContext.accountClocks().ifPresent(clocks -> clocks.tableRemoved(table));
+    public void tableForgotten(TableDescriptor table) {
+        clusterContext.accountClocks().ifPresent(clocks -> clocks.tableRemoved(table.id()));
+        clusterContext.memory().ifPresent(memory -> memory.freeStreams().accept(table));
     }
 
     @Override

@@ -357,7 +357,7 @@ final class NodeShardPort implements ShardPort {
 
     @Override
     public boolean memoryIsFull() {
-        return node.clusterContext().memoryIsFull();
+        return node.clusterContext().memory().filter(it -> it.isFull().getAsBoolean()).isPresent();
     }
 
     @Override

@@ -2,8 +2,11 @@ package dev.stator.server.startup.embedded;
 
 import dev.stator.bootstrap.formation.InitialCluster;
 import dev.stator.bootstrap.identity.IncarnationHistory;
+import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
@@ -119,9 +122,17 @@ final class EmbeddedNodes implements AutoCloseable {
                                 levelRaised.countDown();
                             }
                         },
-                        zones.isInMemory(),
-                        shared.memoryIsFull(),
+                        Optional.of(
+                                        new ClusterContext.Memory(
+                                                shared.memoryIsFull(), this::freeStreams))
+                                .filter(_ -> zones.isInMemory()),
                         Optional.of(shared.clocks()));
+    }
+
+    private void freeStreams(TableDescriptor table) {
+        for (PartitionDescriptor partition : table.allPartitions()) {
+            nodes.forEach(node -> node.changes().release(new GroupId(partition.groupId())));
+        }
     }
 
     /** Returns a live view of the nodes, which reflects restarts. */

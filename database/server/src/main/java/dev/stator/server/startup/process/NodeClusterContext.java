@@ -64,13 +64,8 @@ record NodeClusterContext(
     }
 
     @Override
-    public boolean isInMemory() {
-        return false;
-    }
-
-    @Override
-    public boolean memoryIsFull() {
-        return false;
+    public Optional<Memory> memory() {
+        return Optional.empty();
     }
 
     @Override
