@@ -307,12 +307,6 @@ public sealed interface PartitionRequest<R extends PartitionResponse.Served> {
             return this instanceof Replicated || this instanceof Purge;
         }
 
-        /** Returns whether the change adds an item that another table or an archive has. */
-        default boolean copiesItem() {
-            return this instanceof Load
-                    || (this instanceof Replicated copy && copy.write().item().isPresent());
-        }
-
         /** Creates or replaces the item. */
         record Put(Item item) implements Change {}
 

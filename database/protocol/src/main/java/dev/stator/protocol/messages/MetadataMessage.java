@@ -185,7 +185,8 @@ public sealed interface MetadataMessage extends Message {
     }
 
     /**
-     * Auto-admin sends a MemDS node the changed tables, and the next page of all tables.
+     * Auto-admin sends a MemDS node the changed tables, and a page of all tables, which may be
+     * empty.
      *
      * @param callId rises with every push to this node in a term; an overtaken push is dropped
      * @param term the sender's term: the ballot round in which its node leads the system group

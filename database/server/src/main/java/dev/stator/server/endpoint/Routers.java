@@ -230,7 +230,13 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
      * @param loop runs the router, if a load has to create it
      */
     public LoadPort loads(EventLoop loop) {
-        return (table, rows, then) -> router(OPERATORS, loop).load(table, rows, then);
+        return (table, rows, then) -> {
+            if (heap.filter(HeapGuard::isFull).isPresent()) {
+                then.accept(new LoadPort.Rejected(HeapGuard.ADVICE));
+            } else {
+                router(OPERATORS, loop).load(table, rows, then);
+            }
+        };
     }
 
     /**

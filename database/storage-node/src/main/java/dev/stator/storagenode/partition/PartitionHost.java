@@ -50,9 +50,6 @@ public interface PartitionHost {
     /** Returns the feature level that is in force. */
     int featureLevel();
 
-    /** Returns whether copies of tables must wait for memory. */
-    boolean memoryIsFull();
-
     /** Returns the answer to a write that the log has refused. */
     PartitionResponse notProposed();
 

@@ -51,10 +51,6 @@ final class Refusals {
                                     + " UpdateTable API"),
                     0);
 
-    /** The sender tries again until something is deleted. */
-    static final Refused MEMORY_FULL =
-            new Refused(new ApiError.ServiceUnavailable("The server's memory is full"), 0);
-
     /** The partition's table metadata may be behind, or the replica was removed. */
     static final Refused UNKNOWN_REPLICA =
             new Refused(

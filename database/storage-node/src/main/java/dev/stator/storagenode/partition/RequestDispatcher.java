@@ -115,11 +115,6 @@ record RequestDispatcher(
         if (refusal != null || request instanceof PartitionRequest.Finish) {
             return refusal;
         }
-        if (request instanceof PartitionRequest.Write write
-                && write.change().copiesItem()
-                && host.memoryIsFull()) {
-            return Refusals.MEMORY_FULL;
-        }
         return committed.records().bytes() < PartitionLimits.RECORD_BYTES_MAX
                 ? null
                 : Refusals.INDEXES_TOO_FAR_BEHIND;

@@ -41,19 +41,6 @@ class LoadTest extends PartitionFixture {
     }
 
     @Test
-    void aLoadWaitsForMemoryAndADeleteDoesNot() {
-        leader.call(put("b", 1));
-        host.isMemoryFull = true;
-        assertThat(leader.call(load("a", 1))).isEqualTo(Refusals.MEMORY_FULL);
-
-        host.isMemoryFull = false;
-        assertThat(leader.call(load("a", 1))).isInstanceOf(Written.class);
-
-        host.isMemoryFull = true;
-        assertThat(leader.call(delete("b"))).isInstanceOf(Written.class);
-    }
-
-    @Test
     void aLateLoadDoesNotOverwriteAClient() {
         leader.call(load("a", 1));
         leader.call(put("a", 2));

@@ -21,11 +21,6 @@ public interface PlainPartitionHost extends PartitionHost {
     }
 
     @Override
-    default boolean memoryIsFull() {
-        return false;
-    }
-
-    @Override
     default PartitionResponse notProposed() {
         return Refusals.NOT_PROPOSED;
     }

@@ -50,7 +50,6 @@ final class ScriptedHost implements PlainPartitionHost {
     boolean callersHaveGivenUp;
     Predicate<TestCaller> hasGivenUp = _ -> false;
     boolean isDiskFull;
-    boolean isMemoryFull;
     boolean isCompletingRead;
     long collectionBytesMax = Long.MAX_VALUE;
 
@@ -147,11 +146,6 @@ final class ScriptedHost implements PlainPartitionHost {
     @Override
     public int featureLevel() {
         return featureLevel;
-    }
-
-    @Override
-    public boolean memoryIsFull() {
-        return isMemoryFull;
     }
 
     @Override

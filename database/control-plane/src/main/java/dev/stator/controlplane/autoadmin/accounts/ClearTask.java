@@ -1,14 +1,19 @@
 package dev.stator.controlplane.autoadmin.accounts;
 
+import dev.stator.api.rules.TableChanges;
 import dev.stator.controlplane.autoadmin.context.AdminContext;
 import dev.stator.controlplane.autoadmin.context.ClientTask;
 import dev.stator.controlplane.autoadmin.records.Commit;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
+import dev.stator.model.error.ApiException;
+import dev.stator.model.table.IndexStatus;
+import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.archive.Backup;
 import dev.stator.protocol.importexport.ImportExport;
+import dev.stator.protocol.tables.TableChange;
 import dev.stator.replication.Invariants;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -17,7 +22,8 @@ import java.util.function.Predicate;
 /**
  * Removes one record of an account: a table, a backup, an export or an import, or a deleted table
  * that still has streams. It waits for a table that is changing, because the change's workflow has
- * writes in the queue.
+ * writes in the queue. An index that is being filled is deleted first, since it may wait for
+ * memory.
  */
 final class ClearTask extends ClientTask {
     private final String accountId;
@@ -56,20 +62,46 @@ final class ClearTask extends ClientTask {
             if (before.status() == TableStatus.ACTIVE
                     && before.changingIndex().isEmpty()
                     && !before.table().isRestoring()) {
-                checkOwner(before.table());
-                TableRecord after = before.discarded();
-                String name = "table " + before.table().name();
-                if (beginWriting()) {
-                    tables().replace(
-                                    before,
-                                    after,
-                                    commit -> committed(commit, after, changed(name)));
-                }
+                replace(before, before.discarded());
+                return true;
+            }
+            Optional<TableRecord> withoutIndex = droppingNewIndex(before);
+            if (withoutIndex.isPresent()) {
+                replace(before, withoutIndex.get());
                 return true;
             }
             await("table " + before.table().name());
         }
         return false;
+    }
+
+    private void replace(TableRecord before, TableRecord after) {
+        checkOwner(before.table());
+        AdminResponse answer = changed("table " + before.table().name());
+        if (beginWriting()) {
+            tables().replace(before, after, commit -> committed(commit, after, answer));
+        }
+    }
+
+    /** Returns the record as UpdateTable would write it; empty if that would refuse. */
+    private Optional<TableRecord> droppingNewIndex(TableRecord record) {
+        SecondaryIndex.Global index = record.changingIndex().orElse(null);
+        if (index == null
+                || !index.state().backfilling()
+                || index.state().status() != IndexStatus.CREATING) {
+            return Optional.empty();
+        }
+        TableChange drop =
+                index.vector().isPresent()
+                        ? new TableChange.DropVectorIndex(index.name())
+                        : new TableChange.DropIndex(index.name());
+        try {
+            TableDescriptor after =
+                    TableChanges.apply(record.table(), drop, context().wallMillis());
+            return Optional.of(record.changed(after.withStatus(TableStatus.UPDATING)));
+        } catch (ApiException _) {
+            return Optional.empty();
+        }
     }
 
     private boolean removesBackup() {

@@ -294,6 +294,26 @@ public class IndexWorkflowTest {
         world.checkSettled();
     }
 
+    @Test
+    void clearingTheAccountDoesNotWaitForABackfill() {
+        createProvisionedTable();
+        world.isBackfilled = false;
+        world.ask(addProvisioned(INDEX));
+        runUntil(() -> state().backfilling());
+
+        var cleared = new AdminResponse.AccountCleared(Optional.empty(), false);
+        for (int step = 0;
+                !world.ask(new AdminRequest.ClearAccount(ACCOUNT)).equals(cleared);
+                step++) {
+            assertThat(step).isLessThan(400);
+            world.run(50);
+        }
+
+        assertThat(world.store.table(ACCOUNT, TABLE)).isEmpty();
+        world.run(LONG_ENOUGH_MILLIS);
+        world.checkSettled();
+    }
+
     /** Both works of the table are taken up again: the index's, and that of its throughput. */
     @Test
     void anotherLeaderGoesOnWithBoth() {

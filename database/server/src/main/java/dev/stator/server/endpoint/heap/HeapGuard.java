@@ -2,7 +2,9 @@ package dev.stator.server.endpoint.heap;
 
 import dev.stator.api.catalogue.Operation;
 import dev.stator.model.error.ApiError;
+import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.router.operations.ApiRequest;
+import dev.stator.router.operations.globaltables.RemoteRequest;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -25,21 +27,29 @@ public final class HeapGuard {
     /** The distance from {@link #LIVE_MAX} keeps a heap just below it from constant collections. */
     static final double MEASURE_AT = 0.77;
 
-    /** While the heap is full, it waits this many times as long as a collection has taken. */
+    /**
+     * While the heap is full, it waits this many times as long as a collection has taken. The pause
+     * doubles until something is deleted.
+     */
     static final int PAUSE_FACTOR = 10;
 
-    private static final String ADVICE =
+    private static final int PAUSE_FACTOR_MAX = 160;
+
+    public static final String ADVICE =
             "The server's memory is full. Delete tables or items, drop the accounts of finished tests, or start it with more memory, such as STATOR_MEMORY=4g.";
     private static final ApiError NO_TABLES = new ApiError.LimitExceeded(ADVICE);
 
     /** SDKs would retry a LimitExceededException for a long time. */
     private static final ApiError NO_WRITES = new ApiError.Validation(ADVICE);
 
+    private static final ApiError NO_COPIES = new ApiError.ServiceUnavailable(ADVICE);
+
     private final Heap heap;
     private final LongSupplier nanos;
     private volatile boolean isFull;
     private long measureAtNanos;
     private long earliestNanos;
+    private int pauseFactor = PAUSE_FACTOR;
 
     HeapGuard(Heap heap, LongSupplier nanos) {
         this.heap = heap;
@@ -52,6 +62,13 @@ public final class HeapGuard {
 
     /** Returns the error for a request that must not run. It may stop the process for a while. */
     public Optional<ApiError> refusalOf(ApiRequest request) {
+        if (request instanceof RemoteRequest remote) {
+            // Each page of a new replica begins with this call. The writes that a region has
+            // acknowledged must get through, or it could not be deleted.
+            return remote.call() instanceof RemoteCall.ListVersions && isFull()
+                    ? Optional.of(NO_COPIES)
+                    : Optional.empty();
+        }
         if (isFull && request.operation() == Operation.DELETE_TABLE) {
             onFreed();
         }
@@ -68,7 +85,7 @@ public final class HeapGuard {
         return Optional.empty();
     }
 
-    /** Returns whether copies of tables must wait. It may stop the process for a while. */
+    /** Returns whether nothing may be added. It may stop the process for a while. */
     public boolean isFull() {
         return !hasRoom() && isFullNow();
     }
@@ -79,6 +96,7 @@ public final class HeapGuard {
 
     /** While items are deleted, collections may take half of the time. */
     private synchronized void shortenPause() {
+        pauseFactor = PAUSE_FACTOR;
         if (earliestNanos - measureAtNanos < 0) {
             measureAtNanos = earliestNanos;
         }
@@ -86,6 +104,7 @@ public final class HeapGuard {
 
     /** Has the next request measure again, because tables are deleted. */
     public synchronized void onFreed() {
+        pauseFactor = PAUSE_FACTOR;
         measureAtNanos = nanos.getAsLong();
     }
 
@@ -94,13 +113,14 @@ public final class HeapGuard {
             long beganNanos = nanos.getAsLong();
             heap.collect();
             long endedNanos = nanos.getAsLong();
-            measureAtNanos = endedNanos + PAUSE_FACTOR * (endedNanos - beganNanos);
+            measureAtNanos = endedNanos + pauseFactor * (endedNanos - beganNanos);
             earliestNanos = endedNanos + (endedNanos - beganNanos);
             boolean wasFull = isFull;
             isFull = heap.used() >= LIVE_MAX;
+            pauseFactor = isFull ? Math.min(2 * pauseFactor, PAUSE_FACTOR_MAX) : PAUSE_FACTOR;
             if (isFull && !wasFull) {
                 LOG.warn(
-                        "the memory is full: until tables or items are deleted, tables and writes are refused, and new indexes, replicas and restores wait");
+                        "the memory is full: until tables or items are deleted, tables and writes are refused, restores and imports fail, and new indexes and replicas wait");
             }
         }
         return isFull;

@@ -75,6 +75,16 @@ class HeapGuardTest {
     }
 
     @Test
+    void aWaitingCopyCausesEverFewerCollections() {
+        live = HeapGuard.MEASURE_AT;
+        for (int tick = 0; tick < 1_000; tick++) {
+            assertThat(guard.isFull()).isTrue();
+            nowNanos += COLLECTION_NANOS;
+        }
+        assertThat(collections).isBetween(5, 12);
+    }
+
+    @Test
     void deletedItemsShortenThePause() {
         live = HeapGuard.MEASURE_AT;
         assertThat(guard.refusalOf(PUT)).isPresent();

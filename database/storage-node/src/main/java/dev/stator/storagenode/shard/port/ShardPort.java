@@ -222,8 +222,8 @@ public interface ShardPort {
     Optional<ExpiryClock> movedClock(TableId table);
 
     /**
-     * Returns whether the node keeps its data in memory, and that is full. New indexes, replicas
-     * and restored tables then wait; the router refuses the writes of clients.
+     * Returns whether the node keeps its data in memory, and that is full. The backfills of new
+     * indexes then wait; the routers refuse what else would add data.
      */
     boolean memoryIsFull();
 

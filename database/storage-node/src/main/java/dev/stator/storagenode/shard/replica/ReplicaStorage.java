@@ -481,11 +481,6 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     @Override
-    public boolean memoryIsFull() {
-        return shard.port().memoryIsFull();
-    }
-
-    @Override
     public PartitionResponse notProposed() {
         return diskIsFull() ? PartitionHost.DISK_FULL : PartitionHost.NOT_PROPOSED;
     }
