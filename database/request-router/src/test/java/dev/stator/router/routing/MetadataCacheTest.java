@@ -160,7 +160,7 @@ class MetadataCacheTest {
 
         for (int i = 1; i <= RouterLimits.MAX_STALE_TABLES; i++) {
             assertThat(knowsRoute()).isTrue();
-            cluster.inChunks(active("other" + i, 100 * i, 1));
+            cluster.inChunks(active("other" + i, 100L * i, 1));
             cluster.bound = List.of(TableReference.named("other" + i));
             find("other" + i);
         }

@@ -149,7 +149,7 @@ class MemDsFeedTest {
         sent.clear();
 
         for (int i = 2; i < 10; i++) {
-            publish(active("table" + i, 10 * i, 1));
+            publish(active("table" + i, 10L * i, 1));
             settle();
         }
         assertThat(pagedTables()).isZero();
