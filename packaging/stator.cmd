@@ -25,7 +25,7 @@ exit /b 1
 
 :read_arguments
 set "MODULE=server"
-for %%v in (SUBCOMMAND STORAGE CONFIG IN_MEMORY WORD HEAP) do set "%%v="
+for %%v in (SUBCOMMAND STORAGE CONFIG IN_MEMORY FOR_TESTS WORD HEAP) do set "%%v="
 :next_argument
 set "PREVIOUS=%WORD%"
 rem An argument may be JSON. It can stand between quotes only after it has lost its own.
@@ -37,6 +37,7 @@ if not defined SUBCOMMAND if not "%WORD%"=="help" set "SUBCOMMAND=%WORD%"
 for %%s in (bench canary fuzz poweroff-test gameday admin support-bundle import export tail reset requests bare-server disk-floor profile-report) do if "%SUBCOMMAND%"=="%%s" set "MODULE=tools"
 if "%MODULE%"=="tools" goto tools
 for %%f in (--in-memory -inMemory --inMemory) do if "%WORD%"=="%%f" set "STORAGE=memory"
+for %%f in (--seed-each-account --stop-on-eof) do if "%WORD%"=="%%f" set "FOR_TESTS=true"
 if "%WORD%"=="--data-dir" set "STORAGE=disk"
 if "%PREVIOUS%"=="--config" set "CONFIG=%WORD%"
 goto next_argument
@@ -48,6 +49,7 @@ goto run
 :server
 set "TUNING=-XX:+UseG1GC -XX:MaxTenuringThreshold=1 -XX:G1PeriodicGCInterval=300000 -XX:+ExplicitGCInvokesConcurrent -XX:MaxInlineLevel=9"
 if not defined STORAGE if defined CONFIG if exist "%CONFIG%" call :read_config
+if defined FOR_TESTS if "%STORAGE%"=="memory" set "TUNING=-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms96m -Xmn32m -XX:MarkSweepDeadRatio=0 -XX:-ShrinkHeapInSteps"
 call :size_heap
 
 :run

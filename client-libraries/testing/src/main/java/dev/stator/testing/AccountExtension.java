@@ -60,7 +60,7 @@ final class AccountExtension implements ParameterResolver, AfterEachCallback {
             flags.add("--lambda-endpoint=" + settings.lambdaEndpoint());
         }
         return StatorAccount.next(
-                SERVERS.computeIfAbsent(flags, HostProcess.shared()::startCluster),
+                SERVERS.computeIfAbsent(flags, HostProcess.ofAccounts()::startCluster),
                 settings.regions().length > 0 ? settings.regions()[0] : "us-east-1");
     }
 

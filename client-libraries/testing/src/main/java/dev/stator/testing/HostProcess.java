@@ -12,21 +12,30 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The child process ({@code stator test-host}) that runs this JVM's clusters. It starts with the
+ * A child process ({@code stator test-host}) that runs this JVM's clusters. It starts with the
  * first cluster, and exits when its standard input closes. The operating system closes that pipe
  * however this JVM ends.
  */
 final class HostProcess {
-    private static final HostProcess SHARED = new HostProcess();
+    private static final HostProcess SHARED = new HostProcess(Program.TUNING);
+    private static final HostProcess OF_ACCOUNTS = new HostProcess(Program.TUNING_FOR_TESTS);
     private static final String STARTED = "started ";
     private static final long EXIT_WAIT_SECONDS_MAX = 5;
 
+    private final String tuning;
     private @Nullable Process process;
     private @Nullable BufferedReader answers;
     private @Nullable BufferedWriter commands;
     private @Nullable Path log;
 
-    private HostProcess() {}
+    private HostProcess(String tuning) {
+        this.tuning = tuning;
+    }
+
+    /** Returns the process of {@link StatorTest}, which is smaller, and slower under long loads. */
+    static HostProcess ofAccounts() {
+        return OF_ACCOUNTS;
+    }
 
     static HostProcess shared() {
         return SHARED;
@@ -60,6 +69,7 @@ final class HostProcess {
             process =
                     Program.process(
                                     program,
+                                    tuning,
                                     "test-host",
                                     "--allowed-origins="
                                             + System.getProperty(

@@ -24,6 +24,10 @@ final class Program {
             "-XX:+UseG1GC -XX:MaxTenuringThreshold=1 -XX:G1PeriodicGCInterval=300000"
                     + " -XX:+ExplicitGCInvokesConcurrent -XX:MaxInlineLevel=9";
 
+    static final String TUNING_FOR_TESTS =
+            "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms96m -Xmn32m -XX:MarkSweepDeadRatio=0"
+                    + " -XX:-ShrinkHeapInSteps";
+
     static final String JVM_FLAGS =
             "-XX:+ExitOnOutOfMemoryError --enable-native-access=ALL-UNNAMED"
                     + " --sun-misc-unsafe-memory-access=allow"
@@ -35,8 +39,8 @@ final class Program {
     private Program() {}
 
     /** Returns the builder of the process, whose environment is the tests' own. */
-    static ProcessBuilder process(Path program, String... arguments) {
-        ProcessBuilder builder = new ProcessBuilder(command(program, arguments));
+    static ProcessBuilder process(Path program, String tuning, String... arguments) {
+        ProcessBuilder builder = new ProcessBuilder(command(program, tuning, arguments));
         removeConflictingOptions(builder.environment());
         return builder;
     }
@@ -53,7 +57,7 @@ final class Program {
      * Returns the command that runs the program: on the bundled Java if that runs here, else on an
      * installed one.
      */
-    static List<String> command(Path program, String... arguments) {
+    static List<String> command(Path program, String tuning, String... arguments) {
         Path ownJava = program.resolve("runtime/bin/java");
         // Neither a zip file nor a cache of CI keeps the modes of files.
         ownJava.toFile().setExecutable(true);
@@ -68,9 +72,9 @@ final class Program {
             // The cache's method profiles were recorded on a cluster node.
             command.add("-XX:-AOTReplayTraining");
         }
-        command.addAll(List.of((TUNING + " " + JVM_FLAGS).split(" ")));
+        command.addAll(List.of((tuning + " " + JVM_FLAGS).split(" ")));
         command.add("-XX:+DisplayVMOutputToStderr"); // The standard output carries the answers.
-        if (hasLargePages()) {
+        if (tuning.equals(TUNING) && hasLargePages()) {
             command.add("-XX:+UseTransparentHugePages");
         }
         command.add("-Djava.library.path=" + program.resolve("lib/native"));

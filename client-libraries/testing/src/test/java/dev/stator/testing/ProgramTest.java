@@ -32,12 +32,12 @@ class ProgramTest {
     void usesTheBundledJavaAndItsCacheOnlyIfItRuns() throws IOException {
         Path java = Files.createDirectories(directory.resolve("runtime/bin")).resolve("java");
         Files.writeString(java, "#!/bin/sh\n");
-        assertThat(Program.command(directory))
+        assertThat(Program.command(directory, Program.TUNING))
                 .startsWith(java.toString())
                 .contains("-XX:-AOTAdapterCaching");
         for (String broken : List.of("#!/bin/sh\nexit 1\n", "#!/missing/loader\n")) {
             Files.writeString(java, broken);
-            assertThat(Program.command(directory))
+            assertThat(Program.command(directory, Program.TUNING))
                     .startsWith(InstalledJava.find().toString())
                     .noneMatch(argument -> argument.startsWith("-XX:AOTCache"));
         }
@@ -47,6 +47,7 @@ class ProgramTest {
     void theServerHasTheFlagsOfItsOwnCommand() throws IOException {
         assertThat(Files.readString(Path.of("../../bin/programs")))
                 .contains("tuning=${STATOR_JAVA_OPTS:-" + Program.TUNING + "$(large_pages)}")
+                .contains("tuning=${STATOR_JAVA_OPTS:-" + Program.TUNING_FOR_TESTS + "}")
                 .contains("no_cached_code='" + Program.NO_CACHED_CODE + "'")
                 .contains("jvm_flags='" + Program.JVM_FLAGS + "'");
     }

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
@@ -34,17 +36,19 @@ class FullMemoryTest {
 
     @TempDir private Path directory;
 
-    private Program serve() throws Exception {
+    private Program serve(String flag) throws Exception {
         List<String> command =
-                List.of(Checkout.ROOT + "/stator", "start", "--in-memory", "--port=0");
+                List.of(Checkout.ROOT + "/stator", "start", "--in-memory", "--port=0", flag);
         Map<String, String> environment = new HashMap<>(System.getenv());
         environment.put("STATOR_MEMORY", "512m");
         return Program.serve(directory, command, environment);
     }
 
-    @Test
-    void itHoldsAnAccountsTablesAndRefusesItemsUntilSomeAreDeleted() throws Exception {
-        try (Program server = serve();
+    /** A server that ends with its input is one for tests, which has another collector. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--request-log", "--stop-on-eof"})
+    void itHoldsAnAccountsTablesAndRefusesItemsUntilSomeAreDeleted(String flag) throws Exception {
+        try (Program server = serve(flag);
                 DynamoDbClient client = server.client()) {
             for (int i = 0; i < TABLES; i++) {
                 create(client, "table" + i);
@@ -66,7 +70,7 @@ class FullMemoryTest {
 
     @Test
     void anIndexThatDoesNotFitWaitsUntilItemsAreDeleted() throws Exception {
-        try (Program server = serve();
+        try (Program server = serve("--request-log");
                 DynamoDbClient client = server.client()) {
             create(client, "large");
             IntStream.range(0, LARGE_ITEMS).forEach(i -> put(client, "large", i));

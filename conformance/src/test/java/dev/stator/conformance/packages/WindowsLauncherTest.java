@@ -113,6 +113,17 @@ class WindowsLauncherTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "start --stop-on-eof --in-memory, Serial",
+        "start --config memory.yaml --seed-each-account, Serial",
+        "start --in-memory, G1",
+        "start --stop-on-eof, G1"
+    })
+    void onlyAServerForTestsHasTheSerialCollector(String line, String collector) throws Exception {
+        assertThat(stator(Map.of(), line).output()).containsOnlyOnce("-XX:+Use" + collector + "GC");
+    }
+
+    @ParameterizedTest
     @CsvSource({"tools, export", "tools, help admin", "server, check"})
     void argumentsArriveUnchanged(String module, String command) throws Exception {
         String line = command + " \"{\\\"a\\\": [\\\"f(*)!\\\", 1]}\" \"\" \"a < b & c\"";

@@ -3,6 +3,7 @@ package dev.stator.server.cli;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class HeapShrinker {
     /**
      * With this JVM flag, a requested collection runs concurrently with the program. Without it,
-     * this class does nothing.
+     * only a server for tests is collected.
      */
     private static final String CONCURRENT = "-XX:+ExplicitGCInvokesConcurrent";
 
@@ -57,7 +58,8 @@ final class HeapShrinker {
 
     /** Starts a daemon thread that polls for as long as the process runs. */
     static void start() {
-        if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(CONCURRENT)) {
+        List<String> flags = ManagementFactory.getRuntimeMXBean().getInputArguments();
+        if (flags.contains(CONCURRENT) || flags.contains(GarbageBound.FLAG)) {
             Thread.ofPlatform().daemon().name("idle-memory").start(HeapShrinker::run);
         }
     }

@@ -49,6 +49,7 @@ final class ServerLifecycle {
             announce.accept(server);
             console.out().flush();
             HeapShrinker.start();
+            GarbageBound.start();
             Optional<String> reason = server.awaitStop();
             return reason.map(line -> console.fail(ExitCode.FAILED, line)).orElse(ExitCode.OK);
         } catch (StartException | InterruptedException e) {

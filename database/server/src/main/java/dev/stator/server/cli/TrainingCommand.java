@@ -2,6 +2,7 @@ package dev.stator.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.api.catalogue.Operation;
 import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.Endpoint;
 import dev.stator.server.config.NodeConfig;
@@ -26,10 +27,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * {@code stator train-start-up}: runs {@code stator start} for a throw-away cluster, has it answer
- * a few requests, and ends. The launcher runs it once after a build, while the virtual machine
- * records which classes a start and a first request load, so that later starts find them linked
- * (JEP 483, JEP 514).
+ * {@code stator train-start-up}: runs {@code stator start} for a throw-away cluster on disk and for
+ * a seeded one in memory, has each answer a few requests, and ends. The launcher runs it once after
+ * a build, while the virtual machine records which classes a start and a first request load, so
+ * that later starts find them linked (JEP 483, JEP 514).
  *
  * <p>With {@code --then-node FILE NAME} it goes on as that node of that cluster. bin/train puts
  * that node under load, and so records the profiles of its methods too (JEP 515).
@@ -45,7 +46,7 @@ final class TrainingCommand implements Callable<Integer> {
             "\"TableName\":\"training\",\"Key\":{\"p\":{\"S\":\"a\"},\"s\":{\"N\":\"1\"}}";
     private static final SampleRequest CREATE =
             new SampleRequest(
-                    "CreateTable",
+                    Operation.CREATE_TABLE,
                     """
                     {"TableName":"training","BillingMode":"PAY_PER_REQUEST",
                      "KeySchema":[{"AttributeName":"p","KeyType":"HASH"},{"AttributeName":"s","KeyType":"RANGE"}],
@@ -56,21 +57,21 @@ final class TrainingCommand implements Callable<Integer> {
                      "StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_AND_OLD_IMAGES"}}\
                     """);
     private static final SampleRequest DESCRIBE =
-            new SampleRequest("DescribeTable", "{\"TableName\":\"training\"}");
+            new SampleRequest(Operation.DESCRIBE_TABLE, "{\"TableName\":\"training\"}");
     private static final List<SampleRequest> REQUESTS =
             List.of(
-                    new SampleRequest("ListTables", "{}"),
+                    new SampleRequest(Operation.LIST_TABLES, "{}"),
                     DESCRIBE,
                     new SampleRequest(
-                            "PutItem",
+                            Operation.PUT_ITEM,
                             """
                             {"TableName":"training","ReturnConsumedCapacity":"TOTAL",
                              "Item":{"p":{"S":"a"},"s":{"N":"1"},"m":{"M":{"l":{"L":[{"BOOL":true},{"NULL":true}]}}}}}\
                             """),
-                    new SampleRequest("GetItem", "{" + KEY + ",\"ConsistentRead\":true}"),
-                    new SampleRequest("GetItem", "{" + KEY + "}"),
+                    new SampleRequest(Operation.GET_ITEM, "{" + KEY + ",\"ConsistentRead\":true}"),
+                    new SampleRequest(Operation.GET_ITEM, "{" + KEY + "}"),
                     new SampleRequest(
-                            "UpdateItem",
+                            Operation.UPDATE_ITEM,
                             "{"
                                     + KEY
                                     + """
@@ -79,36 +80,61 @@ final class TrainingCommand implements Callable<Integer> {
                                      "ExpressionAttributeValues":{":z":{"N":"0"},":o":{"N":"1"}}}\
                                     """),
                     new SampleRequest(
-                            "Query",
+                            Operation.QUERY,
                             """
                             {"TableName":"training","KeyConditionExpression":"p = :p AND s > :s",
                              "ExpressionAttributeValues":{":p":{"S":"a"},":s":{"N":"0"}}}\
                             """),
-                    new SampleRequest("Scan", "{\"TableName\":\"training\"}"),
+                    new SampleRequest(Operation.SCAN, "{\"TableName\":\"training\"}"),
                     new SampleRequest(
-                            "Query",
+                            Operation.QUERY,
                             """
                             {"TableName":"training","IndexName":"by-s","KeyConditionExpression":"s = :s",
                              "ExpressionAttributeValues":{":s":{"N":"1"}}}\
                             """),
                     new SampleRequest(
-                            "BatchWriteItem",
+                            Operation.BATCH_WRITE_ITEM,
                             """
                             {"RequestItems":{"training":[{"PutRequest":{"Item":{"p":{"S":"b"},"s":{"N":"1"}}}},
                                                          {"DeleteRequest":{"Key":{"p":{"S":"c"},"s":{"N":"1"}}}}]}}\
                             """),
                     new SampleRequest(
-                            "BatchGetItem",
+                            Operation.BATCH_GET_ITEM,
                             "{\"RequestItems\":{\"training\":{\"Keys\":[{\"p\":{\"S\":\"b\"},\"s\":{\"N\":\"1\"}}]}}}"),
                     new SampleRequest(
-                            "TransactWriteItems",
+                            Operation.TRANSACT_WRITE_ITEMS,
                             """
                             {"TransactItems":[{"Put":{"TableName":"training","Item":{"p":{"S":"d"},"s":{"N":"1"}}}},
                                               {"Delete":{"TableName":"training","Key":{"p":{"S":"e"},"s":{"N":"1"}}}}]}\
                             """),
                     new SampleRequest(
-                            "TransactGetItems", "{\"TransactItems\":[{\"Get\":{" + KEY + "}}]}"),
-                    new SampleRequest("DeleteItem", "{" + KEY + "}"));
+                            Operation.TRANSACT_GET_ITEMS,
+                            "{\"TransactItems\":[{\"Get\":{" + KEY + "}}]}"),
+                    new SampleRequest(Operation.DELETE_ITEM, "{" + KEY + "}"));
+
+    /** The files of a seed, by their names. */
+    private static final Map<String, String> SEED =
+            Map.of(
+                    "seeded.json",
+                    """
+                    {"TableName":"seeded","BillingMode":"PAY_PER_REQUEST",
+                     "KeySchema":[{"AttributeName":"p","KeyType":"HASH"}],
+                     "AttributeDefinitions":[{"AttributeName":"p","AttributeType":"S"}],
+                     "TimeToLiveSpecification":{"AttributeName":"expires","Enabled":true}}\
+                    """,
+                    "seeded.csv",
+                    "p,expires\na,1\n",
+                    "seeded.jsonl",
+                    "{\"Item\":{\"p\":{\"S\":\"b\"}}}\n");
+
+    /** These are sent once: the profiles of a node should not tell of stores in memory. */
+    private static final List<SampleRequest> CALLS_FOR_TESTS =
+            List.of(
+                    new SampleRequest(Operation.SCAN, "{\"TableName\":\"seeded\"}"),
+                    new SampleRequest(Operation.SET_TIME, "{\"AdvanceSeconds\":1}"),
+                    new SampleRequest(Operation.GET_REQUESTS, "{}"),
+                    new SampleRequest(Operation.DROP_ACCOUNT, "{}"),
+                    new SampleRequest(Operation.LIST_TABLES, "{}"));
 
     private final ServerLauncher launcher;
     private final Console console;
@@ -116,7 +142,7 @@ final class TrainingCommand implements Callable<Integer> {
     private final OptionSpec thenNode =
             OptionSpec.builder("--then-node").type(String[].class).arity("2").build();
 
-    private record SampleRequest(String operation, String body) {}
+    private record SampleRequest(Operation operation, String body) {}
 
     TrainingCommand(ServerLauncher launcher, Console console) {
         this.launcher = launcher;
@@ -143,18 +169,23 @@ final class TrainingCommand implements Callable<Integer> {
     private int trainStart() throws IOException {
         Path directory = Files.createTempDirectory("stator-training");
         try {
-            return new StatorCommand(new Trainer(), console)
-                    .execute(
-                            "start",
-                            "--host",
-                            "127.0.0.1",
-                            "--port",
-                            "0",
-                            "--data-dir",
-                            directory.toString());
+            Path seed = Files.createDirectory(directory.resolve("seed"));
+            for (Map.Entry<String, String> file : SEED.entrySet()) {
+                Files.writeString(seed.resolve(file.getKey()), file.getValue());
+            }
+            int code = start("--data-dir", directory.resolve("data").toString());
+            return code != 0
+                    ? code
+                    : start("--in-memory", "--json", "--seed=" + seed, "--seed-each-account");
         } finally {
             deleteAll(directory);
         }
+    }
+
+    private int start(String... flags) {
+        Stream<String> command = Stream.of("start", "--host", "127.0.0.1", "--port", "0");
+        return new StatorCommand(new Trainer(), console)
+                .execute(Stream.concat(command, Stream.of(flags)).toArray(String[]::new));
     }
 
     /**
@@ -165,18 +196,22 @@ final class TrainingCommand implements Callable<Integer> {
         @Override
         public RunningServer start(EmbeddedConfig config)
                 throws StartException, InterruptedException {
-            return trained(launcher.start(config));
+            return trained(launcher.start(config), config.isInMemory());
         }
 
         @Override
         public RunningServer start(NodeConfig config) throws StartException, InterruptedException {
-            return trained(launcher.start(config));
+            return trained(launcher.start(config), /* isForTests= */ false);
         }
 
-        private static RunningServer trained(RunningServer started)
+        private static RunningServer trained(RunningServer started, boolean isForTests)
                 throws StartException, InterruptedException {
             try (started) {
-                train(started.httpAddress());
+                if (isForTests) {
+                    sendAll(started.httpAddress(), CALLS_FOR_TESTS);
+                } else {
+                    train(started.httpAddress());
+                }
             } catch (IOException e) {
                 throw new StartException(new StartFailure.Other("training: " + e));
             }
@@ -190,9 +225,14 @@ final class TrainingCommand implements Callable<Integer> {
             Thread.sleep(PAUSE_MILLIS);
         }
         for (int i = 0; i < ROUNDS; i++) {
-            for (SampleRequest request : REQUESTS) {
-                send(http, request);
-            }
+            sendAll(http, REQUESTS);
+        }
+    }
+
+    private static void sendAll(InetSocketAddress http, List<SampleRequest> requests)
+            throws IOException {
+        for (SampleRequest request : requests) {
+            send(http, request);
         }
     }
 
@@ -202,7 +242,7 @@ final class TrainingCommand implements Callable<Integer> {
                         "Content-Type",
                         "application/x-amz-json-1.0",
                         "X-Amz-Target",
-                        "DynamoDB_20120810." + request.operation(),
+                        request.operation().target(),
                         "X-Amz-Date",
                         "20260101T000000Z",
                         "Authorization",

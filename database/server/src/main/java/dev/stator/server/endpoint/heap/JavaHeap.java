@@ -12,6 +12,9 @@ final class JavaHeap implements Heap {
     /** With every collector, the old generation may take at least this part of the heap. */
     private static final double OLD_PART_MIN = 0.6;
 
+    /** A young generation of a fixed size has room for requests too, so a part of it counts. */
+    private static final double OLD_PART_OF_LIMIT = 0.88;
+
     private final Runtime runtime = Runtime.getRuntime();
     private final double oldBytesMin = runtime.maxMemory() * OLD_PART_MIN;
 
@@ -23,7 +26,8 @@ final class JavaHeap implements Heap {
     @Override
     public double used() {
         MemoryUsage old = OldGeneration.POOL.getUsage();
-        return (double) old.getUsed() / (old.getMax() > 0 ? old.getMax() : runtime.maxMemory());
+        double limit = old.getMax() > 0 ? old.getMax() / OLD_PART_OF_LIMIT : Double.MAX_VALUE;
+        return old.getUsed() / Math.min(limit, runtime.maxMemory());
     }
 
     /** Loading the management classes would delay the first write. */

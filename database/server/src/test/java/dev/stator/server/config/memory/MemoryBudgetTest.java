@@ -158,6 +158,19 @@ class MemoryBudgetTest {
                 .isEqualTo("-XX:MaxRAMPercentage=%s -XX:ErgoHeapSizeLimit=%dm", percent, mib);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "start --stop-on-eof --in-memory,Serial",
+        "start --in-memory --seed s --seed-each-account,Serial",
+        "start --in-memory --seed s,G1",
+        "start --allow-reset --seed-each-account --stop-on-eof,G1"
+    })
+    void onlyAServerForTestsHasTheSerialCollector(String arguments, String collector)
+            throws IOException {
+        assertThat(launcherSets("$tuning", Map.of(), arguments))
+                .startsWith("-XX:+Use" + collector + "GC ");
+    }
+
     @Test
     void theLauncherWarnsOfAnUnknownValueOfStatorAot() throws IOException {
         assertThat(heapFlags(Map.of("STATOR_AOT", "nope"), "start"))
