@@ -27,7 +27,7 @@ final class JavaHeap implements Heap {
     public double used() {
         MemoryUsage old = OldGeneration.POOL.getUsage();
         double limit = old.getMax() > 0 ? old.getMax() / OLD_PART_OF_LIMIT : Double.MAX_VALUE;
-        return old.getUsed() / Math.min(limit, runtime.maxMemory());
+        return old.getUsed() / Math.min(limit, (double) runtime.maxMemory());
     }
 
     /** Loading the management classes would delay the first write. */
