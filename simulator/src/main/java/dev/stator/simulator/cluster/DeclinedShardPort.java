@@ -4,6 +4,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.protocol.items.Tenant;
 import dev.stator.replication.GroupId;
 import dev.stator.storagenode.partition.ExpiryClock;
+import dev.stator.storagenode.partition.MemoryState;
 import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.Optional;
 
@@ -35,8 +36,8 @@ abstract class DeclinedShardPort implements ShardPort {
 
     @Override
     @NotSimulated
-    public final boolean memoryIsFull() {
-        return false;
+    public final MemoryState memory() {
+        return MemoryState.FREE;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.stator.server.accounts;
 
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
+import dev.stator.server.endpoint.heap.HeapGuard;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,6 +45,9 @@ final class SavedStates {
                     spent.addAndGet(more);
                     if (bytes.addAndGet(more) > bytesMax) {
                         throw full();
+                    }
+                    if (account.getFirst().region().routers().isMemoryFull()) {
+                        throw new ApiException(new ApiError.LimitExceeded(HeapGuard.ADVICE));
                     }
                 };
         try {

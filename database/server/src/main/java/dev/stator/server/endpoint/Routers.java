@@ -176,6 +176,11 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         heap.ifPresent(HeapGuard::onFreed);
     }
 
+    /** Returns whether nothing may be added. It may stop the process for a while. */
+    public boolean isMemoryFull() {
+        return heap.filter(HeapGuard::isFull).isPresent();
+    }
+
     private Optional<ApiError> refusalOf(ApiRequest request) {
         return heap.isEmpty() ? Optional.empty() : heap.get().refusalOf(request);
     }
@@ -231,7 +236,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
      */
     public LoadPort loads(EventLoop loop) {
         return (table, rows, then) -> {
-            if (heap.filter(HeapGuard::isFull).isPresent()) {
+            if (isMemoryFull()) {
                 then.accept(new LoadPort.Rejected(HeapGuard.ADVICE));
             } else {
                 router(OPERATORS, loop).load(table, rows, then);

@@ -8,6 +8,7 @@ import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.store.StoreRange;
 import dev.stator.replication.LogEntry;
 import dev.stator.replication.NodeId;
+import dev.stator.storagenode.partition.MemoryState;
 import dev.stator.storagenode.partition.PartitionHost.Collector;
 import dev.stator.storagenode.partition.PartitionHost.ScanEnd;
 import java.util.List;
@@ -66,8 +67,7 @@ public interface FeedHost {
     /** Returns the state of the change records at the last committed entry. */
     ChangeRecords records();
 
-    /** Returns whether a backfill must wait for memory. */
-    boolean memoryIsFull();
+    MemoryState memory();
 
     /** Hints that a feed waits for the store to apply the committed entries. */
     void expediteStore();

@@ -23,6 +23,7 @@ import dev.stator.protocol.messages.IndexMessage.LogEntries;
 import dev.stator.protocol.partitions.FeedPosition;
 import dev.stator.replication.NodeId;
 import dev.stator.storagenode.indexes.FeedSender.Lag;
+import dev.stator.storagenode.partition.MemoryState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -158,10 +159,11 @@ final class IndexFeed {
     /** Reports the index's progress to the host, if it has changed. */
     void reportProgress() {
         long recordedBytes = host.records().recordedBytes();
-        if (recordedBytes != reportedRecordedBytes || doneBytes != reportedDoneBytes) {
+        long appliedBytes = isRepairing() ? 0 : doneBytes; // A repair has skipped records.
+        if (recordedBytes != reportedRecordedBytes || appliedBytes != reportedDoneBytes) {
             reportedRecordedBytes = recordedBytes;
-            reportedDoneBytes = doneBytes;
-            host.progressed(id, recordedBytes, doneBytes);
+            reportedDoneBytes = appliedBytes;
+            host.progressed(id, recordedBytes, appliedBytes);
         }
     }
 
@@ -304,11 +306,15 @@ final class IndexFeed {
         boolean hasRecords = records.recordedBytes() > doneBytes;
         boolean isRepairing = isRepairing();
         boolean lacksItems = isRepairing || (backfills && !hasAllItems());
+        MemoryState memory = hasRecords || lacksItems ? host.memory() : MemoryState.FREE;
+        if (memory == MemoryState.EXHAUSTED) {
+            return;
+        }
         long to = lacksItems ? host.appliedLsn() : host.committedLsn();
         boolean mayReadItems =
                 lacksItems
                         && isAsNewAsIndex()
-                        && (isRepairing ? host.serves() : !host.memoryIsFull());
+                        && (isRepairing ? host.serves() : memory == MemoryState.FREE);
         if (mayReadItems && (backfillIsNext || !hasRecords)) {
             backfillIsNext = false;
             readItems();

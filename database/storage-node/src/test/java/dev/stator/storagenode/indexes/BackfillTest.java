@@ -9,6 +9,7 @@ import dev.stator.model.table.IndexStatus;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.storagenode.indexes.IndexedTable.Envelope;
+import dev.stator.storagenode.partition.MemoryState;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -147,23 +148,40 @@ class BackfillTest extends FeedSenderFixture {
         assertThat(table.table.leader().feedSender.backfilled()).isEmpty();
     }
 
-    /** A page with the item is in flight while the item is deleted. */
+    @Test
+    void changesWaitOnlyWhileTheMemoryIsExhausted() {
+        table.define(IndexStatus.CREATING);
+        table.settle();
+        Replica leader = table.table.leader();
+        leader.memory = MemoryState.EXHAUSTED;
+        table.put("k", LOW);
+        table.commit();
+        table.settle();
+        assertThat(table.indexed()).isEmpty();
+        assertThat(leader.feedSender.advance()).as("asks for the next tick").isTrue();
+
+        leader.memory = MemoryState.FULL;
+        table.settle();
+        assertThat(table.indexed()).hasSize(1);
+    }
+
     @Test
     void aBackfillWaitsForMemory() {
         table.put("k", LOW);
         table.commit();
         Replica leader = table.table.leader();
-        leader.isMemoryFull = true;
+        leader.memory = MemoryState.FULL;
         table.define(IndexStatus.CREATING);
         table.settle();
         assertThat(table.indexed()).isEmpty();
         assertThat(leader.feedSender.advance()).as("asks for the next tick").isTrue();
 
-        leader.isMemoryFull = false;
+        leader.memory = MemoryState.FREE;
         table.settle();
         assertThat(table.indexed()).hasSize(1);
     }
 
+    /** A page with the item is in flight while the item is deleted. */
     @Test
     void anItemThatIsDeletedDuringBackfillIsNotInTheIndex() {
         table.put("k", LOW);

@@ -103,6 +103,20 @@ class RepairTest {
         assertWhole(0);
     }
 
+    /** The reads of stator start wait for an index that is reported to lack something. */
+    @Test
+    void anIndexInRepairIsReportedToLackChanges() {
+        table.loseRecords();
+        for (int i = 0; i < 100; i++) {
+            step();
+            if (!table.indexed().equals(table.expected())) {
+                assertThat(leader().lacksBytes).as("step %d", i).isPositive();
+            }
+        }
+        assertWhole(1);
+        assertThat(leader().lacksBytes).isZero();
+    }
+
     @Test
     void nobodyHasThemAndWhatHasNotChangedStaysInTheIndexThroughout() {
         var unchanged = table.indexed();

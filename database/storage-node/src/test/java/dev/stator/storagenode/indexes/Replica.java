@@ -20,6 +20,7 @@ import dev.stator.storagenode.indexes.IndexedTable.Envelope;
 import dev.stator.storagenode.indexes.IndexedTable.Group;
 import dev.stator.storagenode.partition.ExpiryClock;
 import dev.stator.storagenode.partition.ItemCache;
+import dev.stator.storagenode.partition.MemoryState;
 import dev.stator.storagenode.partition.Partition;
 import dev.stator.storagenode.partition.PlainPartitionHost;
 import java.util.ArrayDeque;
@@ -48,7 +49,7 @@ final class Replica implements PlainPartitionHost, FeedHost {
     /** What the most recently reported index has not applied. */
     long lacksBytes;
 
-    boolean isMemoryFull;
+    MemoryState memory = MemoryState.FREE;
 
     private final List<StoreBatch> unstored = new ArrayList<>();
 
@@ -261,8 +262,8 @@ final class Replica implements PlainPartitionHost, FeedHost {
     }
 
     @Override
-    public boolean memoryIsFull() {
-        return isMemoryFull;
+    public MemoryState memory() {
+        return memory;
     }
 
     @Override

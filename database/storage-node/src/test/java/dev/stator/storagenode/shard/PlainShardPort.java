@@ -8,6 +8,7 @@ import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StoreRanges;
 import dev.stator.replication.GroupId;
 import dev.stator.storagenode.partition.ExpiryClock;
+import dev.stator.storagenode.partition.MemoryState;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
 import dev.stator.storagenode.shard.port.ScrubPort;
 import dev.stator.storagenode.shard.port.ShardPort;
@@ -64,8 +65,8 @@ public interface PlainShardPort extends ShardPort {
     }
 
     @Override
-    default boolean memoryIsFull() {
-        return false;
+    default MemoryState memory() {
+        return MemoryState.FREE;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.globaltables.RemoteRequest;
+import dev.stator.storagenode.partition.MemoryState;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -28,6 +29,15 @@ public final class HeapGuard {
     static final double MEASURE_AT = 0.77;
 
     /**
+     * The global indexes get their copies after a write is acknowledged, so the heap still grows
+     * while it is full. From here on they wait.
+     */
+    static final double EXHAUSTED_AT = 0.81;
+
+    /** A heap that is full but not exhausted is measured at once when it reaches this. */
+    static final double MEASURE_AGAIN_AT = 0.85;
+
+    /**
      * While the heap is full, it waits this many times as long as a collection has taken. The pause
      * doubles until something is deleted.
      */
@@ -47,6 +57,7 @@ public final class HeapGuard {
     private final Heap heap;
     private final LongSupplier nanos;
     private volatile boolean isFull;
+    private boolean isExhausted;
     private long measureAtNanos;
     private long earliestNanos;
     private int pauseFactor = PAUSE_FACTOR;
@@ -90,6 +101,19 @@ public final class HeapGuard {
         return !hasRoom() && isFullNow();
     }
 
+    /** It may stop the process for a while. */
+    public MemoryState state() {
+        if (hasRoom()) {
+            return MemoryState.FREE;
+        }
+        synchronized (this) {
+            if (!isFullNow()) {
+                return MemoryState.FREE;
+            }
+            return isExhausted ? MemoryState.EXHAUSTED : MemoryState.FULL;
+        }
+    }
+
     private boolean hasRoom() {
         return !isFull && heap.usedAtMost() < MEASURE_AT;
     }
@@ -108,19 +132,34 @@ public final class HeapGuard {
         measureAtNanos = nanos.getAsLong();
     }
 
+    private boolean isMeasurementDue() {
+        if (!isFull) {
+            return heap.used() >= MEASURE_AT;
+        }
+        return nanos.getAsLong() - measureAtNanos >= 0
+                || (!isExhausted && heap.used() >= MEASURE_AGAIN_AT);
+    }
+
     private synchronized boolean isFullNow() {
-        if (isFull ? nanos.getAsLong() - measureAtNanos >= 0 : heap.used() >= MEASURE_AT) {
+        if (isMeasurementDue()) {
             long beganNanos = nanos.getAsLong();
             heap.collect();
             long endedNanos = nanos.getAsLong();
             measureAtNanos = endedNanos + pauseFactor * (endedNanos - beganNanos);
             earliestNanos = endedNanos + (endedNanos - beganNanos);
             boolean wasFull = isFull;
-            isFull = heap.used() >= LIVE_MAX;
+            boolean wasExhausted = isExhausted;
+            double live = heap.used();
+            isFull = live >= LIVE_MAX;
+            isExhausted = live >= EXHAUSTED_AT;
             pauseFactor = isFull ? Math.min(2 * pauseFactor, PAUSE_FACTOR_MAX) : PAUSE_FACTOR;
             if (isFull && !wasFull) {
                 LOG.warn(
                         "the memory is full: until tables or items are deleted, tables and writes are refused, restores and imports fail, and new indexes and replicas wait");
+            }
+            if (isExhausted && !wasExhausted) {
+                LOG.warn(
+                        "the memory is exhausted: until tables or items are deleted, global indexes get no further changes");
             }
         }
         return isFull;

@@ -3,11 +3,12 @@ package dev.stator.server.roles.runtime;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.NodeList;
+import dev.stator.storagenode.partition.MemoryState;
 import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /**
  * Gives a node its process's view of the cluster, and takes the node's updates of that view. Any
@@ -49,10 +50,10 @@ public interface ClusterContext {
     /**
      * The memory that holds all data of a cluster.
      *
-     * @param isFull see {@link ShardPort#memoryIsFull}
+     * @param state see {@link ShardPort#memory}
      * @param freeStreams takes a deleted table whose streams nobody can read any more
      */
-    record Memory(BooleanSupplier isFull, Consumer<TableDescriptor> freeStreams) {}
+    record Memory(Supplier<MemoryState> state, Consumer<TableDescriptor> freeStreams) {}
 
     /** Returns empty unless all nodes are in this process. */
     Optional<AccountClocks> accountClocks();

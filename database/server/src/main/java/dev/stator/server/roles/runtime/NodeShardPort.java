@@ -14,6 +14,7 @@ import dev.stator.replication.LogEntry;
 import dev.stator.storageengine.changelog.ChangeVisitor;
 import dev.stator.storageengine.store.StoreView;
 import dev.stator.storagenode.partition.ExpiryClock;
+import dev.stator.storagenode.partition.MemoryState;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
 import dev.stator.storagenode.shard.port.IncomingFile;
 import dev.stator.storagenode.shard.port.ScrubPort;
@@ -356,8 +357,8 @@ final class NodeShardPort implements ShardPort {
     }
 
     @Override
-    public boolean memoryIsFull() {
-        return node.clusterContext().memory().filter(it -> it.isFull().getAsBoolean()).isPresent();
+    public MemoryState memory() {
+        return node.clusterContext().memory().map(it -> it.state().get()).orElse(MemoryState.FREE);
     }
 
     @Override

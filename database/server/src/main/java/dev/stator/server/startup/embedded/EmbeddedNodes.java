@@ -32,6 +32,7 @@ import dev.stator.server.startup.launch.StartFailures;
 import dev.stator.storageengine.disk.DirectoryLockedException;
 import dev.stator.storageengine.disk.DiskSpace;
 import dev.stator.storageengine.store.SharedVectorCache;
+import dev.stator.storagenode.partition.MemoryState;
 import dev.stator.storagenode.vector.VectorCache;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -46,8 +47,8 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -78,7 +79,7 @@ final class EmbeddedNodes implements AutoCloseable {
             List<? extends LoopHost> threads,
             int shards,
             MemoryBudget memory,
-            BooleanSupplier memoryIsFull,
+            Supplier<MemoryState> memoryState,
             Settings settings,
             ProcessArchive archive,
             JobPorts jobs,
@@ -124,7 +125,7 @@ final class EmbeddedNodes implements AutoCloseable {
                         },
                         Optional.of(
                                         new ClusterContext.Memory(
-                                                shared.memoryIsFull(), this::freeStreams))
+                                                shared.memoryState(), this::freeStreams))
                                 .filter(_ -> zones.isInMemory()),
                         Optional.of(shared.clocks()));
     }

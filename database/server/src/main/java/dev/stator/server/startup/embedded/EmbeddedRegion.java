@@ -40,6 +40,7 @@ import dev.stator.server.roles.triggers.FunctionCatalog;
 import dev.stator.server.startup.background.BackgroundParts;
 import dev.stator.server.startup.background.Monitors;
 import dev.stator.server.startup.launch.StartException;
+import dev.stator.storagenode.partition.MemoryState;
 import io.netty.channel.DefaultEventLoop;
 import java.nio.file.Path;
 import java.util.List;
@@ -213,7 +214,7 @@ final class EmbeddedRegion {
                 nodeThreads(http.threads(), shards),
                 shards,
                 process.memory,
-                () -> process.heap.isPresent() && process.heap.get().isFull(),
+                () -> process.heap.map(HeapGuard::state).orElse(MemoryState.FREE),
                 process.settings,
                 archive,
                 new JobPorts(routers.loads(monitorLoop), process.buckets),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.stator.api.catalogue.Operation;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.server.endpoint.json.ApiJson;
+import dev.stator.storagenode.partition.MemoryState;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,25 @@ class HeapGuardTest {
             nowNanos += COLLECTION_NANOS;
         }
         assertThat(collections).isBetween(5, 12);
+    }
+
+    @Test
+    void aFullHeapThatGrowsIsExhaustedUntilItShrinks() {
+        assertThat(guard.state()).isEqualTo(MemoryState.FREE);
+        live = HeapGuard.MEASURE_AT;
+        assertThat(guard.state()).isEqualTo(MemoryState.FULL);
+        garbage = 0.1;
+        assertThat(guard.state()).isEqualTo(MemoryState.FULL);
+        assertThat(collections).isEqualTo(2);
+
+        live = HeapGuard.MEASURE_AGAIN_AT;
+        assertThat(guard.state()).isEqualTo(MemoryState.EXHAUSTED);
+        assertThat(guard.state()).isEqualTo(MemoryState.EXHAUSTED);
+        assertThat(collections).isEqualTo(3);
+
+        live = HeapGuard.LIVE_MAX;
+        guard.onFreed();
+        assertThat(guard.state()).isEqualTo(MemoryState.FULL);
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.stator.server.roles.runtime.LoopThread;
 import dev.stator.server.roles.runtime.ProcessMeter;
 import dev.stator.server.roles.runtime.RouterCaches;
 import dev.stator.storageengine.disk.DirectoryLockedException;
+import dev.stator.storagenode.partition.MemoryState;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class EmbeddedNodesTest {
                         LoopThread.forNodesOfOneProcess(2),
                         2,
                         MemoryBudget.ofProcess(3),
-                        () -> false,
+                        () -> MemoryState.FREE,
                         Settings.NONE,
                         ProcessArchive.ofEmbedded(
                                 Settings.NONE,

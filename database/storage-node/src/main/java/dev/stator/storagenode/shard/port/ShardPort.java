@@ -12,6 +12,7 @@ import dev.stator.protocol.store.StoreRanges;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.storagenode.partition.ExpiryClock;
+import dev.stator.storagenode.partition.MemoryState;
 import dev.stator.storagenode.partition.PartitionHost.Collector;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
 import dev.stator.storagenode.vector.VectorCache;
@@ -221,11 +222,8 @@ public interface ShardPort {
     /** Returns the time that a test has set for a table's account, if any. */
     Optional<ExpiryClock> movedClock(TableId table);
 
-    /**
-     * Returns whether the node keeps its data in memory, and that is full. The backfills of new
-     * indexes then wait; the routers refuse what else would add data.
-     */
-    boolean memoryIsFull();
+    /** It may stop the process for a collection. */
+    MemoryState memory();
 
     /**
      * Returns whether the node's disk is full. Clients' writes are then refused, and reads go on.

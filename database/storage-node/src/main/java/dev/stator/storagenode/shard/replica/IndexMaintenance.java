@@ -31,6 +31,7 @@ import dev.stator.storagenode.indexes.EntryListing;
 import dev.stator.storagenode.indexes.EntryLookup;
 import dev.stator.storagenode.indexes.FeedHost;
 import dev.stator.storagenode.indexes.FeedSender;
+import dev.stator.storagenode.partition.MemoryState;
 import dev.stator.storagenode.partition.Partition;
 import dev.stator.storagenode.partition.PartitionHost.Collector;
 import dev.stator.storagenode.partition.PartitionHost.ScanEnd;
@@ -387,8 +388,8 @@ public final class IndexMaintenance implements FeedHost {
     }
 
     @Override
-    public boolean memoryIsFull() {
-        return shard.port().memoryIsFull();
+    public MemoryState memory() {
+        return shard.port().memory();
     }
 
     @Override

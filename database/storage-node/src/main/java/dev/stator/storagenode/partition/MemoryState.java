@@ -1,0 +1,12 @@
+package dev.stator.storagenode.partition;
+
+/** How much room a node has that keeps its data in memory. A node with a disk is always FREE. */
+public enum MemoryState {
+    FREE,
+
+    /** The routers refuse what would add data, and the backfills of new indexes wait. */
+    FULL,
+
+    /** The global indexes also wait with the writes that were acknowledged before. */
+    EXHAUSTED
+}
