@@ -9,7 +9,11 @@ import java.util.stream.Collectors;
 public final class DisplayText {
     private static final int CHARS_MAX = 80;
     private static final int NAMES_MAX = 20;
-    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+
+    /** With the characters that turn the direction of the text after them. */
+    private static final Pattern CONTROL =
+            Pattern.compile("[\\p{Cc}\\x{202A}-\\x{202E}\\x{2066}-\\x{2069}]");
+
     private static final Pattern PLAIN_WORD = Pattern.compile("[\\p{L}\\p{N}_:.,/@%+=-]+");
 
     private DisplayText() {}
