@@ -76,7 +76,7 @@ function accountOf(key) {
   return {
     get config() {
       return {
-        endpoint: variable('STATOR_TEST_ENDPOINT'),
+        endpoint: `${variable('STATOR_TEST_ENDPOINT')}/${key()}`,
         region: variable('AWS_REGION'),
         credentials: { accessKeyId: key(), secretAccessKey: 'any' },
       };
@@ -101,4 +101,9 @@ function newAccount() {
 
 const account = accountOf(() => variable('STATOR_TEST_KEY'));
 
-module.exports = { account, newAccount };
+/** Makes the account new for the next test. Unlike a reset, it loads the seed only if that test sends a request. */
+async function renew() {
+  await call(variable('STATOR_TEST_KEY'), 'DropAccount', { KeepStates: true });
+}
+
+module.exports = { account, newAccount, renew };

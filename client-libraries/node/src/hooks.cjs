@@ -1,6 +1,6 @@
-// Prepares one file of tests.
-const { account } = require('./account.cjs');
-const { checkUnchanged, pointTo } = require('./variables.cjs');
+// What runs before each test.
+const { renew } = require('./account.cjs');
+const { checkUnchanged } = require('./variables.cjs');
 
 /**
  * @typedef {object} Settings
@@ -8,25 +8,21 @@ const { checkUnchanged, pointTo } = require('./variables.cjs');
  * @property {boolean} reset
  */
 
-/** @typedef {(action: () => Promise<void>, timeoutMillis: number) => void} Hook */
-
 /** The server answers every call within half of it. */
 const TIMEOUT_MILLIS = 60_000;
 
 /**
- * The file keeps one key, because an SDK's client reads the variables only once. Dropping the account makes it new.
+ * A file of tests keeps one key, because an SDK's client reads the variables only once.
  * @param {Settings} settings
- * @param {{ beforeEach: Hook, afterAll: Hook }} hooks
+ * @param {(action: () => Promise<void>, timeoutMillis: number) => void} beforeEach
  */
-function prepare(settings, hooks) {
-  pointTo(settings.variable);
-  hooks.beforeEach(async () => {
+function renewBeforeEach(settings, beforeEach) {
+  beforeEach(async () => {
     checkUnchanged();
     if (settings.reset) {
-      await account.drop();
+      await renew();
     }
   }, TIMEOUT_MILLIS);
-  hooks.afterAll(() => account.drop(), TIMEOUT_MILLIS);
 }
 
-module.exports = { prepare };
+module.exports = { renewBeforeEach, TIMEOUT_MILLIS };

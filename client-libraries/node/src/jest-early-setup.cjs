@@ -1,2 +1,8 @@
-// Jest runs this before the project's setupFiles, which may create clients.
-require('./variables.cjs').pointTo(globalThis.statorSettings.variable);
+// Jest runs this before the project's setupFiles, which may create clients, and awaits what it exports.
+// No afterAll of ours could run after those of a file. So each worker has one account, and drops it before each file.
+const { account } = require('./account.cjs');
+const { pointTo } = require('./variables.cjs');
+
+pointTo(globalThis.statorSettings.variable, String(process.env.JEST_WORKER_ID).padStart(12, '0'));
+
+module.exports = () => account.drop();

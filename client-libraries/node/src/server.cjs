@@ -8,27 +8,31 @@ const { pointTo } = require('./variables.cjs');
 /**
  * Starts a server, unless this run has one with these flags. Its endpoint goes into a variable, which workers inherit.
  * @param {import('./types/testing.cjs').Options} options
+ * @param {string} directory the one that the seed is relative to
  * @returns {Promise<import('./hooks.cjs').Settings>} the same in each run, so that Jest's cache stays valid
  */
-async function serve(options) {
+async function serve(options, directory) {
   const unknown = Object.keys(options).find((name) => !['seed', 'flags', 'reset'].includes(name));
   if (unknown !== undefined) {
     throw new Error(`stator: there is no option '${unknown}'. The options are seed, flags and reset.`);
   }
-  const flags = flagsOf(options);
+  const flags = flagsOf(options, directory);
   const variable = `STATOR_TEST_${createHash('sha256').update(JSON.stringify(flags)).digest('hex').slice(0, 16)}`;
   process.env[variable] ??= await start(flags);
   pointTo(variable); // A global set-up runs in this process, and must not reach AWS.
   return { variable, reset: options.reset ?? true };
 }
 
-/** @param {import('./types/testing.cjs').Options} options */
-function flagsOf({ seed, flags = [] }) {
+/**
+ * @param {import('./types/testing.cjs').Options} options
+ * @param {string} directory
+ */
+function flagsOf({ seed, flags = [] }, directory) {
   const hasOrigins = flags.some((flag) => flag.startsWith('--allowed-origins'));
   return [
     ...['--in-memory', '--host=127.0.0.1', '--port=0', '--json', '--stop-on-eof'],
     ...(hasOrigins ? [] : ['--allowed-origins=localhost']), // the origin of jsdom
-    ...(seed === undefined ? [] : [`--seed=${resolve(seed)}`, '--seed-each-account']),
+    ...(seed === undefined ? [] : [`--seed=${resolve(directory, seed)}`, '--seed-each-account']),
     ...flags,
   ];
 }

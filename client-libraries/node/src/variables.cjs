@@ -2,26 +2,32 @@
 const { newAccount } = require('./account.cjs');
 
 /** A worker that shares its modules among files of tests keeps their clients, and so it must keep the key. */
-const KEY = Symbol.for('stator.credentials');
+const KEY = Symbol.for('stator.key');
 
-/** @param {string} variable the one that has the server's endpoint */
-function pointTo(variable) {
+/**
+ * The endpoint names the account too, so that a client with a made-up key has it.
+ * @param {string} variable the one that has the server's endpoint
+ * @param {string} [fixedKey] by default a random one
+ */
+function pointTo(variable, fixedKey) {
   const { env } = process;
-  const endpoint = env[variable];
-  if (endpoint === undefined) {
+  const server = env[variable];
+  if (server === undefined) {
     throw new Error('stator: this worker has not inherited the variables of the process that has started the server.');
   }
   const lambda = env.AWS_ENDPOINT_URL_LAMBDA || env.AWS_ENDPOINT_URL;
-  if (!lambda || lambda === env.STATOR_TEST_ENDPOINT) {
-    env.AWS_ENDPOINT_URL_LAMBDA = endpoint; // for the calls on triggers, unless the project has its own Lambda
-  }
-  env.STATOR_TEST_ENDPOINT = env.AWS_ENDPOINT_URL_DYNAMODB = env.AWS_ENDPOINT_URL_DYNAMODB_STREAMS = endpoint;
+  const hasOwnLambda = lambda && !lambda.startsWith(`${env.STATOR_TEST_ENDPOINT}/`);
+  env.STATOR_TEST_ENDPOINT = server;
   env.AWS_REGION ||= env.AWS_DEFAULT_REGION || 'us-east-1';
-  /** @type {{ [KEY]?: { accessKeyId: string, secretAccessKey: string } }} */
+  /** @type {{ [KEY]?: string }} */
   const kept = /** @type {object} */ (globalThis);
-  const { accessKeyId, secretAccessKey } = (kept[KEY] ??= newAccount().config.credentials);
-  env.STATOR_TEST_KEY = env.AWS_ACCESS_KEY_ID = accessKeyId;
-  env.AWS_SECRET_ACCESS_KEY = secretAccessKey;
+  const key = fixedKey ?? (kept[KEY] ??= newAccount().config.credentials.accessKeyId);
+  env.STATOR_TEST_KEY = env.AWS_ACCESS_KEY_ID = key;
+  env.AWS_SECRET_ACCESS_KEY = 'any';
+  env.AWS_ENDPOINT_URL_DYNAMODB = env.AWS_ENDPOINT_URL_DYNAMODB_STREAMS = `${server}/${key}`;
+  if (!hasOwnLambda) {
+    env.AWS_ENDPOINT_URL_LAMBDA = `${server}/${key}`; // for the calls on triggers
+  }
   // With these, the SDK would take another key or another endpoint.
   for (const name of ['AWS_PROFILE', 'AWS_SESSION_TOKEN']) {
     delete env[name];
@@ -29,14 +35,16 @@ function pointTo(variable) {
   env.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS = 'false';
 }
 
-/** With another key, the tests would share an account that nothing resets. */
+/** With another endpoint, or the key of another account, the tests would share tables that nothing resets. */
 function checkUnchanged() {
   const { env } = process;
-  const expected = { AWS_ACCESS_KEY_ID: env.STATOR_TEST_KEY, AWS_ENDPOINT_URL_DYNAMODB: env.STATOR_TEST_ENDPOINT };
-  for (const [name, value] of Object.entries(expected)) {
-    if (env[name] !== value) {
-      throw new Error(`stator: the tests have changed ${name}. Remove that line: Stator sets this variable.`);
-    }
+  const changed = (/** @type {string} */ name) =>
+    new Error(`stator: the tests have changed ${name}. Remove that line: Stator sets this variable.`);
+  if (env.AWS_ENDPOINT_URL_DYNAMODB !== `${env.STATOR_TEST_ENDPOINT}/${env.STATOR_TEST_KEY}`) {
+    throw changed('AWS_ENDPOINT_URL_DYNAMODB');
+  }
+  if (env.AWS_ACCESS_KEY_ID !== env.STATOR_TEST_KEY && /^[0-9]{12}$/.test(env.AWS_ACCESS_KEY_ID ?? '')) {
+    throw changed('AWS_ACCESS_KEY_ID');
   }
 }
 

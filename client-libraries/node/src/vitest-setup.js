@@ -1,5 +1,10 @@
 // Vitest runs this before each file of tests.
 import { afterAll, beforeEach } from 'vitest';
-import { prepare } from './hooks.cjs';
+import { account } from './account.cjs';
+import { renewBeforeEach, TIMEOUT_MILLIS } from './hooks.cjs';
+import { pointTo } from './variables.cjs';
 
-prepare(JSON.parse(process.env.STATOR_TEST_SETTINGS), { beforeEach, afterAll });
+const settings = JSON.parse(process.env.STATOR_TEST_SETTINGS);
+pointTo(settings.variable);
+renewBeforeEach(settings, beforeEach);
+afterAll(() => account.drop(), TIMEOUT_MILLIS);

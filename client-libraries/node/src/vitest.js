@@ -10,7 +10,7 @@ export function stator(options = {}) {
         return {}; // Vite builds or serves the application.
       }
       const setup = fileURLToPath(new URL('vitest-setup.js', import.meta.url));
-      /** @type {{ test?: { projects?: { extends?: unknown }[], setupFiles?: string | string[] } }} */
+      /** @type {{ root?: string, test?: { root?: string, projects?: { extends?: unknown }[], setupFiles?: string | string[] } }} */
       const given = config;
       const test = (given.test ??= {});
       if (test.projects?.some((project) => project.extends !== true)) {
@@ -18,7 +18,7 @@ export function stator(options = {}) {
       }
       // What is returned would come after the project's files, which may create clients and write items.
       test.setupFiles = [setup, test.setupFiles ?? []].flat();
-      const env = { STATOR_TEST_SETTINGS: JSON.stringify(await serve(options)) };
+      const env = { STATOR_TEST_SETTINGS: JSON.stringify(await serve(options, test.root ?? given.root ?? '.')) };
       return { test: { env, sequence: { setupFiles: 'list' } } };
     },
   };

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import os
+import re
 from importlib import metadata
 
 import pytest
@@ -47,7 +48,8 @@ def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
 def _point_to(account: Account, environment: pytest.MonkeyPatch) -> None:
     environment.setenv("AWS_ENDPOINT_URL_DYNAMODB", account.endpoint)
     environment.setenv("AWS_ENDPOINT_URL_DYNAMODB_STREAMS", account.endpoint)
-    if not os.environ.get("AWS_ENDPOINT_URL") and not os.environ.get("AWS_ENDPOINT_URL_LAMBDA"):
+    own_lambda = os.environ.get("AWS_ENDPOINT_URL_LAMBDA") or os.environ.get("AWS_ENDPOINT_URL")
+    if not own_lambda or own_lambda.startswith(f"{os.environ[_ENDPOINT]}/"):  # A worker inherits that of its parent.
         environment.setenv("AWS_ENDPOINT_URL_LAMBDA", account.endpoint)  # for the calls on triggers
     environment.setenv("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "false")
     environment.setenv("AWS_DEFAULT_REGION", account.region)
@@ -81,12 +83,21 @@ def _stator_reset(pytestconfig: pytest.Config) -> None:
     account = pytestconfig.stash.get(_ACCOUNT, None)
     if account is None:
         return
-    # With another key, the tests would share an account that nothing resets.
-    for name, value in ("AWS_ACCESS_KEY_ID", account.access_key_id), ("AWS_ENDPOINT_URL_DYNAMODB", account.endpoint):
-        if os.environ.get(name) != value:
-            raise pytest.UsageError(f"stator: the tests have changed {name}. Remove that line: Stator sets it.")
+    _check_unchanged(account)
     if pytestconfig.getini("stator_reset"):
-        account.drop()
+        account.drop(keep_states=True)
+
+
+def _check_unchanged(account: Account) -> None:
+    """With another endpoint, or the key of another account, the tests would share tables that nothing resets."""
+    key = os.environ.get("AWS_ACCESS_KEY_ID", "")
+    if os.environ.get("AWS_ENDPOINT_URL_DYNAMODB") != account.endpoint:
+        changed = "AWS_ENDPOINT_URL_DYNAMODB"
+    elif key != account.access_key_id and re.fullmatch("[0-9]{12}", key):
+        changed = "AWS_ACCESS_KEY_ID"
+    else:
+        return
+    raise pytest.UsageError(f"stator: the tests have changed {changed}. Remove that line: Stator sets it.")
 
 
 @pytest.fixture(scope="session")

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import http.client
 import json
+import os
 import secrets
 import subprocess
+import sys
 import tempfile
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -45,11 +47,12 @@ class Account:
     """A new account of a server. It begins with the seed."""
 
     def __init__(self, endpoint: str, region: str = "us-east-1") -> None:
-        self.endpoint = endpoint
         self.region = region
         # Workers do not know of each other, so the key is random.
         self.access_key_id = str(10**11 + secrets.randbelow(9 * 10**11))
         self.secret_access_key = "any"
+        # The endpoint names the account too, so that a client with a made-up key has it.
+        self.endpoint = urlsplit(endpoint)._replace(path=f"/{self.access_key_id}").geturl()
 
     @property
     def config(self) -> dict[str, str]:
@@ -65,9 +68,9 @@ class Account:
         """Returns the account to the seed, or to empty."""
         self._call("ResetAccount")
 
-    def drop(self) -> None:
-        """Deletes all that the account has, and its saved states."""
-        self._call("DropAccount")
+    def drop(self, *, keep_states: bool = False) -> None:
+        """Deletes all that the account has. Its next request loads the seed."""
+        self._call("DropAccount", KeepStates=keep_states)
 
     def save_state(self, name: str) -> None:
         """Saves the tables with their items and settings, the triggers and the time."""
@@ -151,6 +154,8 @@ class Server:
         self._process = subprocess.Popen(
             [*command, *flags], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=self._log, text=True
         )
+        if sys.platform != "win32" and self._process.stdin is not None:
+            os.register_at_fork(after_in_child=self._process.stdin.close)  # A child would keep the server alive.
         line = next((line for line in self._process.stdout or () if line.startswith("{")), None)
         if line is None:
             self._process.wait(timeout=_TIMEOUT_SECONDS)
@@ -165,6 +170,6 @@ class Server:
         return self._log.read().strip()
 
     def close(self) -> None:
-        self._process.terminate()  # Closing its input is not enough while a forked child holds that too.
+        self._process.terminate()
         self._process.communicate(timeout=_TIMEOUT_SECONDS)
         self._log.close()

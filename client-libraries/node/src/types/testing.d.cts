@@ -1,5 +1,5 @@
 export interface Options {
-  /** The directory of `stator start --seed`, relative to the current one. Without it, an account begins empty. */
+  /** The directory of `stator start --seed`, relative to Jest's configuration or Vitest's root. Without it, an account begins empty. */
   seed?: string;
   /** Further flags of `stator start`, such as `['--throttling', 'provisioned']`. */
   flags?: string[];

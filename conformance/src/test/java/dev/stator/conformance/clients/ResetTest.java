@@ -9,6 +9,7 @@ import dev.stator.server.config.Settings;
 import dev.stator.tools.cli.ToolsCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -33,6 +34,7 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
+import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexUpdate;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
@@ -254,6 +256,64 @@ class ResetTest {
         assertThat(account.send("SaveState", "{'Name':'two'}").toString())
                 .contains("cannot hold backups");
         assertThat(account.ids("people")).containsExactly("ada", "bob", "eve");
+    }
+
+    @Test
+    void anItemThatCouldNotComeBackIsNotSaved() throws Exception {
+        TestAccount account = newAccount();
+        Map<String, AttributeValue> item =
+                Map.of("id", AttributeValue.fromS("eve"), "age", AttributeValue.fromS("old"));
+        account.client.putItem(it -> it.tableName("people").item(item));
+        var age = AttributeDefinition.builder().attributeName("age").attributeType("N").build();
+        var key = KeySchemaElement.builder().attributeName("age").keyType("HASH").build();
+        var byAge =
+                GlobalSecondaryIndexUpdate.builder()
+                        .create(index ->
+                                index.indexName("byAge")
+                                        .keySchema(key)
+                                        .projection(it -> it.projectionType("ALL")))
+                        .build();
+        account.client.updateTable(it ->
+                it.tableName("people")
+                        .attributeDefinitions(age)
+                        .globalSecondaryIndexUpdates(byAge));
+
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(account.send("SaveState", "{'Name':'one'}").toString())
+                                .contains("that PutItem would refuse", "byAge"));
+    }
+
+    @Test
+    void aDropKeepsTheSavedStatesIfItIsAskedTo() throws Exception {
+        TestAccount account = newAccount();
+        account.put("people", "eve");
+        account.call("SaveState", "{'Name':'one'}");
+
+        account.call("DropAccount", "{'KeepStates':true}");
+        assertThat(account.ids("people")).containsExactly("ada", "bob");
+        account.call("RestoreState", "{'Name':'one'}");
+        assertThat(account.ids("people")).containsExactly("ada", "bob", "eve");
+
+        account.call("DropAccount", "");
+        assertThat(account.send("RestoreState", "{'Name':'one'}").has("__type")).isTrue();
+    }
+
+    @Test
+    void theEndpointNamesTheAccountOfAKeyThatNamesNone() throws Exception {
+        TestAccount account = newAccount();
+        TestAccount other = newAccount();
+        URI endpoint = stator.endpoint().resolve("/" + account.id);
+        try (TestAccount anyKey = new TestAccount(endpoint, "testing");
+                TestAccount ownKey = new TestAccount(endpoint, other.id)) {
+            anyKey.put("people", "eve");
+            ownKey.put("people", "joe");
+            assertThat(account.ids("people")).containsExactly("ada", "bob", "eve");
+            assertThat(other.ids("people")).containsExactly("ada", "bob", "joe");
+
+            anyKey.reset();
+        }
+        assertThat(account.ids("people")).containsExactly("ada", "bob");
     }
 
     @Test

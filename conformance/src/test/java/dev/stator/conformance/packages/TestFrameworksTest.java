@@ -88,11 +88,47 @@ class TestFrameworksTest {
         theServerEndsWithAKilled(project, "node_modules/.bin/jest");
         theServerEndsWithAKilled(project, "node_modules/.bin/vitest", "run");
 
+        jestTakesAProjectAsItIs(project);
+
         Files.writeString(
                 project.resolve("key.test.cjs"),
-                "process.env.AWS_ACCESS_KEY_ID = 'testing'; test('any', () => {});");
+                "process.env.AWS_ACCESS_KEY_ID = '000000000000'; test('any', () => {});");
         assertThatThrownBy(() -> run(project, "node_modules/.bin/jest", "key.test.cjs"))
                 .hasMessageContaining("have changed AWS_ACCESS_KEY_ID");
+    }
+
+    /** Its configuration is a function in another directory, and mocks all modules. */
+    private static void jestTakesAProjectAsItIs(Path project) throws Exception {
+        Path part = Files.createDirectory(project.resolve("part"));
+        Files.writeString(
+                part.resolve("jest.config.cjs"),
+                """
+                const config = async () => ({ testMatch: ['**/*.own.cjs'], automock: true });
+                module.exports = require('stator-db/jest').withStator({ seed: '../seed' }, config);
+                """);
+        for (String name : List.of("a.own.cjs", "b.own.cjs")) {
+            Files.writeString(
+                    part.resolve(name),
+                    """
+                    const { account } = require('stator-db/testing');
+                    jest.disableAutomock();
+                    process.env.AWS_ACCESS_KEY_ID = 'made-up';
+                    const { count, logIn } = require('../sessions.cjs');
+                    beforeAll(async () => {
+                      expect(await count()).toBe(1);
+                      await logIn('saved');
+                      await account.saveState('two');
+                    });
+                    test.each([1, 2])('test %i', async () => {
+                      expect(await count()).toBe(1);
+                      await account.restoreState('two');
+                      expect(await count()).toBe(2);
+                    });
+                    afterAll(async () => expect(await count()).toBe(2));
+                    """);
+        }
+        assertThat(run(project, "node_modules/.bin/jest", "-i", "-c", "part/jest.config.cjs"))
+                .contains("4 passed");
     }
 
     @Test
@@ -113,19 +149,25 @@ class TestFrameworksTest {
                 import boto3
 
                 client = boto3.client("dynamodb")
-                assert client.meta.endpoint_url == os.environ["STATOR_TEST_ENDPOINT"]
+                assert client.meta.endpoint_url.startswith(os.environ["STATOR_TEST_ENDPOINT"])
 
                 def test_a_client_from_the_import_has_the_account(stator):
                     stator.empty_table("sessions")
                     assert client.scan(TableName="sessions")["Count"] == 0
+
+                def test_so_has_one_with_a_made_up_key_as_under_moto(stator, monkeypatch):
+                    monkeypatch.setenv("AWS_ACCESS_KEY_ID", "FOOBARKEY")
+                    boto3.Session().client("dynamodb").list_tables()
+                    boto3.Session().client("lambda").list_event_source_mappings()
+                    assert len(stator.requests()) == 2
                 """);
 
-        assertThat(run(project, "../venv/bin/python", "-m", "pytest", "-n2")).contains("8 passed");
+        assertThat(run(project, "../venv/bin/python", "-m", "pytest", "-n2")).contains("9 passed");
         theServerEndsWithAKilled(project, "../venv/bin/python", "-m", "pytest");
 
         Files.writeString(
                 project.resolve("conftest.py"),
-                "import os; os.environ['AWS_ACCESS_KEY_ID'] = 'testing'");
+                "import os; os.environ['AWS_ACCESS_KEY_ID'] = '000000000000'");
         assertThatThrownBy(() -> run(project, "../venv/bin/python", "-m", "pytest"))
                 .hasMessageContaining("have changed AWS_ACCESS_KEY_ID");
     }

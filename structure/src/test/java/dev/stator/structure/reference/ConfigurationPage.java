@@ -72,6 +72,9 @@ public final class ConfigurationPage {
                 List.of(
                         flags(launcher, "-XX:\\+UseG1GC[^$]+"),
                         flags(launcher, "-XX:MaxInlineLevel=5[^']+")));
+        page.add(
+                "With `--in-memory` and either `--seed-each-account` or `--stop-on-eof`, the server is taken to serve [tests](../use/testing.md), and gets these instead. It then needs less memory and is quick sooner, but is slower under a long load.");
+        page.code(List.of(flags(launcher, "-XX:\\+UseSerialGC -XX:TieredStopAtLevel=1 -Xms[^}]+")));
         page.add("## Java properties");
         page.add(
                 "Pass a property as in `JDK_JAVA_OPTIONS=-Dstator.shards=4`, and restart the server. Give all nodes of a cluster the same values.");

@@ -13,8 +13,12 @@ public sealed interface TestCall<A> extends OperatorCall<A> {
     /** Returns the account to the seed, or to empty. Its saved states stay. */
     record ResetAccount() implements TestCall<TestAccount> {}
 
-    /** Deletes all that the account has. */
-    record DropAccount() implements TestCall<TestAccount> {}
+    /**
+     * Deletes all that the account has.
+     *
+     * @param keepStates whether its saved states stay
+     */
+    record DropAccount(@Default("false") boolean keepStates) implements TestCall<TestAccount> {}
 
     /** Saves the account's tables, items, triggers and time. It replaces a state of that name. */
     record SaveState(String name) implements TestCall<TestAccount> {}

@@ -125,9 +125,12 @@ public final class Accounts {
         halfSeeded.remove(accountId);
     }
 
-    void drop(String accountId, Runnable triggersEnded) throws InterruptedException {
+    void drop(String accountId, boolean keepsStates, Runnable triggersEnded)
+            throws InterruptedException {
         clear(accountId, triggersEnded);
-        states.deleteAll(accountId);
+        if (!keepsStates) {
+            states.deleteAll(accountId);
+        }
     }
 
     void save(String accountId, String name) throws InterruptedException {

@@ -1,9 +1,11 @@
 package dev.stator.server.accounts;
 
+import dev.stator.api.rules.IndexKeyRules;
 import dev.stator.api.shapes.RangeRead;
 import dev.stator.api.shapes.WriteRequest;
 import dev.stator.model.Item;
 import dev.stator.model.codec.ItemCodec;
+import dev.stator.model.error.ApiException;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
@@ -69,6 +71,7 @@ record SavedTable(
                 new RangeRead.Builder(),
                 page -> {
                     for (Item item : page.items().orElseThrow()) {
+                        checkCanBePut(table, item);
                         items.add(ItemCodec.encode(item));
                         spend.accept(ITEM_BYTES + items.getLast().length);
                     }
@@ -81,6 +84,17 @@ record SavedTable(
                 streamTags,
                 streamPolicy,
                 items);
+    }
+
+    /** An item that is older than an index may have a value that the index's key refuses. */
+    private static void checkCanBePut(TableDescriptor table, Item item) {
+        try {
+            IndexKeyRules.checkItem(table, item);
+        } catch (ApiException e) {
+            throw ApiException.validation(
+                    "A saved state cannot hold an item of table %s that PutItem would refuse: %s"
+                            .formatted(table.name(), e.error().message()));
+        }
     }
 
     private static Optional<String> policyOf(LocalRouter router, AdminRequest request)

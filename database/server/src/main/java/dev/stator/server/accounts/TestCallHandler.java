@@ -147,7 +147,7 @@ public final class TestCallHandler implements ApiHandler, AutoCloseable {
                 yield renewed(restore, id);
             }
             case TestCall.DropAccount drop -> {
-                accounts.drop(id, hold);
+                accounts.drop(id, drop.keepStates(), hold);
                 begun.remove(id);
                 yield renewed(drop, id);
             }

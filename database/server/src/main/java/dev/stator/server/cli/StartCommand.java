@@ -58,10 +58,10 @@ final class StartCommand implements Callable<Integer> {
         EmbeddedConfig config =
                 file.embedded(given).withSeed(given.get(Setting.SEED).map(this::seedAt));
         if (given.get(Setting.SEED_EACH_ACCOUNT)
-                && (config.seed().isEmpty() || !config.allowsReset())) {
+                && (config.seed().isEmpty() || !config.isInMemory())) {
             throw new StartException(
                     new StartFailure.WrongSetting(
-                            "--seed-each-account needs --seed, and --in-memory or --allow-reset"));
+                            "--seed-each-account needs --seed and --in-memory"));
         }
         return ServerLifecycle.run(
                         () -> launcher.start(config),

@@ -7,7 +7,7 @@ package dev.stator.server.config;
 public enum EnvironmentVariable {
     STATOR_MEMORY(
             "half of the machine; for 'stator start', 2 GiB at most",
-            "The memory budget of a server: a size such as 4g (384m at least), or a share of the machine or container such as 75%. 'container' means 75% of the container's limit, if it has one. The heap gets 40% of it, up to 30 GiB. With --in-memory, the heap gets 60% of it, or a quarter of the machine if it is not set, and nothing limits the data."),
+            "The memory budget of a server: a size such as 4g (384m at least), or a share of the machine or container such as 75%. 'container' means 75% of the container's limit, if it has one. The heap gets 40% of it, up to 30 GiB. With --in-memory, the heap gets 60% of it, or a quarter of the machine if it is not set, and writes are refused when that is full."),
     STATOR_JAVA_OPTS(
             "the tuning flags",
             "Replaces the tuning flags of the JVM. An -Xmx in it sets the heap; without STATOR_MEMORY, the budget is then 2.5 times the heap, and 75% of the machine at most. -Xmx256m is the smallest heap that is tested under overload. To add flags instead, use JDK_JAVA_OPTIONS."),

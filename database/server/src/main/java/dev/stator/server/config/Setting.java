@@ -89,7 +89,7 @@ public final class Setting<T> {
                     .only(Command.START)
                     .notSecret()
                     .help(
-                            "Load the seed into every empty account, at its first request. Without credentials, each access key of twelve digits is an account. It needs --in-memory or --allow-reset.")
+                            "Load the seed into every empty account, at its first request. Without credentials, each access key of twelve digits is an account. It needs --in-memory.")
                     .orElse("false");
 
     public static final Setting<Boolean> ALLOW_RESET =

@@ -29,6 +29,10 @@ final class ApiFrontDoor {
         this.checks = checks;
     }
 
+    boolean acceptsAnyKey() {
+        return checks.acceptsAnyKey();
+    }
+
     /** Returns the first protocol that accepts a request. */
     ClientProtocol protocolOf(RequestHead head) {
         for (int i = 0; i < protocols.size(); i++) {

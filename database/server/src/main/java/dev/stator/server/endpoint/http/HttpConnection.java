@@ -407,7 +407,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     private Exchange newExchange(HttpRequest request) {
         long now = System.nanoTime();
         long answerNanos = server.config().timeouts().answer().toNanos();
-        RequestHead head = new RequestHead(request, client, browsers());
+        RequestHead head =
+                new RequestHead(request, client, browsers(), server.frontDoor().acceptsAnyKey());
         return new Exchange(
                 this,
                 head,

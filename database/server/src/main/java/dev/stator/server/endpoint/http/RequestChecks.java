@@ -78,7 +78,8 @@ final class RequestChecks {
         RequestHead head = exchange.head();
         if (needsNoSignature(head)) {
             String key = head.headers().get(ACCESS_KEY, "any");
-            return exchange.audit().setSigner(CallerIdentity.ofAnyKey(key, region));
+            return exchange.audit()
+                    .setSigner(inAccountOfPath(CallerIdentity.ofAnyKey(key, region), head));
         }
         Operation operation = head.operation();
         if (operation != null
@@ -96,7 +97,15 @@ final class RequestChecks {
                         sent.bytes(),
                         sent.offset(),
                         sent.length());
-        return exchange.audit().setSigner(verifier.verify(message, service));
+        return exchange.audit().setSigner(inAccountOfPath(verifier.verify(message, service), head));
+    }
+
+    /** The endpoint may name the account of the keys that name none. */
+    private static CallerIdentity inAccountOfPath(CallerIdentity caller, RequestHead head) {
+        String account = head.target().account();
+        return account != null && caller.namesNoAccount()
+                ? new CallerIdentity(account, caller.accessKeyId(), caller.region(), true)
+                : caller;
     }
 
     /** A test may have no SDK at hand, and a signature that is not checked adds nothing. */

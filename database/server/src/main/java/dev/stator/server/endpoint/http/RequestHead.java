@@ -29,10 +29,15 @@ final class RequestHead {
     private @Nullable String allowedOrigin;
     private @Nullable Operation operation;
 
-    RequestHead(HttpRequest request, ClientAddress client, BrowserAccess browsers) {
+    RequestHead(
+            HttpRequest request,
+            ClientAddress client,
+            BrowserAccess browsers,
+            boolean acceptsAnyKey) {
         this.request = request;
         this.client = client;
-        target = RequestTarget.of(request);
+        RequestTarget sent = RequestTarget.of(request);
+        target = acceptsAnyKey ? sent.withAccountApart() : sent;
         HttpHeaders headers = request.headers();
         amzTarget = headers.get(AMZ_TARGET);
         origin = headers.get(HttpHeaderNames.ORIGIN);

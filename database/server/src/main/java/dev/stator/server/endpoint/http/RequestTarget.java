@@ -2,6 +2,8 @@ package dev.stator.server.endpoint.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param pathAndQuery as signatures cover it; at least a slash, or an asterisk
  * @param host the host and port that the client has called; null if it names none
+ * @param account the one that the path began with, on a server that accepts every key
  */
-record RequestTarget(String pathAndQuery, @Nullable String host) {
+record RequestTarget(String pathAndQuery, @Nullable String host, @Nullable String account) {
+    private static final Pattern ACCOUNT = Pattern.compile("/([0-9]{12})(?:/|$|(?=\\?))");
     private static final String[] SCHEMES = {"http://", "https://"};
 
     static RequestTarget of(HttpRequest request) {
@@ -22,7 +26,7 @@ record RequestTarget(String pathAndQuery, @Nullable String host) {
                 return absolute(uri, scheme.length(), host);
             }
         }
-        return new RequestTarget(uri, host);
+        return new RequestTarget(uri, host, null);
     }
 
     /** Parses a full URL. Its host overrides the Host header (section 3.2.2). */
@@ -35,7 +39,18 @@ record RequestTarget(String pathAndQuery, @Nullable String host) {
         String host = authority.substring(authority.indexOf('@') + 1);
         String rest = uri.substring(end);
         return new RequestTarget(
-                rest.startsWith("/") ? rest : "/" + rest, host.isEmpty() ? header : host);
+                rest.startsWith("/") ? rest : "/" + rest, host.isEmpty() ? header : host, null);
+    }
+
+    /** Takes an account from the start of the path, as in the endpoint http://host/000000000042. */
+    RequestTarget withAccountApart() {
+        if (isRoot()) {
+            return this;
+        }
+        Matcher start = ACCOUNT.matcher(pathAndQuery);
+        return start.lookingAt()
+                ? new RequestTarget("/" + pathAndQuery.substring(start.end()), host, start.group(1))
+                : this;
     }
 
     boolean isRoot() {

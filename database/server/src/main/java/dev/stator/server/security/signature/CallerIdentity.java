@@ -26,6 +26,13 @@ public record CallerIdentity(
         this(accountId, accessKeyId, region, isOperator, null);
     }
 
+    /** Returns whether this is one of the keys that share an account where all are accepted. */
+    public boolean namesNoAccount() {
+        return accountId.equals(ANY_ACCOUNT_ID)
+                && !accessKeyId.equals(accountId)
+                && declared == null;
+    }
+
     /** Returns whether an operator's call may be allowed. The router evaluates the policies. */
     public boolean mayOperate() {
         return isOperator || (declared != null && declared.policies() != null);

@@ -163,7 +163,7 @@ class MemoryBudgetTest {
         "start --stop-on-eof --in-memory,Serial",
         "start --in-memory --seed s --seed-each-account,Serial",
         "start --in-memory --seed s,G1",
-        "start --allow-reset --seed-each-account --stop-on-eof,G1"
+        "start --allow-reset --stop-on-eof,G1"
     })
     void onlyAServerForTestsHasTheSerialCollector(String arguments, String collector)
             throws IOException {
