@@ -35,7 +35,10 @@ function pointTo(variable, fixedKey) {
   env.AWS_IGNORE_CONFIGURED_ENDPOINT_URLS = 'false';
 }
 
-/** With another endpoint, or the key of another account, the tests would share tables that nothing resets. */
+/**
+ * With another endpoint, or the key of another account, the tests would share tables that nothing resets.
+ * With a key of AWS, a client that ignores the endpoint would change real tables.
+ */
 function checkUnchanged() {
   const { env } = process;
   const changed = (/** @type {string} */ name) =>
@@ -43,7 +46,7 @@ function checkUnchanged() {
   if (env.AWS_ENDPOINT_URL_DYNAMODB !== `${env.STATOR_TEST_ENDPOINT}/${env.STATOR_TEST_KEY}`) {
     throw changed('AWS_ENDPOINT_URL_DYNAMODB');
   }
-  if (env.AWS_ACCESS_KEY_ID !== env.STATOR_TEST_KEY && /^[0-9]{12}$/.test(env.AWS_ACCESS_KEY_ID ?? '')) {
+  if (env.AWS_ACCESS_KEY_ID !== env.STATOR_TEST_KEY && /^([0-9]{12}|A[KS]IA\w{16}(?<!EXAMPLE))$/.test(env.AWS_ACCESS_KEY_ID ?? '')) {
     throw changed('AWS_ACCESS_KEY_ID');
   }
 }

@@ -89,11 +89,14 @@ def _stator_reset(pytestconfig: pytest.Config) -> None:
 
 
 def _check_unchanged(account: Account) -> None:
-    """With another endpoint, or the key of another account, the tests would share tables that nothing resets."""
+    """With another endpoint, or the key of another account, the tests would share tables that nothing resets.
+
+    With a key of AWS, a client that ignores the endpoint would change real tables.
+    """
     key = os.environ.get("AWS_ACCESS_KEY_ID", "")
     if os.environ.get("AWS_ENDPOINT_URL_DYNAMODB") != account.endpoint:
         changed = "AWS_ENDPOINT_URL_DYNAMODB"
-    elif key != account.access_key_id and re.fullmatch("[0-9]{12}", key):
+    elif key != account.access_key_id and re.fullmatch(r"[0-9]{12}|A[KS]IA\w{16}(?<!EXAMPLE)", key):
         changed = "AWS_ACCESS_KEY_ID"
     else:
         return

@@ -2,19 +2,28 @@ package dev.stator.conformance.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
@@ -24,12 +33,16 @@ import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexDescri
 import software.amazon.awssdk.services.dynamodb.model.GlobalSecondaryIndexUpdate;
 import software.amazon.awssdk.services.dynamodb.model.IndexStatus;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
+import software.amazon.awssdk.services.dynamodb.model.ScanResponse;
+import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
+import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 
 /** Fills a server that keeps its data in 512 MiB. */
 @Tag("soak")
 class FullMemoryTest {
     private static final int TABLES = 2_500;
     private static final int LARGE_ITEMS_MAX = 2_000;
+    private static final int WRITERS = 3;
 
     /** These fill half of the heap, so that a copy of them does not fit. */
     private static final int LARGE_ITEMS = 400;
@@ -66,6 +79,53 @@ class FullMemoryTest {
                     .ignoreExceptions()
                     .untilAsserted(() -> put(client, "table1", 0));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--request-log, false", "--stop-on-eof, false", "--stop-on-eof, true"})
+    void theIndexesKeepUpWithClientsThatFillIt(String flag, boolean isTransacted) throws Exception {
+        try (Program server = serve(flag);
+                DynamoDbClient client = server.client();
+                ExecutorService writers = Executors.newFixedThreadPool(WRITERS)) {
+            create(client, "filled");
+            Callable<Throwable> fill =
+                    () ->
+                            catchThrowable(() ->
+                                    IntStream.range(0, LARGE_ITEMS_MAX)
+                                            .forEach(_ -> putBatch(client, isTransacted)));
+            for (Future<Throwable> end : writers.invokeAll(Collections.nCopies(WRITERS, fill))) {
+                assertThat(end.get()).hasMessageContaining("memory is full");
+            }
+
+            assertThat(count(client, "one")).isEqualTo(count(client, null)).isPositive();
+        }
+    }
+
+    private static void putBatch(DynamoDbClient client, boolean isTransacted) {
+        List<WriteRequest> puts = new ArrayList<>();
+        List<TransactWriteItem> actions = new ArrayList<>();
+        for (int i = 0; i < 25; i++) {
+            AttributeValue id = text(UUID.randomUUID().toString());
+            var item = Map.of("id", id, "one", id, "two", id, "text", text("x".repeat(20_000)));
+            puts.add(WriteRequest.builder().putRequest(put -> put.item(item)).build());
+            actions.add(
+                    TransactWriteItem.builder()
+                            .put(put -> put.tableName("filled").item(item))
+                            .build());
+        }
+        if (isTransacted) {
+            client.transactWriteItems(transaction -> transaction.transactItems(actions));
+        } else {
+            client.batchWriteItem(batch -> batch.requestItems(Map.of("filled", puts)));
+        }
+    }
+
+    private static int count(DynamoDbClient client, String index) {
+        return client
+                .scanPaginator(it -> it.tableName("filled").indexName(index).select("COUNT"))
+                .stream()
+                .mapToInt(ScanResponse::count)
+                .sum();
     }
 
     @Test

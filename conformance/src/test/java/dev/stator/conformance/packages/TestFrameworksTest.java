@@ -167,7 +167,7 @@ class TestFrameworksTest {
 
         Files.writeString(
                 project.resolve("conftest.py"),
-                "import os; os.environ['AWS_ACCESS_KEY_ID'] = '000000000000'");
+                "import os; os.environ['AWS_ACCESS_KEY_ID'] = 'AKIA' + 16 * 'A'");
         assertThatThrownBy(() -> run(project, "../venv/bin/python", "-m", "pytest"))
                 .hasMessageContaining("have changed AWS_ACCESS_KEY_ID");
     }

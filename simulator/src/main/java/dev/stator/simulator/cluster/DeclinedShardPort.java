@@ -37,7 +37,7 @@ abstract class DeclinedShardPort implements ShardPort {
     @Override
     @NotSimulated
     public final MemoryState memory() {
-        return MemoryState.FREE;
+        return MemoryState.UNUSED;
     }
 
     @Override

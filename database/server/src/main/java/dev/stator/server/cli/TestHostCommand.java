@@ -12,6 +12,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +117,8 @@ final class TestHostCommand implements Callable<Integer> {
             running.put(url, server);
             return "started " + url;
         } catch (StartException e) {
-            return "failed " + e.failure().toString().replaceAll("\\R", " ");
+            String line = FailureLine.of(e.failure(), new PortHolder(Path.of("/proc"))).text();
+            return "failed " + line.replaceAll("\\R", " ");
         }
     }
 }

@@ -8,10 +8,12 @@ import dev.stator.protocol.format.TableMetadata;
 import dev.stator.protocol.messages.IndexMessage;
 import dev.stator.replication.Invariants;
 import dev.stator.replication.NodeId;
+import dev.stator.storagenode.partition.MemoryState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,6 +55,9 @@ public final class FeedSender {
 
     /** Fewer bytes are truncated this long after the last truncation. */
     static final long TRUNCATE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** In memory, writes wait for an index that lacks more bytes of records than this. */
+    static final long IN_MEMORY_LAG_BYTES_MAX = 1L << 20;
 
     private final FeedHost host;
     private final TreeMap<TableId, IndexFeed> feeds = new TreeMap<>();
@@ -157,6 +162,25 @@ public final class FeedSender {
                 .mapToLong(feed -> recordedBytes - feed.doneBytes())
                 .max()
                 .orElse(0);
+    }
+
+    /**
+     * Returns an index that a write should wait for. What an index lacks will take memory later,
+     * when the write can no longer be refused. A small change log would also lose it.
+     */
+    public Optional<TableId> indexToAwait() {
+        if (feeds.isEmpty()) {
+            return Optional.empty();
+        }
+        long doneBytesMin = host.records().recordedBytes() - IN_MEMORY_LAG_BYTES_MAX;
+        for (Map.Entry<TableId, IndexFeed> feed : feeds.entrySet()) {
+            if (feed.getValue().doneBytes() < doneBytesMin && !feed.getValue().isRepairing()) {
+                MemoryState memory = host.memory();
+                boolean helps = memory == MemoryState.FREE || memory == MemoryState.FULL;
+                return helps ? Optional.of(feed.getKey()) : Optional.empty();
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns how far each index is behind. */

@@ -314,7 +314,7 @@ final class IndexFeed {
         boolean mayReadItems =
                 lacksItems
                         && isAsNewAsIndex()
-                        && (isRepairing ? host.serves() : memory == MemoryState.FREE);
+                        && (isRepairing ? host.serves() : memory != MemoryState.FULL);
         if (mayReadItems && (backfillIsNext || !hasRecords)) {
             backfillIsNext = false;
             readItems();

@@ -1,7 +1,10 @@
 package dev.stator.storagenode.partition;
 
-/** How much room a node has that keeps its data in memory. A node with a disk is always FREE. */
+/** How much room a node has that keeps its data in memory. */
 public enum MemoryState {
+    /** The node keeps its data on a disk instead. */
+    UNUSED,
+
     FREE,
 
     /** The routers refuse what would add data, and the backfills of new indexes wait. */

@@ -166,6 +166,29 @@ class BackfillTest extends FeedSenderFixture {
     }
 
     @Test
+    void inMemoryAWriteIsToWaitForAnIndexThatIsFarBehind() {
+        table.define(IndexStatus.ACTIVE);
+        table.settle();
+        Replica leader = table.table.leader();
+        table.put("k", LOW);
+        table.commit();
+        assertThat(leader.feedSender.indexToAwait()).isEmpty();
+        for (int i = 0; i <= FeedSender.IN_MEMORY_LAG_BYTES_MAX / BIG_CHARS; i++) {
+            table.put(IndexedTable.item("k" + i, LOW, "x".repeat(BIG_CHARS)));
+        }
+        table.commit();
+        assertThat(leader.feedSender.indexToAwait()).contains(table.index().placement().id());
+
+        leader.memory = MemoryState.EXHAUSTED;
+        assertThat(leader.feedSender.indexToAwait()).isEmpty();
+        leader.memory = MemoryState.UNUSED;
+        assertThat(leader.feedSender.indexToAwait()).isEmpty();
+        leader.memory = MemoryState.FREE;
+        table.settle();
+        assertThat(leader.feedSender.indexToAwait()).isEmpty();
+    }
+
+    @Test
     void aBackfillWaitsForMemory() {
         table.put("k", LOW);
         table.commit();

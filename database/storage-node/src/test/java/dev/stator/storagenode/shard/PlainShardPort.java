@@ -66,7 +66,7 @@ public interface PlainShardPort extends ShardPort {
 
     @Override
     default MemoryState memory() {
-        return MemoryState.FREE;
+        return MemoryState.UNUSED;
     }
 
     @Override

@@ -159,7 +159,7 @@ public final class HeapGuard {
             }
             if (isExhausted && !wasExhausted) {
                 LOG.warn(
-                        "the memory is exhausted: until tables or items are deleted, global indexes get no further changes");
+                        "the memory is exhausted: global indexes get no further changes until there is room, so delete a table or an index, or drop an account");
             }
         }
         return isFull;

@@ -358,7 +358,10 @@ final class NodeShardPort implements ShardPort {
 
     @Override
     public MemoryState memory() {
-        return node.clusterContext().memory().map(it -> it.state().get()).orElse(MemoryState.FREE);
+        return node.clusterContext()
+                .memory()
+                .map(it -> it.state().get())
+                .orElse(MemoryState.UNUSED);
     }
 
     @Override

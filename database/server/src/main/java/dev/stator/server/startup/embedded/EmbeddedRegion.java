@@ -214,7 +214,7 @@ final class EmbeddedRegion {
                 nodeThreads(http.threads(), shards),
                 shards,
                 process.memory,
-                () -> process.heap.map(HeapGuard::state).orElse(MemoryState.FREE),
+                () -> process.heap.map(HeapGuard::state).orElse(MemoryState.UNUSED),
                 process.settings,
                 archive,
                 new JobPorts(routers.loads(monitorLoop), process.buckets),

@@ -214,7 +214,7 @@ public interface ShardPort {
      * Waits a few seconds at most until a global secondary index has all earlier writes to its
      * table.
      *
-     * @param table the table or index that is read
+     * @param table the table or index that is read, or an index of the table that is written
      * @return false if no write is known to be missing, in which case {@code then} never runs
      */
     boolean awaitIndex(TableId table, Tenant reader, Runnable then);

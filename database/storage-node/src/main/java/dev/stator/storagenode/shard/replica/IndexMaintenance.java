@@ -152,6 +152,11 @@ public final class IndexMaintenance implements FeedHost {
         return feedSender.lags();
     }
 
+    /** See {@link FeedSender#indexToAwait}. */
+    Optional<TableId> indexToAwait() {
+        return feedSender.indexToAwait();
+    }
+
     /** Returns the size of the change records that some index has not applied. */
     public long unappliedBytes() {
         feedSender.advance();

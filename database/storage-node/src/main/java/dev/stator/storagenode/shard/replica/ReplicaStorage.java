@@ -210,23 +210,46 @@ public final class ReplicaStorage implements PartitionHost {
             Address from, Message.PartitionCall call, BatchAnswers.@Nullable Slot slot) {
         host.onCall();
         shard.calls().count(call.tenant());
+        long arrivedNanos = shard.nowNanos();
+        Optional<TableId> index = indexToAwait(call.request());
         boolean waits =
-                call.request() instanceof PartitionRequest.Range
+                index.isPresent()
                         && shard.port()
                                 .awaitIndex(
-                                        new TableId(descriptor.tableId()),
+                                        index.get(),
                                         call.tenant(),
-                                        () -> handle(from, call, slot));
+                                        () -> handle(from, call, slot, arrivedNanos));
         if (!waits) {
-            handle(from, call, slot);
+            handle(from, call, slot, arrivedNanos);
         }
     }
 
+    /** A read waits for the index that it reads, and a write for one that is far behind. */
+    private Optional<TableId> indexToAwait(PartitionRequest<?> request) {
+        if (request instanceof PartitionRequest.Range) {
+            return Optional.of(new TableId(descriptor.tableId()));
+        }
+        boolean adds =
+                request instanceof PartitionRequest.Write write
+                        ? mayAdd(write.change())
+                        : request instanceof PartitionRequest.Prepare prepare
+                                && prepare.change().filter(ReplicaStorage::mayAdd).isPresent();
+        return adds && replica.isUsable() ? replica.indexes().indexToAwait() : Optional.empty();
+    }
+
+    private static boolean mayAdd(PartitionRequest.Change change) {
+        return !(change instanceof PartitionRequest.Change.Delete
+                || change instanceof PartitionRequest.Change.Purge);
+    }
+
     private void handle(
-            Address from, Message.PartitionCall call, BatchAnswers.@Nullable Slot slot) {
+            Address from,
+            Message.PartitionCall call,
+            BatchAnswers.@Nullable Slot slot,
+            long arrivedNanos) {
         if (!replica.isUsable()) {
             answer(
-                    RemoteCaller.of(from, call, null, slot, shard.nowNanos()),
+                    RemoteCaller.of(from, call, null, slot, arrivedNanos),
                     new PartitionResponse.NotHere());
             return;
         }
@@ -235,7 +258,7 @@ public final class ReplicaStorage implements PartitionHost {
                 throttling.mode() == ThrottlingMode.OFF
                         ? null
                         : caps(throttling).examine(throttling, partition, call, shard.nowNanos());
-        RemoteCaller caller = RemoteCaller.of(from, call, examined, slot, shard.nowNanos());
+        RemoteCaller caller = RemoteCaller.of(from, call, examined, slot, arrivedNanos);
         if (examined != null && examined.isThrottled()) {
             accessed(examined.key(), examined.writes());
             answer(caller, PartitionResponse.Refused.THROTTLED);
