@@ -19,6 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,7 +121,7 @@ class FullMemoryTest {
         }
     }
 
-    private static int count(DynamoDbClient client, String index) {
+    private static int count(DynamoDbClient client, @Nullable String index) {
         return client
                 .scanPaginator(it -> it.tableName("filled").indexName(index).select("COUNT"))
                 .stream()
