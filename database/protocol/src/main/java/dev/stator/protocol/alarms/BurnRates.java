@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds the subjects that use up their error budget too quickly. The burn rate is the part of
@@ -133,6 +134,14 @@ public final class BurnRates {
         for (SlidingWindow window : known.computeIfAbsent(kept, _ -> new Windows()).all) {
             window.advance(nowSecond);
             window.add(requests, failed);
+        }
+    }
+
+    /** Forgets the requests of these accounts and of their tables. */
+    public void forget(Set<String> accountIds) {
+        Map<Key, Windows> known = kinds.get(Subject.Kind.TABLE);
+        if (known != null && !accountIds.isEmpty()) {
+            known.keySet().removeIf(key -> accountIds.contains(key.subject.account()));
         }
     }
 

@@ -128,6 +128,7 @@ public final class Accounts {
     void drop(String accountId, boolean keepsStates, Runnable triggersEnded)
             throws InterruptedException {
         clear(accountId, triggersEnded);
+        regions.forEach(region -> region.onDropped().accept(accountId));
         if (!keepsStates) {
             states.deleteAll(accountId);
         }

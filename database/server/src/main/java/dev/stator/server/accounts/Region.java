@@ -12,10 +12,12 @@ import java.util.function.Consumer;
  *
  * @param loop runs the region's {@linkplain Routers#local local router}
  * @param onClockMoved has the partitions of some tables look for expired items
+ * @param onDropped takes an account that is gone, to free what was counted for it
  */
 public record Region(
         String name,
         Routers routers,
         EventLoop loop,
         AccountClocks clocks,
-        Consumer<Set<TableId>> onClockMoved) {}
+        Consumer<Set<TableId>> onClockMoved,
+        Consumer<String> onDropped) {}

@@ -8,7 +8,11 @@ import dev.stator.protocol.alarms.Condition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,6 +60,12 @@ public final class Alarms {
     private final Deque<CountSample> delayed = new ArrayDeque<>();
     private final AtomicBoolean hasFailedOver = new AtomicBoolean();
 
+    /** The accounts that tests have dropped since the last check. */
+    private final Queue<String> dropped = new ConcurrentLinkedQueue<>();
+
+    /** Those of the last checks. They wait until their last counts have left {@link #delayed}. */
+    private final Deque<Set<String>> delayedDrops = new ArrayDeque<>();
+
     /** The times, in seconds, of the recent failovers that the burn rates have ignored. */
     private final Deque<Long> failovers = new ArrayDeque<>();
 
@@ -78,6 +88,11 @@ public final class Alarms {
     /** Records that this node or another one has lost its leases. Any thread may call this. */
     public void onFailover() {
         hasFailedOver.set(true);
+    }
+
+    /** Frees the burn rates of an account and its tables, soon. Any thread may call this. */
+    public void onAccountDropped(String accountId) {
+        dropped.add(accountId);
     }
 
     /** Returns the alarms that have ended recently, and then those that fire. */
@@ -154,7 +169,20 @@ public final class Alarms {
                 ofKind.forEach((subject, counts) -> burnRates.add(subject, counts, second));
             }
         }
+        forgetDroppedAccounts();
         return burnRates.conditions(second);
+    }
+
+    private void forgetDroppedAccounts() {
+        Set<String> accountIds = new HashSet<>();
+        for (String id = dropped.poll(); id != null; id = dropped.poll()) {
+            accountIds.add(id);
+        }
+        delayedDrops.add(accountIds);
+        // An event loop may publish the account's last counts after this check.
+        if (delayedDrops.size() > DELAY_CHECKS + 1) {
+            burnRates.forget(delayedDrops.remove());
+        }
     }
 
     private boolean isInFailover(long second) {

@@ -26,7 +26,7 @@ public final class LoopCounts {
     static final long FROZEN_MILLIS_MIN = 1_500;
 
     /** A table is evicted if it has had no request between two cleanups. */
-    private static final long CLEANUP_TICKS = TimeUnit.MINUTES.toMillis(5) / TICK_MILLIS;
+    private static final long CLEANUP_TICKS = TimeUnit.SECONDS.toMillis(5) / TICK_MILLIS;
 
     private static final class SubjectSlot {
         private final Subject subject;

@@ -247,7 +247,8 @@ final class EmbeddedRegion {
                 routers,
                 monitorLoop,
                 clocks,
-                tables -> nodes().forEach(node -> node.onClockMoved(tables)));
+                tables -> nodes().forEach(node -> node.onClockMoved(tables)),
+                monitor.alarms()::onAccountDropped);
     }
 
     /** Returns the file that records what a seed has loaded; empty in memory. */

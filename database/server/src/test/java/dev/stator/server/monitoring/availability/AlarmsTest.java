@@ -45,6 +45,24 @@ class AlarmsTest {
         assertThat(alarms.all()).extracting(Alarm::name).contains("AvailabilityBurnsFast");
     }
 
+    @Test
+    void aDroppedAccountIsForgottenWithTheCountsThatComeLate() {
+        List.of("1", "2").forEach(this::failRequestsOf);
+        alarms.onAccountDropped("1");
+        pass(1, 0);
+        failRequestsOf("1");
+        pass(60, 0);
+
+        assertThat(alarms.all())
+                .filteredOn(Alarm::fires)
+                .extracting(Alarm::subject)
+                .containsExactly("table music of account 2, writes");
+    }
+
+    private void failRequestsOf(String account) {
+        measures.report(Subject.table(account, "music"), Access.WRITE, 100, 100, 1);
+    }
+
     private void failOver() {
         pass(2, 30);
         alarms.onFailover();
