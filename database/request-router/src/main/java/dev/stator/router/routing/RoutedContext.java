@@ -6,6 +6,7 @@ import dev.stator.api.shapes.ApiResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.policy.Principal;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -59,6 +60,11 @@ final class RoutedContext implements OperationContext {
     @Override
     public void authorize(IamResource resource) {
         authorize(operation().action(), resource);
+    }
+
+    @Override
+    public void authorize(IamAction action, IamResource resource) {
+        authorize(action, resource, RequestKeys.NONE);
     }
 
     @Override
@@ -294,7 +300,7 @@ final class RoutedContext implements OperationContext {
     @Override
     public String callerArn() {
         return run.caller().declared() == null
-                ? OperationContext.super.callerArn()
+                ? Principal.asArn(accountId())
                 : run.caller().principal().arn();
     }
 

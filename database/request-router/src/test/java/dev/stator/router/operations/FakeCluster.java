@@ -12,6 +12,7 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.policy.Principal;
 import dev.stator.model.table.IndexEntries;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.SecondaryIndex;
@@ -266,6 +267,51 @@ public final class FakeCluster {
         @Override
         public String accountId() {
             return caller;
+        }
+
+        @Override
+        public String callerArn() {
+            return Principal.asArn(accountId());
+        }
+
+        @Override
+        public void authorize(IamAction action, IamResource resource) {
+            authorize(action, resource, RequestKeys.NONE);
+        }
+
+        @Override
+        public void takeDenials(Consumer<List<Denial>> then) {
+            then.accept(List.of());
+        }
+
+        @Override
+        public void tryPolicy(String document, boolean isNew, Consumer<Boolean> then) {
+            then.accept(true);
+        }
+
+        @Override
+        public boolean wouldRefuse(IamAction action, IamResource.Bucket objects) {
+            return false;
+        }
+
+        @Override
+        public Optional<String> fixedRegion() {
+            return Optional.of(region());
+        }
+
+        @Override
+        public String principalArn() {
+            return callerArn();
+        }
+
+        @Override
+        public void batchCalls(Runnable calls) {
+            calls.run();
+        }
+
+        @Override
+        public long roundTripNanos() {
+            return 0;
         }
 
         @Override

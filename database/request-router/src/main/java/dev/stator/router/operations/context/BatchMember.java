@@ -1,6 +1,5 @@
 package dev.stator.router.operations.context;
 
-import dev.stator.api.catalogue.IamAction;
 import dev.stator.api.catalogue.Operation;
 import dev.stator.api.shapes.ApiResponse;
 import dev.stator.model.error.ApiError;
@@ -14,7 +13,6 @@ import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.capacity.PageUnits;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
-import dev.stator.protocol.throttling.Quotas;
 import dev.stator.replication.GroupId;
 import dev.stator.router.operations.context.OperationContext.NodeAnswer;
 import dev.stator.router.operations.context.OperationContext.Outcome;
@@ -31,12 +29,13 @@ import java.util.function.Consumer;
  * The context of one member of a batch: what would end an operation ends this member alone. After
  * that nothing is delivered to it any more.
  */
-public final class BatchMember implements OperationContext {
+public final class BatchMember extends ForwardingContext {
     private final OperationContext batch;
     private final Consumer<ApiError> whenFailed;
     private boolean hasFailed;
 
     public BatchMember(OperationContext batch, Consumer<ApiError> whenFailed) {
+        super(batch);
         this.batch = batch;
         this.whenFailed = whenFailed;
     }
@@ -54,46 +53,6 @@ public final class BatchMember implements OperationContext {
     }
 
     @Override
-    public String accountId() {
-        return batch.accountId();
-    }
-
-    @Override
-    public String callerArn() {
-        return batch.callerArn();
-    }
-
-    @Override
-    public Quotas quotas() {
-        return batch.quotas();
-    }
-
-    @Override
-    public boolean leadersCountIndexes() {
-        return batch.leadersCountIndexes();
-    }
-
-    @Override
-    public long elapsedNanos() {
-        return batch.elapsedNanos();
-    }
-
-    @Override
-    public int featureLevel() {
-        return batch.featureLevel();
-    }
-
-    @Override
-    public RemoteRegions remoteRegions() {
-        return batch.remoteRegions();
-    }
-
-    @Override
-    public TriggerRules triggerRules() {
-        return batch.triggerRules();
-    }
-
-    @Override
     public void runInternally(
             String accountId,
             Operation operation,
@@ -103,34 +62,10 @@ public final class BatchMember implements OperationContext {
         throw new IllegalStateException("a member of a batch runs no other request");
     }
 
+    /** The batch has taken the denials, and runs no member that has one. */
     @Override
-    public Operation operation() {
-        return batch.operation();
-    }
-
-    @Override
-    public void authorize(IamResource resource) {
-        batch.authorize(resource);
-    }
-
-    @Override
-    public void authorize(IamAction action, IamResource resource, RequestKeys keys) {
-        batch.authorize(action, resource, keys);
-    }
-
-    @Override
-    public String region() {
-        return batch.region();
-    }
-
-    @Override
-    public boolean isOwnRegion(String region) {
-        return batch.isOwnRegion(region);
-    }
-
-    @Override
-    public long arrivedAtMillis() {
-        return batch.arrivedAtMillis();
+    public void takeDenials(Consumer<List<Denial>> then) {
+        then.accept(List.of());
     }
 
     @Override
@@ -142,11 +77,6 @@ public final class BatchMember implements OperationContext {
     public void findPartition(
             TableDescriptor table, GroupId group, Consumer<Optional<PartitionDescriptor>> then) {
         batch.findPartition(table, group, found -> step(() -> then.accept(found)));
-    }
-
-    @Override
-    public Optional<GroupId> knownGroup(TableDescriptor table, PlacementKey key) {
-        return batch.knownGroup(table, key);
     }
 
     @Override

@@ -7,7 +7,6 @@ import dev.stator.api.shapes.ApiResponse;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.key.PlacementKey;
-import dev.stator.model.policy.Principal;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -38,9 +37,7 @@ import java.util.function.Consumer;
 public interface OperationContext extends RequestContext {
 
     /** The caller as a denial names it: the account's root, unless the credentials declare it. */
-    default String callerArn() {
-        return Principal.asArn(accountId());
-    }
+    String callerArn();
 
     /** Returns the quotas of the caller's account. */
     Quotas quotas();
@@ -68,9 +65,7 @@ public interface OperationContext extends RequestContext {
      * the router holds back the table, every call and the answer until all access checks so far are
      * decided. A denial ends the request.
      */
-    default void authorize(IamAction action, IamResource resource) {
-        authorize(action, resource, RequestKeys.NONE);
-    }
+    void authorize(IamAction action, IamResource resource);
 
     /** Authorizes an action with condition keys that come from the request. */
     void authorize(IamAction action, IamResource resource, RequestKeys keys);
@@ -84,9 +79,7 @@ public interface OperationContext extends RequestContext {
      * its last look-up: a denial that is not taken ends the request at its next call, answer or
      * error.
      */
-    default void takeDenials(Consumer<List<Denial>> then) {
-        then.accept(List.of());
-    }
+    void takeDenials(Consumer<List<Denial>> then);
 
     /**
      * Reports whether the first access check would still be allowed if its resource had this
@@ -94,24 +87,16 @@ public interface OperationContext extends RequestContext {
      *
      * @param isNew false for a policy that is restored, which a strict server accepts too
      */
-    default void tryPolicy(String document, boolean isNew, Consumer<Boolean> then) {
-        then.accept(true);
-    }
+    void tryPolicy(String document, boolean isNew, Consumer<Boolean> then);
 
     /** Returns whether authorizing this action would end the request. It adds no access check. */
-    default boolean wouldRefuse(IamAction action, IamResource.Bucket objects) {
-        return false;
-    }
+    boolean wouldRefuse(IamAction action, IamResource.Bucket objects);
 
     /** The cluster's region; empty where it has none, so that each caller chooses one. */
-    default Optional<String> fixedRegion() {
-        return Optional.of(region());
-    }
+    Optional<String> fixedRegion();
 
     /** The caller's user or role, as the condition key aws:PrincipalArn has it. */
-    default String principalArn() {
-        return callerArn();
-    }
+    String principalArn();
 
     /** Whether ARNs of a region name tables of this cluster. */
     boolean isOwnRegion(String region);
@@ -145,9 +130,7 @@ public interface OperationContext extends RequestContext {
     /**
      * Makes the calls of a batch. Its writes to one partition may travel and be logged together.
      */
-    default void batchCalls(Runnable calls) {
-        calls.run();
-    }
+    void batchCalls(Runnable calls);
 
     /**
      * Sends a range read to the partition where it begins: at its low end if forward, else at its
@@ -203,9 +186,7 @@ public interface OperationContext extends RequestContext {
             Consumer<ApiError> failed);
 
     /** The longest round trip between two zones; zero if they are near each other. */
-    default long roundTripNanos() {
-        return 0;
-    }
+    long roundTripNanos();
 
     /**
      * Reserves memory for the results that a vector search keeps. The router itself reserves it for
@@ -213,7 +194,7 @@ public interface OperationContext extends RequestContext {
      *
      * @throws ApiException if not enough memory is free
      */
-    default void reserve(long bytes) {}
+    void reserve(long bytes);
 
     /** Continues after a pause, unless the request has ended by then. */
     void after(long nanos, Runnable then);
