@@ -64,7 +64,17 @@ async function requestsOf(key) {
     message: each.Message,
     readUnits: each.ReadUnits,
     writeUnits: each.WriteUnits,
+    faults: each.Faults.map((/** @type {any} */ it) => ({ kind: it.Kind, description: it.Description, advice: it.Advice })),
   }));
+}
+
+/** @param {import('./types/testing.cjs').FaultOptions} options */
+function membersOf({ operation, table, times, millis, ...others }) {
+  const unknown = Object.keys(others).at(0);
+  if (unknown !== undefined) {
+    throw new Error(`stator: a fault has no option '${unknown}'. The options are operation, table, times and millis.`);
+  }
+  return { Operation: operation, TableName: table, Times: times, Millis: millis };
 }
 
 /**
@@ -90,6 +100,10 @@ function accountOf(key) {
     setTime: (time) => send('SetTime', { Time: time.toISOString() }),
     advanceTime: (seconds) => send('SetTime', { AdvanceSeconds: seconds }),
     requests: () => requestsOf(key()),
+    setFaults: (faults) => send('SetFaults', { Faults: faults }),
+    injectFault: (kind, options = {}) => send('InjectFault', { Kind: kind, ...membersOf(options) }),
+    pauseIndex: (table, index) => send('PauseIndex', { TableName: table, IndexName: index }),
+    resumeIndex: (table, index) => send('ResumeIndex', { TableName: table, IndexName: index }),
   };
 }
 
@@ -106,4 +120,18 @@ async function renew() {
   await call(variable('STATOR_TEST_KEY'), 'DropAccount', { KeepStates: true });
 }
 
-module.exports = { account, newAccount, renew };
+/**
+ * Gives the next test the faults of the configuration.
+ * @param {string} faults
+ * @param {string} testName
+ */
+async function beginFaults(faults, testName) {
+  await call(variable('STATOR_TEST_KEY'), 'SetFaults', { Faults: `none,${faults}`, TestName: testName.slice(0, 1000) });
+}
+
+/** @returns {Promise<string>} empty if the account has had no fault */
+async function faultReport() {
+  return (await call(variable('STATOR_TEST_KEY'), 'GetFaultReport')).Lines.join('\n');
+}
+
+module.exports = { account, beginFaults, faultReport, newAccount, renew };

@@ -1,11 +1,12 @@
-// What runs before each test.
-const { renew } = require('./account.cjs');
+// What runs before and after each test.
+const { beginFaults, faultReport, renew } = require('./account.cjs');
 const { checkUnchanged } = require('./variables.cjs');
 
 /**
  * @typedef {object} Settings
  * @property {string} variable the one that has the server's endpoint
  * @property {boolean} reset
+ * @property {string} [faults]
  */
 
 /** The server answers every call within half of it. */
@@ -14,15 +15,24 @@ const TIMEOUT_MILLIS = 60_000;
 /**
  * A file of tests keeps one key, because an SDK's client reads the variables only once.
  * @param {Settings} settings
- * @param {(action: () => Promise<void>, timeoutMillis: number) => void} beforeEach
+ * @param {string} testName
  */
-function renewBeforeEach(settings, beforeEach) {
-  beforeEach(async () => {
-    checkUnchanged();
-    if (settings.reset) {
-      await renew();
-    }
-  }, TIMEOUT_MILLIS);
+async function beforeTest(settings, testName) {
+  checkUnchanged();
+  if (settings.reset) {
+    await renew();
+  }
+  if (settings.faults) {
+    await beginFaults(settings.faults, testName);
+  }
 }
 
-module.exports = { renewBeforeEach, TIMEOUT_MILLIS };
+/** Adds the faults to the errors of a test that has failed, where every reporter shows them. */
+async function afterFailure() {
+  const report = await faultReport();
+  if (report !== '') {
+    throw Object.assign(new Error(report), { stack: report });
+  }
+}
+
+module.exports = { afterFailure, beforeTest, TIMEOUT_MILLIS };

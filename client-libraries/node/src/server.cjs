@@ -12,15 +12,15 @@ const { pointTo } = require('./variables.cjs');
  * @returns {Promise<import('./hooks.cjs').Settings>} the same in each run, so that Jest's cache stays valid
  */
 async function serve(options, directory) {
-  const unknown = Object.keys(options).find((name) => !['seed', 'flags', 'reset'].includes(name));
+  const unknown = Object.keys(options).find((name) => !['seed', 'flags', 'reset', 'faults'].includes(name));
   if (unknown !== undefined) {
-    throw new Error(`stator: there is no option '${unknown}'. The options are seed, flags and reset.`);
+    throw new Error(`stator: there is no option '${unknown}'. The options are seed, flags, reset and faults.`);
   }
   const flags = flagsOf(options, directory);
   const variable = `STATOR_TEST_${createHash('sha256').update(JSON.stringify(flags)).digest('hex').slice(0, 16)}`;
   process.env[variable] ??= await start(flags);
   pointTo(variable); // A global set-up runs in this process, and must not reach AWS.
-  return { variable, reset: options.reset ?? true };
+  return { variable, reset: options.reset ?? true, faults: options.faults };
 }
 
 /**

@@ -5,7 +5,9 @@ from __future__ import annotations
 import math
 import os
 import re
+from collections.abc import Generator
 from importlib import metadata
+from typing import Any
 
 import pytest
 
@@ -22,6 +24,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addini("stator_seed", "The directory of 'stator start --seed', relative to the root directory.")
     parser.addini("stator_flags", "Further flags of 'stator start'.", type="args")
     parser.addini("stator_reset", "Whether each test begins anew.", type="bool", default=True)
+    parser.addini("stator_faults", "The faults that each test gets, as for 'stator start --faults'.")
 
 
 def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
@@ -78,7 +81,7 @@ def _botocore_version() -> tuple[float, ...]:
 
 
 @pytest.fixture(autouse=True)
-def _stator_reset(pytestconfig: pytest.Config) -> None:
+def _stator_reset(pytestconfig: pytest.Config, request: pytest.FixtureRequest) -> None:
     """A worker keeps one key, because a client reads the variables only once. Dropping the account makes it new."""
     account = pytestconfig.stash.get(_ACCOUNT, None)
     if account is None:
@@ -86,6 +89,23 @@ def _stator_reset(pytestconfig: pytest.Config) -> None:
     _check_unchanged(account)
     if pytestconfig.getini("stator_reset"):
         account.drop(keep_states=True)
+    faults = pytestconfig.getini("stator_faults")
+    if faults:
+        account.set_faults(f"none,{faults}", test_name=request.node.nodeid[:1000])
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+    report = (yield).get_result()
+    account = item.config.stash.get(_ACCOUNT, None)
+    if account is None or not report.failed:
+        return
+    try:
+        text = account.fault_report()
+    except StatorError as error:  # Raised here, it would end the whole run.
+        text = str(error)
+    if text:
+        report.sections.append(("Stator's faults", text))
 
 
 def _check_unchanged(account: Account) -> None:

@@ -26,6 +26,16 @@ class StatorError(Exception):
 
 
 @dataclass(frozen=True)
+class Fault:
+    """A fault that the server has injected."""
+
+    kind: str
+    description: str
+    advice: str
+    """What a correct application does about it."""
+
+
+@dataclass(frozen=True)
 class RecordedRequest:
     """A request that an account has sent. Its units are those of the tables and their indexes together."""
 
@@ -41,6 +51,7 @@ class RecordedRequest:
     message: str | None
     read_units: float
     write_units: float
+    faults: tuple[Fault, ...]
 
 
 class Account:
@@ -105,16 +116,44 @@ class Account:
             found.extend(map(_recorded, page["Requests"]))
         return found
 
+    def set_faults(self, faults: str | None = None, *, seed: int | None = None, test_name: str | None = None) -> None:
+        """Turns kinds of faults on or off, as in "all,slow-answer=0" or "none". Other kinds stay as they are."""
+        self._call("SetFaults", Faults=faults, Seed=seed, TestName=test_name)
+
+    def inject_fault(
+        self,
+        kind: str,
+        *,
+        operation: str | None = None,
+        table: str | None = None,
+        times: int = 1,
+        millis: int | None = None,
+    ) -> None:
+        """Orders a fault, such as "error-after", for the next requests that match and that it can change."""
+        self._call("InjectFault", Kind=kind, Operation=operation, TableName=table, Times=times, Millis=millis)
+
+    def pause_index(self, table: str, index: str) -> None:
+        """Keeps further writes out of a global secondary index, until it is resumed."""
+        self._call("PauseIndex", TableName=table, IndexName=index)
+
+    def resume_index(self, table: str, index: str) -> None:
+        self._call("ResumeIndex", TableName=table, IndexName=index)
+
+    def fault_report(self) -> str:
+        """Returns the seed and the faults since the last reset, as text. It is empty if there were none."""
+        return "\n".join(self._call("GetFaultReport")["Lines"])
+
     def _call(self, operation: str, **members: object) -> Any:
         headers = {
             "Content-Type": "application/json",
             "X-Amz-Target": f"StatorAdmin_20261221.{operation}",
             "X-Stator-Access-Key": self.access_key_id,
         }
+        given = {name: value for name, value in members.items() if value is not None}
         # Unlike urllib, this uses no proxy that the environment names.
         connection = http.client.HTTPConnection(urlsplit(self.endpoint).netloc, timeout=_TIMEOUT_SECONDS)
         try:
-            connection.request("POST", "/", json.dumps(members), headers)
+            connection.request("POST", "/", json.dumps(given), headers)
             response = connection.getresponse()
             text = response.read().decode()
         except (OSError, http.client.HTTPException) as error:
@@ -138,6 +177,7 @@ def _recorded(each: dict[str, Any]) -> RecordedRequest:
         message=each.get("Message"),
         read_units=each["ReadUnits"],
         write_units=each["WriteUnits"],
+        faults=tuple(Fault(it["Kind"], it["Description"], it["Advice"]) for it in each["Faults"]),
     )
 
 

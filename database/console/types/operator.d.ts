@@ -639,6 +639,24 @@ interface RecentRequest {
   ReadUnits: number;
   WriteUnits: number;
   Millis: number;
+  Faults: Array<Fault>;
+}
+
+interface Fault {
+  Kind: string;
+  Description: string;
+  Advice: string;
+}
+
+interface AccountFaults {
+  Seed: number;
+  Rates: Record<string, number>;
+  MaxInARow: number;
+  Waiting: Array<InjectFault>;
+}
+
+interface FaultReport {
+  Lines: Array<string>;
 }
 
 interface LossListing extends Losses {
@@ -700,6 +718,11 @@ interface OperatorCallAnswers {
   EmptyTable: EmptiedTable;
   SetTime: AccountTime;
   GetRequests: RecentRequests;
+  SetFaults: AccountFaults;
+  InjectFault: AccountFaults;
+  PauseIndex: AccountFaults;
+  ResumeIndex: AccountFaults;
+  GetFaultReport: FaultReport;
   ListLosses: LossListing;
   AcceptLoss: LossListing;
   CheckArchive: ArchiveChecked;

@@ -5,6 +5,26 @@ export interface Options {
   flags?: string[];
   /** Whether each test begins anew. With `false`, the tests of a file keep what the earlier ones wrote. */
   reset?: boolean;
+  /** The faults that each test gets, as for `stator start --faults`, such as `'all'`. */
+  faults?: string;
+}
+
+export interface FaultOptions {
+  /** Such as `PutItem`. Without it, a request of any operation gets the fault. */
+  operation?: string;
+  table?: string;
+  /** How many requests get it; 1 by default. */
+  times?: number;
+  /** How long it lasts, for the kinds that are slow or late. */
+  millis?: number;
+}
+
+export interface Fault {
+  /** Such as `stale-read`. */
+  kind: string;
+  description: string;
+  /** What a correct application does about it. */
+  advice: string;
 }
 
 export interface RecordedRequest {
@@ -22,6 +42,7 @@ export interface RecordedRequest {
   /** The consumed capacity, of the tables and their indexes together. */
   readUnits: number;
   writeUnits: number;
+  faults: Fault[];
 }
 
 export interface Account {
@@ -47,6 +68,13 @@ export interface Account {
   advanceTime(seconds: number): Promise<void>;
   /** Returns the requests since the last reset. It fails if the server no longer keeps them all. */
   requests(): Promise<RecordedRequest[]>;
+  /** Turns kinds of faults on or off, as in `'all,slow-answer=0'` or `'none'`. Other kinds stay as they are. */
+  setFaults(faults: string): Promise<void>;
+  /** Orders a fault, such as `error-after`, for the next request that matches and that it can change. */
+  injectFault(kind: string, options?: FaultOptions): Promise<void>;
+  /** Keeps further writes out of a global secondary index, until it is resumed. */
+  pauseIndex(table: string, index: string): Promise<void>;
+  resumeIndex(table: string, index: string): Promise<void>;
 }
 
 /** The account of the current test. The AWS variables of the environment name it. */

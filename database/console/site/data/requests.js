@@ -43,7 +43,13 @@ async function follow(known, AllAccounts, signal) {
 }
 
 /** @param {RecentRequest} request */
-const outcome = ({ Status, Error }) => (Status < 300 ? badge('OK', 'good') : badge(Error ?? `HTTP ${Status}`, 'bad'));
+const hasFailed = ({ Status, Error }) => Status >= 300 || Error !== undefined;
+
+/** @param {RecentRequest} request */
+const outcome = (request) => [
+  hasFailed(request) ? badge(request.Error ?? `HTTP ${request.Status}`, 'bad') : badge('OK', 'good'),
+  request.Faults.map((fault) => [' ', badge(fault.Kind, 'warn')]),
+];
 
 /** @param {RecentRequest} request @param {() => void} onClose */
 function details(request, onClose) {
@@ -55,6 +61,7 @@ function details(request, onClose) {
       ['Region', visible(request.Region)],
       ['Result', [outcome(request), ' ', visible(request.Message ?? '', 2000)]],
     ]),
+    request.Faults.map((fault) => notice(visible(`${fault.Description} ${fault.Advice}`, 2000), 'warn')),
     html`<pre class="code" tabindex="0">${lines.join('\n')}</pre>`,
     request.Truncated && notice('The server has kept only the beginning of this request.', 'warn'),
   ];
@@ -85,12 +92,14 @@ export default function Requests() {
   const filter = {
     label: 'Find a request',
     text: (/** @type {RecentRequest} */ each) =>
-      [each.Operation, each.AccountId, each.Error, each.Message, each.Body].join(' '),
+      [each.Operation, each.AccountId, each.Error, each.Message, each.Body, ...each.Faults.map((it) => it.Kind)].join(
+        ' ',
+      ),
   };
   const list = (/** @type {Followed} */ { requests, isIncomplete }) => [
     listing({
       columns,
-      rows: requests.filter((request) => !onlyErrors || request.Status >= 300),
+      rows: requests.filter((request) => !onlyErrors || hasFailed(request)),
       filter,
       isStacked: true,
       whenEmpty: onlyErrors ? 'None of these requests has failed.' : 'No request has arrived yet.',

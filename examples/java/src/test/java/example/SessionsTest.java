@@ -3,6 +3,7 @@ package example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.stator.testing.Fault;
 import dev.stator.testing.RecordedRequest;
 import dev.stator.testing.StatorAccount;
 import dev.stator.testing.StatorTest;
@@ -79,6 +80,15 @@ class SessionsTest {
         assertEquals(2, requests.size());
         assertEquals(1, requests.get(0).writeUnits());
         assertEquals(Optional.of("ValidationException"), requests.get(1).error());
+    }
+
+    @Test
+    void aLoginSurvivesALostAnswer(StatorAccount account) {
+        account.injectFault(Fault.of("error-after").operation("PutItem").table("sessions"));
+        logIn("second");
+
+        assertEquals(2, count());
+        assertEquals("error-after", account.requests().get(0).faults().get(0).kind());
     }
 
     private void logIn(String id) {

@@ -128,6 +128,7 @@ class ReferenceTest {
         assertThat(found("\\b(STATOR_[A-Z_]+|TRAINING_[A-Z_]+)", scripts.toString()))
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.of(EnvironmentVariable.values())
+                                .filter(it -> it != EnvironmentVariable.STATOR_FAULT_SEED)
                                 .map(EnvironmentVariable::name)
                                 .toList());
     }

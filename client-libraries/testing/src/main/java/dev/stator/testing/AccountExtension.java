@@ -35,8 +35,14 @@ final class AccountExtension implements ParameterResolver, AfterEachCallback {
         ExtensionContext.Store store = context.getStore(NAMESPACE);
         StatorAccount account = store.get(StatorAccount.class, StatorAccount.class);
         if (account == null) {
-            account = newAccount(settingsOf(context));
+            StatorTest settings = settingsOf(context);
+            account = newAccount(settings);
             store.put(StatorAccount.class, account);
+            if (!settings.faults().isEmpty()) {
+                account.call(
+                        "SetFaults",
+                        Map.of("Faults", settings.faults(), "TestName", context.getUniqueId()));
+            }
         }
         return account;
     }
@@ -69,7 +75,18 @@ final class AccountExtension implements ParameterResolver, AfterEachCallback {
         StatorAccount account =
                 context.getStore(NAMESPACE).remove(StatorAccount.class, StatorAccount.class);
         if (account != null) {
+            context.getExecutionException().ifPresent(failure -> addFaults(account, failure));
             account.drop();
+        }
+    }
+
+    /** Every report of a failure shows what it has suppressed. */
+    private static void addFaults(StatorAccount account, Throwable failure) {
+        String report = account.faultReport();
+        if (!report.isEmpty()) {
+            StatorException faults = new StatorException(report);
+            faults.setStackTrace(new StackTraceElement[0]);
+            failure.addSuppressed(faults);
         }
     }
 }

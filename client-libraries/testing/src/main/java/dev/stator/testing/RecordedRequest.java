@@ -3,6 +3,7 @@ package dev.stator.testing;
 import static dev.stator.testing.JsonText.member;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -25,9 +26,19 @@ public record RecordedRequest(
         Optional<String> error,
         Optional<String> message,
         double readUnits,
-        double writeUnits) {
+        double writeUnits,
+        List<InjectedFault> faults) {
+
+    /**
+     * A fault that the server has given the request.
+     *
+     * @param kind such as {@code stale-read}
+     * @param advice what a correct application does about it
+     */
+    public record InjectedFault(String kind, String description, String advice) {}
 
     static RecordedRequest of(Map<?, ?> json) {
+        List<?> faults = member(json, "Faults", List.class);
         return new RecordedRequest(
                 Instant.parse(member(json, "Time", String.class)),
                 member(json, "Region", String.class),
@@ -38,6 +49,14 @@ public record RecordedRequest(
                 Optional.ofNullable((String) json.get("Error")),
                 Optional.ofNullable((String) json.get("Message")),
                 member(json, "ReadUnits", Number.class).doubleValue(),
-                member(json, "WriteUnits", Number.class).doubleValue());
+                member(json, "WriteUnits", Number.class).doubleValue(),
+                faults.stream().map(fault -> faultOf((Map<?, ?>) fault)).toList());
+    }
+
+    private static InjectedFault faultOf(Map<?, ?> json) {
+        return new InjectedFault(
+                member(json, "Kind", String.class),
+                member(json, "Description", String.class),
+                member(json, "Advice", String.class));
     }
 }

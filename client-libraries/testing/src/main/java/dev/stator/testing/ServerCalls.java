@@ -47,6 +47,8 @@ record ServerCalls(URI endpoint, String region, String accessKeyId) {
         connection.setFixedLengthStreamingMode(bytes.length); // Otherwise Java may send it twice.
         connection.setRequestProperty("Content-Type", "application/x-amz-json-1.0");
         connection.setRequestProperty("X-Amz-Target", target);
+        // These calls are not retried. As a late attempt, they are spared the faults of chance.
+        connection.setRequestProperty("amz-sdk-request", "attempt=999999999");
         connection.setRequestProperty("X-Amz-Date", "20260101T000000Z");
         connection.setRequestProperty(
                 "Authorization",

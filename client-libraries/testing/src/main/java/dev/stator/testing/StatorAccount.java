@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * An account of one test, which {@link StatorTest} provides. Give a client its endpoint, region and
@@ -115,6 +116,34 @@ public final class StatorAccount {
         return all;
     }
 
+    /**
+     * Turns kinds of faults on or off, as in {@code all,slow-answer=0} or {@code none}. Other kinds
+     * stay as they are.
+     */
+    public void setFaults(String faults) {
+        call("SetFaults", Map.of("Faults", faults));
+    }
+
+    /** Orders a fault for the next request that matches, and that it can change. */
+    public void injectFault(Fault fault) {
+        call("InjectFault", fault.members());
+    }
+
+    /** Keeps further writes out of a global secondary index, until it is resumed. */
+    public void pauseIndex(String table, String index) {
+        call("PauseIndex", Map.of("TableName", table, "IndexName", index));
+    }
+
+    public void resumeIndex(String table, String index) {
+        call("ResumeIndex", Map.of("TableName", table, "IndexName", index));
+    }
+
+    /** Returns the seed and the faults since the last reset; empty if there were none. */
+    public String faultReport() {
+        List<?> lines = member(call("GetFaultReport", Map.of()), "Lines", List.class);
+        return lines.stream().map(String::valueOf).collect(Collectors.joining("\n"));
+    }
+
     /** Throttles every read and write of a table from now on, with the errors of DynamoDB. */
     public void throttleAlways(String table) {
         throttle(table, "always");
@@ -151,7 +180,7 @@ public final class StatorAccount {
         call("DropAccount", Map.of());
     }
 
-    private Map<?, ?> call(String operation, Map<String, ?> members) {
+    Map<?, ?> call(String operation, Map<String, ?> members) {
         return server.call("StatorAdmin_20261221." + operation, members);
     }
 

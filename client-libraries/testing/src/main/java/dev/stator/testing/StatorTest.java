@@ -35,4 +35,7 @@ public @interface StatorTest {
 
     /** As {@code --lambda-endpoint}: where triggers invoke their functions. */
     String lambdaEndpoint() default "";
+
+    /** As {@code --faults}, such as {@code "all"}: the faults that each test gets. */
+    String faults() default "";
 }

@@ -12,6 +12,7 @@ import dev.stator.tools.client.ClientLoop;
 import dev.stator.tools.client.Credentials;
 import dev.stator.tools.client.Endpoint;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -344,12 +345,24 @@ class AccountsTest {
     }
 
     @Test
+    void anEndpointNamesNoAccountWhereKeysAreRequired() {
+        URI ofAda = stator.endpoint().resolve("/111111111111");
+        try (DynamoDbClient other = Stator.client(ofAda, AwsBasicCredentials.create("bob", "two"));
+                DynamoDbClient unknown = Stator.client(ofAda)) {
+            assertThatThrownBy(other::listTables).hasMessageContaining("Status Code: 404");
+            assertThatThrownBy(unknown::listTables).hasMessageContaining("security token");
+        }
+    }
+
+    @Test
     void eachCallForTestsNeedsItsOwnAction() throws Exception {
         for (String key : List.of("all", "viewer")) {
             assertThat(administer(key, "s", "ResetAccount", "{}"))
                     .contains("not authorized to perform: stator:ResetAccount");
             assertThat(administer(key, "s", "GetRequests", "{}"))
                     .contains("not authorized to perform: stator:GetRequests");
+            assertThat(administer(key, "s", "SetFaults", "{}"))
+                    .contains("not authorized to perform: stator:SetFaults");
         }
         assertThat(administer("ada", "one", "ResetAccount", "{}"))
                 .contains("needs a policy that allows stator:ResetAccount");

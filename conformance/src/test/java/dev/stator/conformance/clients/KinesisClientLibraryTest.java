@@ -171,6 +171,22 @@ class KinesisClientLibraryTest {
         assertThat(mistakes).isEmpty();
     }
 
+    @Test
+    void everyChangeIsProcessedInOrderWithAllFaults() throws Exception {
+        stator = Stator.startInMemory(FaultyClientsTest.withFaults("all,slow-table=0"));
+        client = stator.client();
+        String stream = makeTable();
+        try (KinesisWorker worker =
+                new KinesisWorker(stator.endpoint(), stream, "only", this::process)) {
+            worker.makeLeases();
+            worker.start();
+            writeUntil("the worker has many records", () -> worker.recordsProcessed.get() > 200);
+
+            await("all changes").atMost(LIMIT).until(() -> processed.equals(made));
+        }
+        assertThat(mistakes).isEmpty();
+    }
+
     private void put(String id, int bytes) {
         client.putItem(it ->
                 it.tableName(TABLE)

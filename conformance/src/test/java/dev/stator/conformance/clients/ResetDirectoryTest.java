@@ -18,13 +18,17 @@ class ResetDirectoryTest {
         try (Stator stator = Stator.start(directory);
                 TestAccount account = new TestAccount(stator.endpoint())) {
             new KeyedTable("kept", "id").createAndWait(account.client);
-            String body = "{'Name':'a','TableName':'kept','AdvanceSeconds':1}";
+            String body =
+                    "{'Name':'a','TableName':'kept','AdvanceSeconds':1,'Kind':'conflict','IndexName':'any'}";
             for (String call :
                     List.of(
                             "ResetAccount",
                             "DropAccount",
                             "RestoreState",
                             "EmptyTable",
+                            "SetFaults",
+                            "InjectFault",
+                            "PauseIndex",
                             "SetTime")) {
                 assertThat(account.send(call, body).toString()).contains("--allow-reset");
             }

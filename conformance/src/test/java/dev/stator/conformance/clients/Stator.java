@@ -56,15 +56,22 @@ final class Stator implements AutoCloseable {
         return new Stator(new ClusterLauncher().start(config));
     }
 
+    static Stator startInMemory(Settings settings) throws StartException, InterruptedException {
+        return new Stator(new ClusterLauncher().start(inMemory(settings)));
+    }
+
+    private static EmbeddedConfig inMemory(Settings settings) {
+        return ConfigFile.empty()
+                .embedded(
+                        settings.with(Setting.HOST, "127.0.0.1")
+                                .with(Setting.PORT, "0")
+                                .with(Setting.IN_MEMORY, "true"));
+    }
+
     static Stator startInMemory(Path seed, Settings settings)
             throws StartException, InterruptedException {
         EmbeddedConfig config =
-                ConfigFile.empty()
-                        .embedded(
-                                settings.with(Setting.HOST, "127.0.0.1")
-                                        .with(Setting.PORT, "0")
-                                        .with(Setting.IN_MEMORY, "true"))
-                        .withSeed(Optional.of(new SeedConfig(seed, _ -> {})));
+                inMemory(settings).withSeed(Optional.of(new SeedConfig(seed, _ -> {})));
         return new Stator(new ClusterLauncher().start(config));
     }
 

@@ -67,6 +67,34 @@ final class TestAccount implements AutoCloseable {
         return answer;
     }
 
+    /**
+     * Sends one request to DynamoDB or its streams, without retries. Returns the answer or the
+     * error, and for a closed connection an error of the type "Closed".
+     */
+    JsonNode request(String operation, String body, String... headers) throws InterruptedException {
+        String api =
+                operation.matches(".*(Stream|Shard|Records).*") ? "DynamoDBStreams" : "DynamoDB";
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(endpoint)
+                        .header("X-Amz-Target", api + "_20120810." + operation)
+                        .header("Content-Type", "application/x-amz-json-1.0")
+                        .header("X-Amz-Date", "20270101T000000Z")
+                        .header(
+                                "Authorization",
+                                "AWS4-HMAC-SHA256 Credential=%s/20270101/us-east-1/dynamodb/aws4_request, SignedHeaders=host, Signature=0"
+                                        .formatted(id))
+                        .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        try {
+            return Receiver.JSON.readTree(
+                    HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString()).body());
+        } catch (IOException _) {
+            return Receiver.JSON.createObjectNode().put("__type", "#Closed");
+        }
+    }
+
     /** Calls Lambda's API of event source mappings. */
     JsonNode mappings(String method, String body) throws IOException, InterruptedException {
         HttpRequest request =

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TestFrameworksTest {
     private static final Path LIBRARIES = Checkout.ROOT.resolve("client-libraries");
     private static final int COPIES = 3;
+    private static final String FAULT_SEED = "STATOR_FAULT_SEED=7";
 
     @TempDir private Path directory;
 
@@ -89,12 +90,48 @@ class TestFrameworksTest {
         theServerEndsWithAKilled(project, "node_modules/.bin/vitest", "run");
 
         jestTakesAProjectAsItIs(project);
+        aFailureShowsItsFaults(project);
 
         Files.writeString(
                 project.resolve("key.test.cjs"),
                 "process.env.AWS_ACCESS_KEY_ID = '000000000000'; test('any', () => {});");
         assertThatThrownBy(() -> run(project, "node_modules/.bin/jest", "key.test.cjs"))
                 .hasMessageContaining("have changed AWS_ACCESS_KEY_ID");
+    }
+
+    private static void aFailureShowsItsFaults(Path project) throws Exception {
+        String test =
+                """
+                test('counts', async () => {
+                  await account.injectFault('error-after', { operation: 'PutItem', table: 'sessions' });
+                  await logIn('second');
+                  expect(await count()).toBe(2);
+                });
+                """;
+        Path part = Files.createDirectory(project.resolve("faulty"));
+        String options = "{ seed: '../seed', faults: 'stale-read=1' }";
+        Files.writeString(
+                part.resolve("jest.config.cjs"),
+                "module.exports = require('stator-db/jest').withStator(%s, { testMatch: ['**/a.cjs'] });"
+                        .formatted(options));
+        Files.writeString(
+                part.resolve("a.cjs"),
+                "const { account } = require('stator-db/testing'), { count, logIn } = require('../sessions.cjs');"
+                        + test);
+        Files.writeString(
+                part.resolve("vitest.config.mjs"),
+                "import { stator } from 'stator-db/vitest'; export default { plugins: [stator(%s)], test: { globals: true, include: ['a.mjs'] } };"
+                        .formatted(options));
+        Files.writeString(
+                part.resolve("a.mjs"),
+                "import { account } from 'stator-db/testing'; import { count, logIn } from '../sessions.cjs';"
+                        + test);
+        for (String runner : List.of("jest -c jest.config.cjs", "vitest run")) {
+            assertThatThrownBy(() ->
+                            run(part, (FAULT_SEED + " ../node_modules/.bin/" + runner).split(" ")))
+                    .hasMessageContainingAll(
+                            FAULT_SEED, "PutItem, error-after", "Scan, stale-read");
+        }
     }
 
     /** Its configuration is a function in another directory, and mocks all modules. */
@@ -164,6 +201,21 @@ class TestFrameworksTest {
 
         assertThat(run(project, "../venv/bin/python", "-m", "pytest", "-n2")).contains("9 passed");
         theServerEndsWithAKilled(project, "../venv/bin/python", "-m", "pytest");
+
+        Files.writeString(
+                project.resolve("faulty.py"),
+                """
+                import boto3
+
+                def test_counts(stator):
+                    client = boto3.client("dynamodb")
+                    stator.inject_fault("error-after", operation="PutItem", table="sessions")
+                    client.put_item(TableName="sessions", Item={"id": {"S": "second"}})
+                    assert client.scan(TableName="sessions")["Count"] == 2
+                """);
+        String faulty = " ../venv/bin/python -m pytest -n1 -o stator_faults=stale-read=1 faulty.py";
+        assertThatThrownBy(() -> run(project, (FAULT_SEED + faulty).split(" ")))
+                .hasMessageContainingAll(FAULT_SEED, "PutItem, error-after", "Scan, stale-read");
 
         Files.writeString(
                 project.resolve("conftest.py"),

@@ -373,7 +373,12 @@ public enum Operation {
     DELETE_STATE("DeleteState", OPERATORS, stator("DeleteState"), WRITE, NONE, FOR_TESTS),
     EMPTY_TABLE("EmptyTable", OPERATORS, stator("EmptyTable"), WRITE, NONE, FOR_TESTS),
     SET_TIME("SetTime", OPERATORS, stator("SetTime"), WRITE, NONE, FOR_TESTS),
-    GET_REQUESTS("GetRequests", OPERATORS, stator("GetRequests"), READ, NONE, FOR_TESTS);
+    GET_REQUESTS("GetRequests", OPERATORS, stator("GetRequests"), READ, NONE, FOR_TESTS),
+    SET_FAULTS("SetFaults", OPERATORS, stator("SetFaults"), WRITE, NONE, FOR_TESTS),
+    INJECT_FAULT("InjectFault", OPERATORS, stator("InjectFault"), WRITE, NONE, FOR_TESTS),
+    PAUSE_INDEX("PauseIndex", OPERATORS, stator("PauseIndex"), WRITE, NONE, FOR_TESTS),
+    RESUME_INDEX("ResumeIndex", OPERATORS, stator("ResumeIndex"), WRITE, NONE, FOR_TESTS),
+    GET_FAULT_REPORT("GetFaultReport", OPERATORS, stator("GetFaultReport"), READ, NONE, FOR_TESTS);
 
     private static final Map<String, Operation> BY_TARGET = new HashMap<>();
 

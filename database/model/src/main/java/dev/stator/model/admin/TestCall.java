@@ -4,6 +4,7 @@ import dev.stator.generator.Default;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 
 /**
  * The calls for an application's tests. Each is about the caller's account, in all regions of the
@@ -80,5 +81,63 @@ public sealed interface TestCall<A> extends OperatorCall<A> {
             Optional<String> message,
             double readUnits,
             double writeUnits,
-            double millis) {}
+            double millis,
+            List<Fault> faults) {}
+
+    /**
+     * A fault that the server has injected.
+     *
+     * @param advice what a correct application does about it
+     */
+    record Fault(String kind, String description, String advice) {}
+
+    /**
+     * Changes the account's faults. What is left out stays as it is.
+     *
+     * @param faults as the flag --faults
+     * @param testName is mixed into the seed, so that each test of a run gets other faults
+     * @param maxInARow how often in a row one request may fail by chance
+     */
+    record SetFaults(
+            Optional<String> faults,
+            Optional<Integer> seed,
+            Optional<String> testName,
+            Optional<Integer> maxInARow)
+            implements TestCall<AccountFaults> {}
+
+    /**
+     * Orders a fault for the next requests that match, and that it can change.
+     *
+     * @param millis its duration, if it has one
+     */
+    record InjectFault(
+            String kind,
+            Optional<String> operation,
+            Optional<String> tableName,
+            @Default("1") int times,
+            Optional<Integer> millis)
+            implements TestCall<AccountFaults> {}
+
+    /** Keeps the application's further writes out of a global secondary index. */
+    record PauseIndex(String tableName, String indexName) implements TestCall<AccountFaults> {}
+
+    record ResumeIndex(String tableName, String indexName) implements TestCall<AccountFaults> {}
+
+    /**
+     * @param rates of the kinds that are on
+     * @param waiting the ordered faults that have not happened yet
+     */
+    record AccountFaults(
+            int seed,
+            SequencedMap<String, Double> rates,
+            int maxInARow,
+            List<InjectFault> waiting) {}
+
+    /** Asks for the text that a failing test prints. */
+    record GetFaultReport() implements TestCall<FaultReport> {}
+
+    /**
+     * @param lines none if the account has had no fault
+     */
+    record FaultReport(List<String> lines) {}
 }

@@ -11,6 +11,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
+import dev.stator.server.faults.Faults;
 import dev.stator.storagenode.partition.ExpiryClock;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -28,7 +29,7 @@ import java.util.stream.Collectors;
  *
  * @param regions the same account in each region
  */
-record AccountTime(List<RegionalAccount> regions) {
+record AccountTime(List<RegionalAccount> regions, Faults faults) {
     private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
 
     /** Bounds the accounts that have a time of their own. */
@@ -47,9 +48,15 @@ record AccountTime(List<RegionalAccount> regions) {
         ExpiryClock before = own.orElse(ExpiryClock.at(Instant.now().getEpochSecond() + 1));
         long seconds = secondsOf(call, before.nowSeconds() - 1);
         ExpiryClock clock = before.movedTo(seconds + 1);
-        regions.forEach(each -> each.region().clocks().set(each.id(), Optional.of(clock)));
+        Map<RegionalAccount, List<TableDescriptor>> tables = new LinkedHashMap<>();
         for (RegionalAccount account : regions) {
-            awaitExpiry(account, clock);
+            List<TableDescriptor> found = account.tables();
+            found.forEach(table -> faults.beforeTimeMoves(account.region().name(), table));
+            tables.put(account, found);
+        }
+        regions.forEach(each -> each.region().clocks().set(each.id(), Optional.of(clock)));
+        for (var each : tables.entrySet()) {
+            awaitExpiry(each.getKey(), each.getValue(), clock);
         }
         return Instant.ofEpochSecond(seconds);
     }
@@ -70,10 +77,11 @@ record AccountTime(List<RegionalAccount> regions) {
         return seconds;
     }
 
-    private static void awaitExpiry(RegionalAccount account, ExpiryClock clock)
+    private static void awaitExpiry(
+            RegionalAccount account, List<TableDescriptor> tables, ExpiryClock clock)
             throws InterruptedException {
         Map<TableDescriptor, String> attributes = new LinkedHashMap<>();
-        for (TableDescriptor table : account.tables()) {
+        for (TableDescriptor table : tables) {
             TableSettings.TimeToLive setting = table.settings().timeToLive();
             if (setting != null && setting.enabled() && table.servesItems() && !table.isClosed()) {
                 attributes.put(table, setting.attributeName());
@@ -88,7 +96,8 @@ record AccountTime(List<RegionalAccount> regions) {
         for (var entry : attributes.entrySet()) {
             String table = entry.getKey().name();
             Wait wait = new Wait();
-            while (countExpired(account, table, entry.getValue(), clock) > 0) {
+            while (!account.region().clocks().isSuspended(entry.getKey().id())
+                    && countExpired(account, table, entry.getValue(), clock) > 0) {
                 wait.pause("the expired items of table " + table);
             }
         }

@@ -7,6 +7,7 @@ import dev.stator.server.config.EmbeddedConfig;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.memory.MemoryBudget;
+import dev.stator.server.faults.Faults;
 import dev.stator.server.startup.launch.StartFailures;
 import dev.stator.server.startup.seed.LocalCalls;
 import dev.stator.server.startup.seed.Seed;
@@ -154,17 +155,18 @@ public final class Accounts {
     /**
      * @param regionName counts only if the server has several regions
      */
-    long empty(String accountId, String regionName, String table) throws InterruptedException {
+    RegionalAccount in(String accountId, String regionName) {
         Region region =
                 regions.stream()
                         .filter(each -> each.name().equals(regionName))
                         .findFirst()
                         .orElse(regions.getFirst());
-        return new RegionalAccount(accountId, region).empty(table);
+        return new RegionalAccount(accountId, region);
     }
 
-    Instant setTime(String accountId, TestCall.SetTime call) throws InterruptedException {
-        return new AccountTime(of(accountId)).set(call);
+    Instant setTime(String accountId, TestCall.SetTime call, Faults faults)
+            throws InterruptedException {
+        return new AccountTime(of(accountId), faults).set(call);
     }
 
     TestCall.TestAccount describe(String accountId) throws InterruptedException {

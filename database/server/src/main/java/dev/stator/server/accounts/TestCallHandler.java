@@ -13,6 +13,7 @@ import dev.stator.server.config.Setting;
 import dev.stator.server.endpoint.http.ApiCall;
 import dev.stator.server.endpoint.http.ApiHandler;
 import dev.stator.server.endpoint.requests.RequestLog;
+import dev.stator.server.faults.Faults;
 import dev.stator.server.security.signature.CallerIdentity;
 import java.time.Instant;
 import java.util.Objects;
@@ -39,6 +40,7 @@ public final class TestCallHandler implements ApiHandler, AutoCloseable {
     private final ApiHandler routers;
     private final Accounts accounts;
     private final Optional<RequestLog> log;
+    private final Faults faults;
     private final boolean allowsReset;
     private final boolean seedsEachAccount;
     private final AccountQueues queues = new AccountQueues(this::handle);
@@ -50,10 +52,12 @@ public final class TestCallHandler implements ApiHandler, AutoCloseable {
             ApiHandler routers,
             Accounts accounts,
             Optional<RequestLog> log,
+            Faults faults,
             EmbeddedConfig config) {
         this.routers = routers;
         this.accounts = accounts;
         this.log = log;
+        this.faults = faults;
         this.allowsReset = config.allowsReset();
         this.seedsEachAccount = config.settings().get(Setting.SEED_EACH_ACCOUNT);
         begun.add(config.firstAccountId());
@@ -102,6 +106,8 @@ public final class TestCallHandler implements ApiHandler, AutoCloseable {
     private void serve(ApiCall call, TestCall<?> test) {
         if (test instanceof TestCall.GetRequests get) {
             list(call, get);
+        } else if (test instanceof TestCall.GetFaultReport get) {
+            call.answer(new OperatorResponse<>(get, faults.report(call.caller().accountId())));
         } else if (allowsReset) {
             call.awaitsLeader(); // Its place goes to other requests.
             AtomicReference<ApiResponse> answer = new AtomicReference<>();
@@ -149,6 +155,7 @@ public final class TestCallHandler implements ApiHandler, AutoCloseable {
             case TestCall.DropAccount drop -> {
                 accounts.drop(id, drop.keepStates(), hold);
                 begun.remove(id);
+                faults.drop(id);
                 yield renewed(drop, id);
             }
             case TestCall.SaveState save -> {
@@ -163,16 +170,33 @@ public final class TestCallHandler implements ApiHandler, AutoCloseable {
             }
             case TestCall.EmptyTable empty -> {
                 seedIfNew(id);
-                long deleted = accounts.empty(id, caller.region(), empty.tableName());
+                long deleted = accounts.in(id, caller.region()).empty(empty.tableName());
                 yield new OperatorResponse<>(empty, new TestCall.EmptiedTable(deleted));
             }
             case TestCall.SetTime set -> {
                 seedIfNew(id);
-                Instant time = accounts.setTime(id, set);
+                Instant time = accounts.setTime(id, set, faults);
                 yield new OperatorResponse<>(set, new TestCall.AccountTime(time));
             }
-            case TestCall.GetRequests get -> throw new IllegalArgumentException("no work: " + get);
+            case TestCall.SetFaults set -> new OperatorResponse<>(set, faults.set(id, set));
+            case TestCall.InjectFault it -> new OperatorResponse<>(it, faults.inject(id, it));
+            case TestCall.PauseIndex it ->
+                    new OperatorResponse<>(
+                            it, setPaused(caller, it.tableName(), it.indexName(), true));
+            case TestCall.ResumeIndex it ->
+                    new OperatorResponse<>(
+                            it, setPaused(caller, it.tableName(), it.indexName(), false));
+            case TestCall.GetRequests _, TestCall.GetFaultReport _ ->
+                    throw new IllegalArgumentException("no work: " + test);
         };
+    }
+
+    private TestCall.AccountFaults setPaused(
+            CallerIdentity caller, String table, String index, boolean isPaused)
+            throws InterruptedException {
+        seedIfNew(caller.accountId());
+        RegionalAccount account = accounts.in(caller.accountId(), caller.region());
+        return faults.setPaused(account.region().name(), account.table(table), index, isPaused);
     }
 
     /**
@@ -189,6 +213,7 @@ public final class TestCallHandler implements ApiHandler, AutoCloseable {
     private ApiResponse renewed(TestCall<TestCall.TestAccount> call, String accountId)
             throws InterruptedException {
         log.ifPresent(requests -> requests.forget(accountId));
+        faults.reset(accountId);
         return new OperatorResponse<>(call, accounts.describe(accountId));
     }
 

@@ -2,6 +2,7 @@ package dev.stator.server.cli;
 
 import dev.stator.server.config.ConfigFile;
 import dev.stator.server.config.EmbeddedConfig;
+import dev.stator.server.config.EnvironmentVariable;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
@@ -51,7 +52,7 @@ final class StartCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws StartException, InterruptedException {
-        Settings given = flags.given();
+        Settings given = EnvironmentVariable.withFaultSeed(flags.given());
         LogSetup.setLevel(given.get(Setting.START_LOG_LEVEL));
         ConfigFile file =
                 given.get(Setting.START_CONFIG).map(ConfigFile::read).orElseGet(ConfigFile::empty);

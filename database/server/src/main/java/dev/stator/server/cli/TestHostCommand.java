@@ -2,6 +2,7 @@ package dev.stator.server.cli;
 
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.ConfigFile;
+import dev.stator.server.config.EnvironmentVariable;
 import dev.stator.server.config.SeedConfig;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
@@ -89,7 +90,7 @@ final class TestHostCommand implements Callable<Integer> {
     }
 
     private Settings settingsOf(List<String> words) {
-        Settings settings = flags.given();
+        Settings settings = EnvironmentVariable.withFaultSeed(flags.given());
         for (String word : words) {
             String[] parts = word.split("=", 2);
             Setting<?> setting =

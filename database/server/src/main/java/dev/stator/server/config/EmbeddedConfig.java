@@ -48,7 +48,9 @@ public record EmbeddedConfig(
     }
 
     public boolean keepsRequests() {
-        return settings.has(Setting.REQUEST_LOG) ? settings.get(Setting.REQUEST_LOG) : isInMemory();
+        return settings.has(Setting.REQUEST_LOG)
+                ? settings.get(Setting.REQUEST_LOG)
+                : isInMemory() || !settings.get(Setting.FAULTS).isNone();
     }
 
     /** Returns the name of a zone's directory within the data directory. */

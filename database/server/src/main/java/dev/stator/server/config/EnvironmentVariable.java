@@ -22,7 +22,10 @@ public enum EnvironmentVariable {
             "With 0, 'stator node' in a source checkout skips the warm-up before its first start. The warm-up takes a minute or two, and lets a node reach its full speed sooner. It runs only on Linux, with 3 GiB free, outside a container, and without STATOR_JAVA_OPTS. Packages ignore this variable."),
     STATOR_DYNAMODB_LOCAL_HOST(
             "none; 0.0.0.0 in the container image",
-            "The value of --host when Stator is started with the command line of DynamoDB Local.");
+            "The value of --host when Stator is started with the command line of DynamoDB Local."),
+    STATOR_FAULT_SEED(
+            "none",
+            "The value of --fault-seed if that flag is not given. It also reaches the server that a helper for tests starts.");
 
     private final String defaultText;
     private final String help;
@@ -38,5 +41,17 @@ public enum EnvironmentVariable {
 
     public String help() {
         return help;
+    }
+
+    /** Returns the flags of an embedded cluster, with the seed of the environment. */
+    public static Settings withFaultSeed(Settings flags) {
+        String seed = System.getenv().getOrDefault(STATOR_FAULT_SEED.name(), "");
+        try {
+            return seed.isEmpty() || flags.has(Setting.FAULT_SEED)
+                    ? flags
+                    : flags.with(Setting.FAULT_SEED, seed);
+        } catch (ConfigException wrong) {
+            throw new ConfigException(STATOR_FAULT_SEED.name() + ": " + wrong.getMessage());
+        }
     }
 }

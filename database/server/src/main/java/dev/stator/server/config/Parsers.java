@@ -4,6 +4,7 @@ import dev.stator.interchange.UserInput;
 import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.protocol.nodes.NodeRoles;
 import dev.stator.protocol.throttling.ThrottlingMode;
+import dev.stator.server.faults.kinds.FaultRates;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -109,6 +110,14 @@ public final class Parsers {
 
     static ThrottlingMode throttling(String text) {
         return ConfigSection.oneOf(text, ThrottlingMode.values(), ThrottlingMode::word);
+    }
+
+    static FaultRates faults(List<String> words) {
+        try {
+            return FaultRates.NONE.with(words);
+        } catch (IllegalArgumentException wrong) {
+            throw new ConfigException(String.valueOf(wrong.getMessage()));
+        }
     }
 
     static NodeRoles roles(List<String> words) {

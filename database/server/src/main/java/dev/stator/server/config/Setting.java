@@ -4,6 +4,8 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.NodeRoles;
 import dev.stator.protocol.throttling.ThrottlingMode;
 import dev.stator.replication.Timing;
+import dev.stator.server.faults.kinds.FaultKind;
+import dev.stator.server.faults.kinds.FaultRates;
 import dev.stator.storagenode.shard.port.ScrubLimits;
 import java.net.URI;
 import java.nio.file.Path;
@@ -108,7 +110,36 @@ public final class Setting<T> {
                     .notSecret()
                     .help(
                             "Keep the last 10,000 requests in memory, with their bodies, for 'stator requests'. They take 16 MiB at most, and a body is cut at 64 KiB.")
-                    .orElse(false, "true with --in-memory");
+                    .orElse(false, "true with --in-memory or --faults");
+
+    public static final Setting<FaultRates> FAULTS =
+            key("faults", Parser.words("KINDS", Parsers::faults))
+                    .flag("--faults")
+                    .only(Command.START)
+                    .notSecret()
+                    .help(
+                            "Do now and then what DynamoDB is allowed to do, to find an application's bugs. Give all, or some kinds, each with an optional rate: all,slow-answer=0,stale-read=0.5. The kinds are "
+                                    + FaultKind.words()
+                                    + ".")
+                    .orElse("none");
+
+    public static final Setting<Optional<Integer>> FAULT_SEED =
+            key("faultSeed", Parsers.number("N", 0, Integer.MAX_VALUE))
+                    .flag("--fault-seed")
+                    .only(Command.START)
+                    .notSecret()
+                    .help(
+                            "Draw the faults from this seed. The same requests of an account then get the same faults.")
+                    .optional("a new one at each start");
+
+    public static final Setting<Integer> MAX_FAULTS_IN_A_ROW =
+            key("maxFaultsInARow", Parsers.number("N", 1, Integer.MAX_VALUE))
+                    .flag("--max-faults-in-a-row")
+                    .only(Command.START)
+                    .notSecret()
+                    .help(
+                            "Let --faults fail one request at most so often in a row. With 2, the third attempt of an SDK gets through.")
+                    .orElse("2");
 
     public static final Setting<Boolean> JSON =
             flag("--json", Parsers.SWITCH)

@@ -294,7 +294,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
             return;
         }
         RouterRunner router = router(call.eventLoopIndex(), call.eventLoop());
-        router.run(call.request(), callerOf(call, access), requesterOf(call));
+        router.run(call.requestToRun(), callerOf(call, access), requesterOf(call));
     }
 
     /**

@@ -74,6 +74,7 @@ class ConfigFileTest {
         String second =
                 """
                 {archiveSize: 64, policyMode: log, strict: false, allowReset: true, requestLog: true,
+                 faults: [all, stale-read=0], faultSeed: 7, maxFaultsInARow: 3,
                  credentials: [{accessKeyId: a, secretAccessKey: b}]}
                 """;
         String third =
@@ -335,7 +336,7 @@ class ConfigFileTest {
                 "port:                      | 1: port: has no value",
                 "port: [1]                  | 1: port: expected a single value",
                 "port: {a: 1}               | 1: port: expected a single value",
-                "~host: localhost\nprot: 1~ | 2: prot: unknown key; known at the top level: host, port, dataDir, inMemory, allowReset, requestLog, credentialsFile, region, tls, credentials, policyMode, strict, iamRoles, issuers, sessionKeys, allowedOrigins, allowedHosts, trustedProxies, console",
+                "~host: localhost\nprot: 1~ | 2: prot: unknown key; known at the top level: host, port, dataDir, inMemory, allowReset, requestLog, faults, faultSeed, maxFaultsInARow, credentialsFile, region, tls, credentials, policyMode, strict, iamRoles, issuers, sessionKeys, allowedOrigins, allowedHosts, trustedProxies, console",
                 "iamRoles: [] | 1: iamRoles: belongs in the file that has the list 'credentials'",
                 "scrubPeriod: 0s | 1: scrubPeriod: '0s' is not a period from 1s to 365d",
                 "throttling: on | 1: throttling: 'on' is not one of off, report, provisioned",

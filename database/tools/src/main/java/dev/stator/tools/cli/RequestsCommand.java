@@ -2,6 +2,7 @@ package dev.stator.tools.cli;
 
 import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.json.OperatorCallJson;
+import dev.stator.model.admin.TestCall.Fault;
 import dev.stator.model.admin.TestCall.GetRequests;
 import dev.stator.model.admin.TestCall.RecentRequest;
 import dev.stator.model.admin.TestCall.RecentRequests;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.ZoneOffset;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** {@code stator requests}: prints the requests that a server keeps. */
@@ -30,7 +32,7 @@ final class RequestsCommand extends AdminSubcommand {
                 terminal,
                 "requests",
                 "Prints the requests that the server has had.",
-                "Each request of the access key's account is one line, with its result, its consumed capacity and the beginning of its body. With --json the line has the whole body. The server must run with --in-memory or --request-log.");
+                "Each request of the access key's account is one line, with its result, its consumed capacity and the beginning of its body. Each of its faults is a further line. With --json the line has the whole body. The server must run with --in-memory or --request-log.");
         this.err = err;
         spec().addOption(follow).addOption(allAccounts);
         exitCodes("The requests are printed.", "The server has refused, or cannot be reached.");
@@ -67,15 +69,23 @@ final class RequestsCommand extends AdminSubcommand {
                                 .map(text -> " (" + DisplayText.text(text, MESSAGE_CHARS_MAX) + ")")
                                 .orElse("");
         return String.format(
-                Locale.ROOT,
-                "%tFT%<tT.%<tLZ %s %s %s, %.1f ms, %.1f RCU, %.1f WCU: %s",
-                request.time().atOffset(ZoneOffset.UTC),
-                request.accountId(),
-                request.operation(),
-                result,
-                request.millis(),
-                request.readUnits(),
-                request.writeUnits(),
-                DisplayText.text(request.body(), BODY_CHARS_MAX));
+                        Locale.ROOT,
+                        "%tFT%<tT.%<tLZ %s %s %s, %.1f ms, %.1f RCU, %.1f WCU: %s",
+                        request.time().atOffset(ZoneOffset.UTC),
+                        request.accountId(),
+                        request.operation(),
+                        result,
+                        request.millis(),
+                        request.readUnits(),
+                        request.writeUnits(),
+                        DisplayText.text(request.body(), BODY_CHARS_MAX))
+                + request.faults().stream()
+                        .map(RequestsCommand::lineOf)
+                        .collect(Collectors.joining());
+    }
+
+    private static String lineOf(Fault fault) {
+        String text = "%s: %s %s".formatted(fault.kind(), fault.description(), fault.advice());
+        return System.lineSeparator() + "  fault " + DisplayText.text(text, MESSAGE_CHARS_MAX);
     }
 }

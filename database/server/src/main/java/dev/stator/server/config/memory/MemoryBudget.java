@@ -171,6 +171,11 @@ public record MemoryBudget(
         return share(heapBytes, 2, 16 * MIB);
     }
 
+    /** Returns the memory for the old items that faults show. It is outside the shares. */
+    public long oldVersionBytes() {
+        return share(heapBytes, 2, 16 * MIB);
+    }
+
     /** Returns the memory for the states that tests have saved. It is outside the shares. */
     public long savedStateBytes() {
         return heapBytes / PARTS * 8;

@@ -1,6 +1,7 @@
 package dev.stator.server.endpoint.http;
 
 import dev.stator.api.shapes.ApiResponse;
+import dev.stator.model.admin.TestCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.Decision;
@@ -13,6 +14,8 @@ import dev.stator.server.endpoint.json.ParseMemory;
 import dev.stator.server.security.signature.CallerIdentity;
 import io.netty.channel.EventLoop;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,12 @@ import org.jspecify.annotations.Nullable;
  * the client has disconnected.
  */
 public class ApiCall implements Router.Requester {
+    /** What a request gets that {@linkplain #failOnPurpose fails on purpose}. */
+    public static final ApiError INJECTED_ERROR = HttpResponses.INTERNAL_ERROR;
+
+    /** The SDKs count the attempts of a request in a header, as in "attempt=2; max=3". */
+    private static final Pattern ATTEMPT = Pattern.compile("attempt=([0-9]{1,9})");
+
     private final ApiRequest request;
     private final CallerIdentity caller;
     private final Exchange exchange;
@@ -39,7 +48,7 @@ public class ApiCall implements Router.Requester {
     }
 
     /** Creates a further call within the same HTTP request. */
-    ApiCall(ApiCall outer, ApiRequest request, CallerIdentity caller) {
+    protected ApiCall(ApiCall outer, ApiRequest request, CallerIdentity caller) {
         this.request = request;
         this.caller = caller;
         this.exchange = outer.exchange;
@@ -80,6 +89,43 @@ public class ApiCall implements Router.Requester {
 
     public ApiRequest request() {
         return request;
+    }
+
+    /** Returns what the router is to run for the request. */
+    public ApiRequest requestToRun() {
+        return request;
+    }
+
+    /** Returns false for a probe, and for a call of an operator or of the console. */
+    public boolean isOfApplication() {
+        return !isProbe && RequestLogging.isOfApplication(exchange.head());
+    }
+
+    /** Returns which attempt of its SDK the request is, from 1. */
+    public int attempt() {
+        Matcher found = ATTEMPT.matcher(exchange.head().headers().get("amz-sdk-request", ""));
+        return found.find() ? Integer.parseInt(found.group(1)) : 1;
+    }
+
+    /** Lists a fault with the request, among the recent ones. */
+    public void addFault(TestCall.Fault fault) {
+        exchange.addFault(fault);
+    }
+
+    /** Answers 500, which counts as no failure of the server. Runs in the event loop. */
+    public void failOnPurpose() {
+        exchange.accounting().onFailingOnPurpose();
+        exchange.fail(INJECTED_ERROR);
+    }
+
+    /** Has the answer sent late. Runs in the event loop, before the answer. */
+    public void delayAnswer(int millis) {
+        exchange.delayResponse(millis);
+    }
+
+    /** Closes the connection in place of an answer. Runs in the event loop. */
+    public void disconnect() {
+        exchange.disconnect();
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.stator.server.endpoint.http;
 
 import dev.stator.api.shapes.ApiResponse;
+import dev.stator.model.admin.TestCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.protocol.capacity.ConsumedUnits;
@@ -14,6 +15,7 @@ import dev.stator.server.security.signature.CallerIdentity;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpUtil;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -47,6 +49,9 @@ final class Exchange {
     private boolean keepAlive;
     private ResponseFormat format;
     private @Nullable Response response;
+
+    /** Whether the response is held back, as a fault for a test. */
+    private boolean isDelayed;
 
     /** Null unless the request is logged. */
     private @Nullable RequestLogging logging;
@@ -97,6 +102,12 @@ final class Exchange {
     void consumed(ConsumedUnits units) {
         if (logging != null) {
             logging.add(units);
+        }
+    }
+
+    void addFault(TestCall.Fault fault) {
+        if (logging != null) {
+            logging.add(fault);
         }
     }
 
@@ -231,6 +242,29 @@ final class Exchange {
         }
     }
 
+    /** Sends no response for a while. The request is logged and counted when it ends, as any is. */
+    void delayResponse(int millis) {
+        isDelayed = true;
+        Runnable release =
+                () -> {
+                    isDelayed = false;
+                    connection.writeReady();
+                };
+        loop().eventLoop().schedule(release, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Closes the connection in place of an answer. Runs in the event loop. */
+    void disconnect() {
+        audit.recordEnd(HttpResponses.INTERNAL_ERROR, format);
+        if (logging != null) {
+            logging.disconnect(accounting.elapsedNanos());
+        }
+        if (claim(RequestOutcome.REFUSED)) {
+            accounting.count(RequestOutcome.REFUSED);
+            connection.close();
+        }
+    }
+
     /** Sends a finished response, unless the exchange is over. Runs in the event loop. */
     void respond(Response ready) {
         audit.recordEnd(ready.status());
@@ -282,7 +316,7 @@ final class Exchange {
 
     /** Returns the response, or null until it is ready. */
     @Nullable Response response() {
-        return response;
+        return isDelayed ? null : response;
     }
 
     void setResponse(Response response) {

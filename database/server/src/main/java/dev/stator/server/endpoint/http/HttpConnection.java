@@ -548,7 +548,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         writeReady();
     }
 
-    private void writeReady() {
+    void writeReady() {
+        if (isClosed) {
+            return;
+        }
         Exchange first = pending.peek();
         Response response = first == null ? null : first.response();
         while (first != null && response != null) {

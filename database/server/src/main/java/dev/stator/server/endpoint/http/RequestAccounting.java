@@ -38,6 +38,9 @@ final class RequestAccounting {
     /** Whether a failure comes from the account's own load, or from its short timeout. */
     private boolean isAccountFault;
 
+    /** Whether the error is a fault for a test, which must raise no alarm. */
+    private boolean failsOnPurpose;
+
     /**
      * Times of System.nanoTime.
      *
@@ -66,6 +69,10 @@ final class RequestAccounting {
     void onParsed(String accountId, ApiRequest request) {
         measured.onParsed(accountId, request);
         report = head.headers().get(REPORT);
+    }
+
+    void onFailingOnPurpose() {
+        failsOnPurpose = true;
     }
 
     void setRegion(int index) {
@@ -125,7 +132,7 @@ final class RequestAccounting {
     }
 
     void count(ApiError error) {
-        RequestOutcome outcome = RequestOutcome.of(error);
+        RequestOutcome outcome = failsOnPurpose ? RequestOutcome.REFUSED : RequestOutcome.of(error);
         if (error instanceof ApiError.ConditionalCheckFailed
                 || (error instanceof ApiError.TransactionCanceled
                         && outcome == RequestOutcome.REFUSED)) {

@@ -1,6 +1,7 @@
 package dev.stator.server.endpoint.http;
 
 import dev.stator.api.catalogue.Operation;
+import dev.stator.model.admin.TestCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.server.endpoint.requests.LoggedRequest;
@@ -28,22 +29,42 @@ final class RequestLogging {
 
     /**
      * Begins with a request whose signature is verified. Returns null for one that is no
-     * application's: an operator's call, or one of the console.
+     * application's.
      */
     static @Nullable RequestLogging begin(
             RequestLog log, RequestHead head, CallerIdentity caller, ByteBuffer body) {
         Operation operation = head.operation();
-        if (operation == null
-                || operation.isForOperators()
-                || BrowserAccess.isOfConsole(head.request(), head.target())) {
+        if (operation == null || !isOfApplication(head)) {
             return null;
         }
         return new RequestLogging(
                 log,
-                new LoggedRequest(caller.accountId(), caller.region(), operation, body),
+                new LoggedRequest(caller.accountId(), caller.region(), operation.wireName(), body),
                 operation.isOfLambda()
                         ? LambdaRoute.successOf(operation).code()
                         : HttpResponseStatus.OK.code());
+    }
+
+    /** Returns false for an operator's call, and for one of the console. */
+    static boolean isOfApplication(RequestHead head) {
+        Operation operation = head.operation();
+        return operation != null
+                && !operation.isForOperators()
+                && !BrowserAccess.isOfConsole(head.request(), head.target());
+    }
+
+    synchronized void add(TestCall.Fault fault) {
+        if (!hasEnded) {
+            request.add(fault);
+        }
+    }
+
+    /** Ends a request that gets no answer, and so has no status. */
+    synchronized void disconnect(long nanos) {
+        if (!hasEnded) {
+            request.setError("ConnectionClosed", "");
+            end(0, nanos);
+        }
     }
 
     synchronized void add(ConsumedUnits units) {

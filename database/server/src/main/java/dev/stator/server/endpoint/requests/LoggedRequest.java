@@ -1,6 +1,5 @@
 package dev.stator.server.endpoint.requests;
 
-import dev.stator.api.catalogue.Operation;
 import dev.stator.model.admin.TestCall;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.protocol.capacity.ConsumedUnits;
@@ -8,8 +7,10 @@ import dev.stator.protocol.items.IndexUnits;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +25,13 @@ public final class LoggedRequest {
     /** The memory of this object and its texts, without the body and the message. */
     private static final int OWN_BYTES = 256;
 
+    /** A batch can have the same fault for each member. */
+    private static final int FAULTS_MAX = 16;
+
     private final long arrivedMillis = System.currentTimeMillis();
     private final String accountId;
     private final String region;
-    private final Operation operation;
+    private final String operation;
     private final byte[] body;
     private final boolean isTruncated;
 
@@ -37,11 +41,12 @@ public final class LoggedRequest {
     private long nanos;
     private @Nullable String error;
     private String message = "";
+    private List<TestCall.Fault> faults = List.of();
 
     /**
      * @param body is copied
      */
-    public LoggedRequest(String accountId, String region, Operation operation, ByteBuffer body) {
+    public LoggedRequest(String accountId, String region, String operation, ByteBuffer body) {
         this.accountId = accountId;
         this.region = region;
         this.operation = operation;
@@ -61,6 +66,16 @@ public final class LoggedRequest {
         }
     }
 
+    public void add(TestCall.Fault fault) {
+        if (!faults.contains(fault) && faults.size() < FAULTS_MAX) {
+            faults = Stream.concat(faults.stream(), Stream.of(fault)).toList();
+        }
+    }
+
+    boolean hasFaults() {
+        return !faults.isEmpty();
+    }
+
     public void setError(String name, String text) {
         error = name;
         message = text.length() > MESSAGE_LENGTH_MAX ? text.substring(0, MESSAGE_LENGTH_MAX) : text;
@@ -76,7 +91,12 @@ public final class LoggedRequest {
     }
 
     int memoryBytes() {
-        return OWN_BYTES + body.length + Character.BYTES * (message.length() + region.length());
+        int bytes =
+                OWN_BYTES + body.length + Character.BYTES * (message.length() + region.length());
+        for (int i = 0; i < faults.size(); i++) {
+            bytes += OWN_BYTES + faults.get(i).description().length();
+        }
+        return bytes;
     }
 
     TestCall.RecentRequest described(long number) {
@@ -85,7 +105,7 @@ public final class LoggedRequest {
                 Instant.ofEpochMilli(arrivedMillis),
                 accountId,
                 region,
-                operation.wireName(),
+                operation,
                 new String(body, StandardCharsets.UTF_8),
                 isTruncated,
                 status,
@@ -93,6 +113,7 @@ public final class LoggedRequest {
                 Optional.of(message).filter(text -> !text.isEmpty()),
                 readUnits,
                 writeUnits,
-                TimeUnit.NANOSECONDS.toMicros(nanos) / 1e3);
+                TimeUnit.NANOSECONDS.toMicros(nanos) / 1e3,
+                faults);
     }
 }

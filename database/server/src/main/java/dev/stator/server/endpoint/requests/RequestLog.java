@@ -75,6 +75,19 @@ public final class RequestLog {
         entries.forEach(entry -> entry.isForgotten |= entry.isOf(accountId));
     }
 
+    /** Returns an account's requests that had faults. */
+    public synchronized List<TestCall.RecentRequest> withFaults(String accountId) {
+        long number = last - entries.size();
+        List<TestCall.RecentRequest> found = new ArrayList<>();
+        for (Entry entry : entries) {
+            number++;
+            if (entry.isOf(accountId) && entry.request.hasFaults()) {
+                found.add(entry.request.described(number));
+            }
+        }
+        return found;
+    }
+
     /**
      * Returns a page of the requests with numbers above {@code after}.
      *

@@ -5,6 +5,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.storagenode.partition.ExpiryClock;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -13,8 +14,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * Any thread may use this class.
  */
 public final class AccountClocks {
+    /** No item has expired at this time. */
+    private static final ExpiryClock BEGINNING = ExpiryClock.at(1);
+
     private final Map<String, ExpiryClock> clocks = new ConcurrentHashMap<>();
     private final Map<TableId, String> accounts = new ConcurrentHashMap<>();
+    private final Set<TableId> suspended = ConcurrentHashMap.newKeySet();
 
     public Optional<ExpiryClock> ofAccount(String accountId) {
         return Optional.ofNullable(clocks.get(accountId));
@@ -32,8 +37,23 @@ public final class AccountClocks {
         return clocks.size();
     }
 
+    /** Lets no item of a table expire until it is resumed. Returns false if that is so already. */
+    public boolean suspend(TableId table) {
+        return suspended.add(table);
+    }
+
+    public void resume(TableId table) {
+        suspended.remove(table);
+    }
+
+    public boolean isSuspended(TableId table) {
+        return suspended.contains(table);
+    }
+
     Optional<ExpiryClock> ofTable(TableId table) {
-        return Optional.ofNullable(accounts.get(table)).map(clocks::get);
+        return isSuspended(table)
+                ? Optional.of(BEGINNING)
+                : Optional.ofNullable(accounts.get(table)).map(clocks::get);
     }
 
     void tableChanged(TableDescriptor table) {

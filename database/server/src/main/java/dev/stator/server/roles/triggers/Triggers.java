@@ -3,6 +3,7 @@ package dev.stator.server.roles.triggers;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import dev.stator.consumers.triggers.FunctionPort;
 import dev.stator.consumers.triggers.TriggerConsumer;
 import dev.stator.protocol.alarms.Condition;
 import dev.stator.protocol.encoding.FeatureLevel;
@@ -22,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,6 +58,7 @@ public final class Triggers implements AutoCloseable {
     private final long memoryBytes;
 
     private final RequestPort requests;
+    private volatile UnaryOperator<FunctionPort> functionCalls = UnaryOperator.identity();
     private volatile boolean isStarted;
     private volatile Optional<String> node = Optional.empty();
     private volatile @Nullable RunningConsumer running;
@@ -80,6 +83,12 @@ public final class Triggers implements AutoCloseable {
         this.memoryBytes = memory.triggerBytes();
         this.loop = new ConsumerLoop("triggers", featureLevel, router);
         this.requests = loop.requestsIn(ClientAccess.DEFAULT_REGION);
+    }
+
+    /** Has the functions called through another port. Must be called before the start. */
+    public Triggers calling(UnaryOperator<FunctionPort> through) {
+        functionCalls = through;
+        return this;
     }
 
     /**
@@ -118,7 +127,12 @@ public final class Triggers implements AutoCloseable {
             Invoker invoker = new Invoker(functions, buckets, loop.timer());
             var identity = new TriggerConsumer.Identity(UUID.randomUUID().toString(), node);
             TriggerConsumer consumer =
-                    new TriggerConsumer(loop, requests, invoker, identity, memoryBytes / 2);
+                    new TriggerConsumer(
+                            loop,
+                            requests,
+                            functionCalls.apply(invoker),
+                            identity,
+                            memoryBytes / 2);
             running = new RunningConsumer(consumer, invoker);
             consumer.start();
         }

@@ -1,5 +1,6 @@
 package dev.stator.server.startup.background;
 
+import dev.stator.consumers.triggers.FunctionPort;
 import dev.stator.server.config.RemoteRegionEntry;
 import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.endpoint.Routers;
@@ -11,6 +12,7 @@ import dev.stator.server.roles.triggers.Triggers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The one list of the background parts. {@code stator node} and {@code stator start} start and stop
@@ -25,6 +27,7 @@ public record BackgroundParts(List<BackgroundPart> all, RegionLinks link) {
      *
      * @param node the node's name; empty if the process is the whole cluster
      * @param featureLevel supplies the level in force
+     * @param functionCalls may stand between the triggers and their functions
      */
     public record Environment(
             Optional<String> node,
@@ -34,7 +37,8 @@ public record BackgroundParts(List<BackgroundPart> all, RegionLinks link) {
             FunctionCatalog functions,
             Optional<Buckets> buckets,
             MemoryBudget memory,
-            IntSupplier featureLevel) {}
+            IntSupplier featureLevel,
+            UnaryOperator<FunctionPort> functionCalls) {}
 
     /**
      * Creates the parts and connects them to the routers, which must not have had a request yet.
@@ -52,11 +56,12 @@ public record BackgroundParts(List<BackgroundPart> all, RegionLinks link) {
 
         var triggers =
                 new Triggers(
-                        process.functions,
-                        process.buckets,
-                        process.memory,
-                        process.featureLevel,
-                        routers::triggerPorts);
+                                process.functions,
+                                process.buckets,
+                                process.memory,
+                                process.featureLevel,
+                                routers::triggerPorts)
+                        .calling(process.functionCalls);
         routers.enableTriggers(process.functions, process.buckets, triggers::refreshMappings);
 
         List<BackgroundPart> all =

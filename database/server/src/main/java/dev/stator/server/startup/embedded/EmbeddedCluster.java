@@ -16,6 +16,8 @@ import dev.stator.server.endpoint.heap.HeapGuard;
 import dev.stator.server.endpoint.http.ApiHandler;
 import dev.stator.server.endpoint.http.RemoteAccess;
 import dev.stator.server.endpoint.requests.RequestLog;
+import dev.stator.server.faults.FaultHandler;
+import dev.stator.server.faults.Faults;
 import dev.stator.server.monitoring.ProcessMetrics;
 import dev.stator.server.monitoring.metrics.MetricsEndpoint;
 import dev.stator.server.roles.buckets.Buckets;
@@ -67,14 +69,22 @@ public final class EmbeddedCluster implements RunningServer {
                                 config.data() instanceof DataLocation.Directory)
                         .withFunctions(Functions.arePossible(settings))
                         .withRemoteRegions(!plans.getFirst().remoteRegions().isEmpty());
+        Optional<RequestLog> log =
+                config.keepsRequests()
+                        ? Optional.of(new RequestLog(memory.requestLogBytes()))
+                        : Optional.empty();
+        Faults faults = new Faults(settings, log, memory.oldVersionBytes() / plans.size());
         var shared =
                 new EmbeddedRegion.ProcessResources(
                         settings,
                         memory,
                         config.isInMemory() ? Optional.of(HeapGuard.ofProcess()) : Optional.empty(),
                         Buckets.of(config),
-                        new SharedClock());
-        this.warnings = RegionPlan.warningsOf(config);
+                        new SharedClock(),
+                        faults);
+        this.warnings =
+                Stream.concat(RegionPlan.warningsOf(config).stream(), faults.warnings().stream())
+                        .toList();
         Thread loader =
                 Thread.ofPlatform()
                         .daemon()
@@ -90,11 +100,8 @@ public final class EmbeddedCluster implements RunningServer {
                             regions.stream().map(EmbeddedRegion::forAccounts).toList(),
                             config,
                             memory);
-            Optional<RequestLog> log =
-                    config.keepsRequests()
-                            ? Optional.of(new RequestLog(memory.requestLogBytes()))
-                            : Optional.empty();
-            this.testCalls = new TestCallHandler(routersOf(settings), accounts, log, config);
+            ApiHandler routers = new FaultHandler(routersOf(settings), faults);
+            this.testCalls = new TestCallHandler(routers, accounts, log, faults, config);
             EmbeddedHandler handler = new EmbeddedHandler(testCalls, config);
             this.http = listen(config, memory, handler);
             log.ifPresent(http.server()::logInto);

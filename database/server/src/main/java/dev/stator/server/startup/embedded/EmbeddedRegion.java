@@ -1,6 +1,7 @@
 package dev.stator.server.startup.embedded;
 
 import dev.stator.bootstrap.formation.InitialCluster;
+import dev.stator.model.table.TableId;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.nodes.NodeList;
@@ -13,6 +14,8 @@ import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.endpoint.ClientListener;
 import dev.stator.server.endpoint.Routers;
 import dev.stator.server.endpoint.heap.HeapGuard;
+import dev.stator.server.faults.Faults;
+import dev.stator.server.faults.LateExpiry;
 import dev.stator.server.monitoring.HealthMonitor;
 import dev.stator.server.monitoring.OutageMonitor;
 import dev.stator.server.monitoring.ProcessMetrics;
@@ -46,6 +49,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +92,8 @@ final class EmbeddedRegion {
             MemoryBudget memory,
             Optional<HeapGuard> heap,
             Optional<Buckets> buckets,
-            SharedClock clock) {}
+            SharedClock clock,
+            Faults faults) {}
 
     /** Opens the directories. */
     EmbeddedRegion(RegionPlan plan, ProcessResources process)
@@ -129,8 +134,12 @@ final class EmbeddedRegion {
                                 functions,
                                 process.buckets,
                                 process.memory,
-                                () -> FeatureLevel.HIGHEST));
+                                () -> FeatureLevel.HIGHEST,
+                                process.faults::duplicating));
         process.heap.ifPresent(routers::guard);
+        process.faults.addRegion(
+                plan.access().regionName(),
+                new LateExpiry(clocks, monitorLoop, this::onClockMoved));
         transport.routeRoutersTo(routers);
     }
 
@@ -247,8 +256,12 @@ final class EmbeddedRegion {
                 routers,
                 monitorLoop,
                 clocks,
-                tables -> nodes().forEach(node -> node.onClockMoved(tables)),
+                this::onClockMoved,
                 monitor.alarms()::onAccountDropped);
+    }
+
+    private void onClockMoved(Set<TableId> tables) {
+        nodes().forEach(node -> node.onClockMoved(tables));
     }
 
     /** Returns the file that records what a seed has loaded; empty in memory. */

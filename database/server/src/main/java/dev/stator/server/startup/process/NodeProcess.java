@@ -54,6 +54,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -255,7 +256,8 @@ final class NodeProcess implements RunningServer {
                         resources.functions(),
                         resources.buckets(),
                         resources.memory(),
-                        member::featureLevel);
+                        member::featureLevel,
+                        UnaryOperator.identity());
         return Optional.of(BackgroundParts.create(member.routers(), environment));
     }
 

@@ -2,7 +2,6 @@ package dev.stator.server.endpoint.requests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.stator.api.catalogue.Operation;
 import dev.stator.model.admin.TestCall;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,7 +19,7 @@ class RequestLogTest {
                 new LoggedRequest(
                         account.orElseThrow(),
                         "us-east-1",
-                        Operation.PUT_ITEM,
+                        "PutItem",
                         ByteBuffer.allocate(bodyBytes)));
     }
 

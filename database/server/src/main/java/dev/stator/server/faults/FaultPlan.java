@@ -1,0 +1,115 @@
+package dev.stator.server.faults;
+
+import dev.stator.model.admin.TestCall;
+import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
+import dev.stator.server.faults.kinds.FaultKind;
+import dev.stator.server.faults.kinds.FaultRates;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+/**
+ * The faults that one account is to get: by chance, and by order. Any thread may use it.
+ *
+ * <p>A chance follows from the seed, the test's name, the kind, the operation, and the number of
+ * the request among those of its operation. So it depends on no time and no other account, and a
+ * loop that polls changes the chances of its own operation only.
+ */
+final class FaultPlan {
+    private static final int ORDERS_MAX = 100;
+    private static final AtomicLong IDS = new AtomicLong();
+
+    /**
+     * @param testName gives each test of a run other chances
+     * @param maxInARow how often in a row chance may fail one request
+     */
+    record Chances(FaultRates rates, int seed, String testName, int maxInARow) {}
+
+    private final long id = IDS.incrementAndGet();
+    private final Map<String, Long> counts = new HashMap<>();
+
+    /** The orders, oldest first, with the times at which they came. */
+    private final SequencedMap<Order, Long> orders = new LinkedHashMap<>();
+
+    private Chances chances;
+
+    FaultPlan(Chances chances) {
+        this.chances = chances;
+    }
+
+    /** Returns a number that no other plan has, so also none of this account before its reset. */
+    long id() {
+        return id;
+    }
+
+    synchronized Chances chances() {
+        return chances;
+    }
+
+    /**
+     * @param restarts whether the requests are counted from the beginning
+     */
+    synchronized void set(Chances changed, boolean restarts) {
+        chances = changed;
+        if (restarts) {
+            counts.clear();
+        }
+    }
+
+    /** Counts a request, and returns the seed of its chances. */
+    synchronized long nextSeed(String operation) {
+        long ofTest = mix(chances.seed, chances.testName.hashCode());
+        return mix(mix(ofTest, operation.hashCode()), counts.merge(operation, 1L, Long::sum));
+    }
+
+    static long mix(long seed, long more) {
+        return new SplittableRandom(seed ^ new SplittableRandom(more).nextLong()).nextLong();
+    }
+
+    synchronized void add(Order order, long nowNanos) {
+        if (orders.size() == ORDERS_MAX) {
+            throw new ApiException(
+                    new ApiError.LimitExceeded(
+                            ORDERS_MAX + " faults of this account still wait for a request"));
+        }
+        orders.put(order, nowNanos);
+    }
+
+    /** Returns the oldest order that passes a test. */
+    synchronized Optional<Order> find(Predicate<Order> test) {
+        return orders.keySet().stream().filter(test).findFirst();
+    }
+
+    /** Returns when an order came; empty if it is used up. */
+    synchronized Optional<Long> cameAtNanos(Order order) {
+        return Optional.ofNullable(orders.get(order));
+    }
+
+    /** Uses an order once. Returns false if another request has used it up. */
+    synchronized boolean take(Order order) {
+        boolean isWaiting = orders.containsKey(order);
+        if (isWaiting && order.countDown()) {
+            orders.remove(order);
+        }
+        return isWaiting;
+    }
+
+    /** Returns whether a kind is on, or is ordered. */
+    synchronized boolean mayHave(FaultKind kind) {
+        return chances.rates.of(kind) > 0 || find(order -> order.kind() == kind).isPresent();
+    }
+
+    synchronized TestCall.AccountFaults described() {
+        return new TestCall.AccountFaults(
+                chances.seed,
+                chances.rates.byWord(),
+                chances.maxInARow,
+                orders.keySet().stream().map(Order::described).toList());
+    }
+}

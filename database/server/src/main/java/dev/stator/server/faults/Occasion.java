@@ -1,0 +1,116 @@
+package dev.stator.server.faults;
+
+import dev.stator.model.admin.TestCall;
+import dev.stator.server.faults.kinds.FaultKind;
+import dev.stator.server.faults.kinds.FaultRates;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * A request, or something else that can get faults, such as a trigger's batch. One thread owns it.
+ *
+ * <p>A fault comes in two steps. {@link #draw} says whether chance or an order wants it. If it
+ * would then make a difference, {@link Draw#inject} uses the order up and records the fault.
+ */
+final class Occasion {
+    private final FaultPlan plan;
+    private final FaultRates rates;
+    private final String operation;
+    private final Consumer<TestCall.Fault> log;
+    private final long seed;
+    private final Set<String> tables = new HashSet<>();
+    private final Map<FaultKind, Optional<Draw>> draws = new EnumMap<>(FaultKind.class);
+
+    /** A fault that is wanted. */
+    final class Draw {
+        private final FaultKind kind;
+        private final RandomGenerator random;
+        private final Optional<Order> order;
+        private boolean isInjected;
+
+        private Draw(FaultKind kind, RandomGenerator random, Optional<Order> order) {
+            this.kind = kind;
+            this.random = random;
+            this.order = order;
+        }
+
+        /** Returns the generator for the fault's details. */
+        RandomGenerator random() {
+            return random;
+        }
+
+        boolean isOrdered() {
+            return order.isPresent();
+        }
+
+        /** Returns when the fault was ordered; empty if chance wants it. */
+        Optional<Long> orderedAtNanos() {
+            return order.flatMap(plan::cameAtNanos);
+        }
+
+        /** Returns the ordered duration, or else one between the bounds. */
+        int millis(int min, int max) {
+            return order.flatMap(Order::millis).orElseGet(() -> random.nextInt(min, max + 1));
+        }
+
+        /**
+         * Returns whether the caller is to cause the fault. That is false only if another request
+         * has used the order up. Only the first description is recorded.
+         */
+        boolean inject(String description) {
+            if (!isInjected && order.map(plan::take).orElse(true)) {
+                isInjected = true;
+                record(kind, description);
+            }
+            return isInjected;
+        }
+    }
+
+    Occasion(FaultPlan plan, String operation, Consumer<TestCall.Fault> log) {
+        this.plan = plan;
+        this.rates = plan.chances().rates();
+        this.operation = operation;
+        this.log = log;
+        this.seed = plan.nextSeed(operation);
+    }
+
+    FaultPlan plan() {
+        return plan;
+    }
+
+    /** Adds a table that orders may name. All come before the first draw. */
+    void addTable(String name) {
+        tables.add(name);
+    }
+
+    /** Returns the same for each call with a kind. */
+    Optional<Draw> draw(FaultKind kind) {
+        return draws.computeIfAbsent(
+                kind,
+                _ -> {
+                    var random = new SplittableRandom(FaultPlan.mix(seed, kind.word().hashCode()));
+                    boolean isHit = random.nextDouble() < rates.of(kind);
+                    Optional<Order> order =
+                            plan.find(it -> it.kind() == kind && it.matches(operation, tables));
+                    return isHit || order.isPresent()
+                            ? Optional.of(new Draw(kind, random, order))
+                            : Optional.empty();
+                });
+    }
+
+    /** Returns whether a test has ordered this request to fail. */
+    boolean isOrderedToFail() {
+        return plan.find(it -> it.kind().isFailure() && it.matches(operation, tables)).isPresent();
+    }
+
+    /** Records a fault that needs no draw, since it follows from an earlier one. */
+    void record(FaultKind kind, String description) {
+        log.accept(new TestCall.Fault(kind.word(), description, kind.advice()));
+    }
+}
