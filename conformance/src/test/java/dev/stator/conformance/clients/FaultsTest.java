@@ -293,6 +293,28 @@ class FaultsTest {
     }
 
     @Test
+    void turningAKindOffEndsItsDelays() throws Exception {
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            things.ok(
+                    "UpdateTimeToLive",
+                    "{'TableName':'things','TimeToLiveSpecification':{'Enabled':true,'AttributeName':'v'}}");
+            things.set("late-expiry,slow-table");
+            things.inject("'Kind':'late-expiry','Millis':600000");
+            things.inject("'Kind':'slow-table','Millis':600000");
+            things.put("a", 1, Math.toIntExact(Instant.now().getEpochSecond() - 60));
+            things.ok("CreateTable", FaultyAccount.TABLE.formatted("fresh"));
+            things.account.call("SetTime", "{'AdvanceSeconds':0}");
+            assertThat(things.get("a", 1, true)).isPositive();
+
+            things.set("none");
+
+            things.account.call("SetTime", "{'AdvanceSeconds':0}");
+            assertThat(things.get("a", 1, true)).isEqualTo(-1);
+            await().until(() -> things.status("fresh").equals("ACTIVE"));
+        }
+    }
+
+    @Test
     void aResetKeepsTheRatesAndADropDoesNot() throws Exception {
         try (TestAccount account = new TestAccount(stator.endpoint())) {
             account.call("SetFaults", "{'Faults':'conflict=0.5'}");

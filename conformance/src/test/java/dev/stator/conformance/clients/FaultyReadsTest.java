@@ -215,6 +215,20 @@ class FaultyReadsTest {
     }
 
     @Test
+    void nothingComesBackIntoAnEmptiedTable() throws Exception {
+        try (FaultyAccount things = filled()) {
+            things.account.call("PauseIndex", "{'TableName':'things','IndexName':'global'}");
+            things.inject("'Kind':'stale-read'");
+            things.put("a", 1, 9);
+
+            things.account.call("EmptyTable", "{'TableName':'things'}");
+
+            assertThat(itemsOf(things.pages("Scan", THINGS))).isEmpty();
+            assertThat(itemsOf(things.pages("Scan", THINGS + ",'IndexName':'global'"))).isEmpty();
+        }
+    }
+
+    @Test
     void anIndexThatIsTooFarBehindThrottlesItsTable() throws Exception {
         String large =
                 "{%s,'Item':{'id':{'S':'%%d'},'n':{'N':'1'},'text':{'S':'%s'}}}"
@@ -239,7 +253,7 @@ class FaultyReadsTest {
     @Test
     void aStreamHasAllItsRecordsInShortAndEmptyPages() throws Exception {
         try (FaultyAccount things = filled()) {
-            things.set("short-page=1,empty-page=1");
+            things.inject("'Kind':'short-page','Operation':'DescribeStream','TableName':'things'");
             List<JsonNode> shards = new ArrayList<>();
             String stream = "{'StreamArn':'" + things.streamArn + "'";
             for (String after = ""; shards.size() < 100; ) {
@@ -251,6 +265,7 @@ class FaultyReadsTest {
                 }
                 after = ",'ExclusiveStartShardId':" + page.path("LastEvaluatedShardId");
             }
+            things.set("short-page=1,empty-page=1");
             List<JsonNode> records = new ArrayList<>();
             for (JsonNode shard : shards) {
                 String first =
@@ -267,7 +282,10 @@ class FaultyReadsTest {
 
             assertThat(records).hasSize(24).doesNotHaveDuplicates();
             assertThat(String.join("\n", things.faults()))
-                    .contains("GetRecords empty-page", "GetRecords short-page");
+                    .contains(
+                            "DescribeStream short-page",
+                            "GetRecords empty-page",
+                            "GetRecords short-page");
         }
     }
 }

@@ -170,7 +170,9 @@ public final class TestCallHandler implements ApiHandler, AutoCloseable {
             }
             case TestCall.EmptyTable empty -> {
                 seedIfNew(id);
-                long deleted = accounts.in(id, caller.region()).empty(empty.tableName());
+                RegionalAccount account = accounts.in(id, caller.region());
+                long deleted = account.empty(empty.tableName());
+                faults.onEmptied(account.region().name(), account.table(empty.tableName()).id());
                 yield new OperatorResponse<>(empty, new TestCall.EmptiedTable(deleted));
             }
             case TestCall.SetTime set -> {

@@ -6,8 +6,10 @@ import dev.stator.router.consumertable.Mapping;
 import dev.stator.server.faults.kinds.FaultKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** Calls a function a second time with a batch that it has handled, as Lambda may. */
@@ -34,17 +36,18 @@ record DuplicatingPort(FunctionPort functions, Faults faults) implements Functio
                 "Function %s got a batch of %d records again."
                         .formatted(mapping.settings().functionName(), records.size());
         // The records stay counted in the consumer's memory until the second call has sent them.
-        return functions.invoke(
-                mapping,
-                records,
-                () -> {},
-                outcome -> {
-                    if (outcome instanceof Invocation.Succeeded && draw.inject(description)) {
-                        var _ = functions.invoke(mapping, kept, sent, then);
+        AtomicReference<Runnable> abort = new AtomicReference<>();
+        Consumer<Invocation> afterFirst =
+                first -> {
+                    if (first instanceof Invocation.Succeeded && draw.inject(description)) {
+                        // The batch is handled, however the second call ends.
+                        abort.set(functions.invoke(mapping, kept, sent, _ -> then.accept(first)));
                     } else {
-                        then.accept(outcome);
+                        then.accept(first);
                     }
-                });
+                };
+        abort.set(functions.invoke(mapping, records, () -> {}, afterFirst));
+        return () -> Objects.requireNonNull(abort.get()).run();
     }
 
     @Override

@@ -37,7 +37,7 @@ final class Failures {
     /** Tells what the request's first call is about. Later ones change nothing. */
     void identify(Object... subject) {
         if (identity.isEmpty()) {
-            long key = RecentKeys.of(scope.plan(), subject);
+            long key = RecentKeys.of(scope.plan().runId(), subject);
             identity = OptionalLong.of(FaultPlan.mix(key, scope.operation().wireName().hashCode()));
         }
     }

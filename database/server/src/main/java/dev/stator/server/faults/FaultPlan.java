@@ -6,10 +6,10 @@ import dev.stator.model.error.ApiException;
 import dev.stator.server.faults.kinds.FaultKind;
 import dev.stator.server.faults.kinds.FaultRates;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -34,9 +34,10 @@ final class FaultPlan {
     private final long id = IDS.incrementAndGet();
     private final Map<String, Long> counts = new HashMap<>();
 
-    /** The orders, oldest first, with the times at which they came. */
-    private final SequencedMap<Order, Long> orders = new LinkedHashMap<>();
+    /** The oldest comes first. */
+    private final Set<Order> orders = new LinkedHashSet<>();
 
+    private long runId = id;
     private Chances chances;
 
     FaultPlan(Chances chances) {
@@ -46,6 +47,11 @@ final class FaultPlan {
     /** Returns a number that no other plan has, so also none of this account before its reset. */
     long id() {
         return id;
+    }
+
+    /** As {@link #id}, but it also changes when the chances begin anew. */
+    synchronized long runId() {
+        return runId;
     }
 
     synchronized Chances chances() {
@@ -59,6 +65,7 @@ final class FaultPlan {
         chances = changed;
         if (restarts) {
             counts.clear();
+            runId = IDS.incrementAndGet();
         }
     }
 
@@ -72,28 +79,23 @@ final class FaultPlan {
         return new SplittableRandom(seed ^ new SplittableRandom(more).nextLong()).nextLong();
     }
 
-    synchronized void add(Order order, long nowNanos) {
+    synchronized void add(Order order) {
         if (orders.size() == ORDERS_MAX) {
             throw new ApiException(
                     new ApiError.LimitExceeded(
                             ORDERS_MAX + " faults of this account still wait for a request"));
         }
-        orders.put(order, nowNanos);
+        orders.add(order);
     }
 
     /** Returns the oldest order that passes a test. */
     synchronized Optional<Order> find(Predicate<Order> test) {
-        return orders.keySet().stream().filter(test).findFirst();
-    }
-
-    /** Returns when an order came; empty if it is used up. */
-    synchronized Optional<Long> cameAtNanos(Order order) {
-        return Optional.ofNullable(orders.get(order));
+        return orders.stream().filter(test).findFirst();
     }
 
     /** Uses an order once. Returns false if another request has used it up. */
     synchronized boolean take(Order order) {
-        boolean isWaiting = orders.containsKey(order);
+        boolean isWaiting = orders.contains(order);
         if (isWaiting && order.countDown()) {
             orders.remove(order);
         }
@@ -110,6 +112,6 @@ final class FaultPlan {
                 chances.seed,
                 chances.rates.byWord(),
                 chances.maxInARow,
-                orders.keySet().stream().map(Order::described).toList());
+                orders.stream().map(Order::described).toList());
     }
 }

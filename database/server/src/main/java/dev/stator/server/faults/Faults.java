@@ -10,10 +10,12 @@ import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.model.table.TableId;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.endpoint.requests.LoggedRequest;
 import dev.stator.server.endpoint.requests.RequestLog;
+import dev.stator.server.faults.kinds.FaultKind;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -150,8 +152,20 @@ public final class Faults {
                     "TestName has more than %d characters".formatted(TEST_NAME_LENGTH_MAX));
         }
         FaultPlan plan = requirePlan(accountId);
+        for (RegionalFaults region : regions.values()) {
+            if (turnsOff(FaultKind.LATE_EXPIRY, old, changed)) {
+                region.lateExpiry().end(plan);
+            }
+            if (turnsOff(FaultKind.SLOW_TABLE, old, changed)) {
+                region.slowTables().releaseAll(plan.id());
+            }
+        }
         plan.set(changed, call.seed().isPresent() || call.testName().isPresent());
         return plan.described();
+    }
+
+    private static boolean turnsOff(FaultKind kind, FaultPlan.Chances old, FaultPlan.Chances now) {
+        return old.rates().of(kind) > 0 && now.rates().of(kind) == 0;
     }
 
     static <T> T validated(Supplier<T> parser) {
@@ -166,7 +180,7 @@ public final class Faults {
     public TestCall.AccountFaults inject(String accountId, TestCall.InjectFault call) {
         Order order = new Order(call);
         FaultPlan plan = requirePlan(accountId);
-        plan.add(order, System.nanoTime());
+        plan.add(order);
         return plan.described();
     }
 
@@ -205,8 +219,19 @@ public final class Faults {
 
     /** May keep the items of a table that are about to expire, since a test moves the time. */
     public void beforeTimeMoves(String region, TableDescriptor table) {
+        region(region)
+                .orElseThrow()
+                .oldVersions()
+                .forget(table.id()); // They would outlive the items.
         occasion(table.accountId(), region, Operation.SET_TIME.wireName(), table.name())
                 .ifPresent(it -> region(region).orElseThrow().lateExpiry().consider(table, it));
+    }
+
+    /** Keeps the old items of a table that a test has emptied from being read. */
+    public void onEmptied(String region, TableId table) {
+        RegionalFaults faults = region(region).orElseThrow();
+        faults.oldVersions().forget(table);
+        faults.pausedIndexes().catchUp(table);
     }
 
     /**

@@ -82,8 +82,7 @@ final class FaultyContext extends ForwardingContext {
     }
 
     /**
-     * Returns whether a call is to be made. The first may end the request instead. The router still
-     * puts a denial before that error.
+     * Returns whether a call is to be made. The first may end the request instead.
      *
      * @param throttled returns the error of throttling; empty for a transaction, which is canceled
      * @param subject what the call is about

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -98,12 +99,13 @@ final class ItemCalls {
         if (unprocessed == null) {
             int count = draw.random().nextInt(1, members);
             List<Boolean> all = new ArrayList<>(Collections.nCopies(members, false));
-            Collections.fill(all.subList(0, count), true);
-            Collections.shuffle(all, draw.random());
-            String description = "%d of %d were left unprocessed.".formatted(count, members);
-            unprocessed = new ArrayDeque<>(draw.inject(description) ? all : List.of());
+            // The first is always processed. A statement that is invalid makes no call.
+            Collections.fill(all.subList(1, 1 + count), true);
+            Collections.shuffle(all.subList(1, members), draw.random());
+            unprocessed = new ArrayDeque<>(all);
         }
         return Objects.requireNonNullElse(unprocessed.poll(), false)
+                        && draw.inject("Some of the %d were left unprocessed.".formatted(members))
                 ? Optional.of(throttled(table, request, draw.random()))
                 : Optional.empty();
     }
@@ -121,7 +123,7 @@ final class ItemCalls {
 
     /** An item that no transaction ever touches has no conflicts, unless a test orders one. */
     private Optional<ApiError> conflict(TableDescriptor table, PlacementKey key) {
-        long item = RecentKeys.of(scope.plan(), table.id(), key);
+        long item = RecentKeys.of(scope.plan().runId(), table.id(), key);
         return failures.draw(FaultKind.CONFLICT)
                 .filter(draw ->
                         draw.isOrdered() || scope.region().transactedItems().count(item) > 0)
@@ -164,23 +166,25 @@ final class ItemCalls {
         if (draw == null || !(outcome instanceof Outcome.Served(Got current))) {
             return outcome;
         }
-        List<OldVersion> versions =
+        UnaryOperator<Item> projected =
+                item -> get.projection().map(it -> it.apply(item)).orElse(item);
+        List<Optional<Item>> versions =
                 Staleness.versions(scope, table, draw).stream()
                         .filter(version -> version.key().equals(get.key()))
+                        .map(OldVersion::item)
+                        .filter(item -> !item.map(projected).equals(current.item()))
                         .toList();
         if (versions.isEmpty()) {
             return outcome;
         }
-        Optional<Item> old = versions.get(Staleness.writesBehind(draw, versions.size()) - 1).item();
-        Optional<Item> shown =
-                old.map(item -> get.projection().map(it -> it.apply(item)).orElse(item));
+        Optional<Item> old = versions.get(Staleness.writesBehind(draw, versions.size()) - 1);
         String description =
                 (old.isEmpty()
                                 ? "An item of table %s was read as missing, as it was before a recent write."
                                 : "An item of table %s was read as it was before a recent write.")
                         .formatted(table.name());
-        return !shown.equals(current.item()) && draw.inject(description)
-                ? new Outcome.Served<>(new Got(shown, old.map(ItemSize::of).orElse(0)))
+        return draw.inject(description)
+                ? new Outcome.Served<>(new Got(old.map(projected), old.map(ItemSize::of).orElse(0)))
                 : outcome;
     }
 }

@@ -35,11 +35,11 @@ final class Listings {
     ApiRequest shortened() {
         return switch (scope.request()) {
             case ListTablesRequest(var after, int asked) ->
-                    new ListTablesRequest(after, lower(asked));
+                    new ListTablesRequest(after, lower(asked, Optional.empty()));
             case ListStreamsRequest(var table, var after, int asked) ->
-                    new ListStreamsRequest(table, after, lower(asked));
+                    new ListStreamsRequest(table, after, lower(asked, table));
             case DescribeStreamRequest(var arn, int asked, var after, var parent) ->
-                    new DescribeStreamRequest(arn, lower(asked), after, parent);
+                    new DescribeStreamRequest(arn, lower(asked, Optional.of(arn)), after, parent);
             case BackupRequest.Listing it ->
                     new BackupRequest.Listing(
                             it.tableName(),
@@ -47,17 +47,24 @@ final class Listings {
                             it.fromMillis(),
                             it.beforeMillis(),
                             it.startAfterArn(),
-                            lower(it.limit()));
+                            lower(it.limit(), it.tableName()));
             case ListImportExportsRequest(var kind, var table, var token, int asked) ->
-                    new ListImportExportsRequest(kind, table, token, lower(asked));
+                    new ListImportExportsRequest(kind, table, token, lower(asked, table));
             case ListContributorInsightsRequest(var table, var token, int asked) ->
-                    new ListContributorInsightsRequest(table, token, lower(asked));
+                    new ListContributorInsightsRequest(table, token, lower(asked, table));
             default -> scope.request();
         };
     }
 
-    /** A limit above the highest stays, so that it is refused. */
-    private int lower(int asked) {
+    /**
+     * A limit above the highest stays, so that it is refused.
+     *
+     * @param table a name, or an ARN that has it
+     */
+    private int lower(int asked, Optional<String> table) {
+        table.map(given -> given.split("/", 3))
+                .ifPresent(
+                        parts -> scope.occasion().addTable(parts[Math.min(1, parts.length - 1)]));
         boolean isValid = asked <= ListStreamsRequest.MAX_LIMIT;
         draw = scope.draw(FaultKind.SHORT_PAGE).filter(_ -> asked > 1 && isValid);
         limit =

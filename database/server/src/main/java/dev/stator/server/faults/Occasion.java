@@ -51,7 +51,7 @@ final class Occasion {
 
         /** Returns when the fault was ordered; empty if chance wants it. */
         Optional<Long> orderedAtNanos() {
-            return order.flatMap(plan::cameAtNanos);
+            return order.map(Order::cameAtNanos);
         }
 
         /** Returns the ordered duration, or else one between the bounds. */

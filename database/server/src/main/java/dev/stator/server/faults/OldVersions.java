@@ -43,6 +43,14 @@ final class OldVersions {
         }
     }
 
+    synchronized void forget(TableId table) {
+        Deque<Entry> ofTable = byTable.remove(table);
+        if (ofTable != null) {
+            all.removeIf(entry -> entry.table.equals(table));
+            bytes -= ofTable.stream().mapToLong(entry -> entry.version.memoryBytes()).sum();
+        }
+    }
+
     /** Returns what the writes of a table since a time have replaced, the last write first. */
     synchronized List<OldVersion> since(TableId table, long nanos) {
         Deque<Entry> ofTable = byTable.get(table);

@@ -19,6 +19,7 @@ final class Order {
 
     private final FaultKind kind;
     private final TestCall.InjectFault call;
+    private final long cameAtNanos = System.nanoTime();
     private int left;
 
     /**
@@ -62,6 +63,10 @@ final class Order {
 
     FaultKind kind() {
         return kind;
+    }
+
+    long cameAtNanos() {
+        return cameAtNanos;
     }
 
     Optional<Integer> millis() {

@@ -68,13 +68,19 @@ final class PausedIndexes {
         gone.forEach(pause -> resume(pause.index));
     }
 
+    /** Lets the paused indexes of a table show what it has now. They stay paused. */
+    synchronized void catchUp(TableId table) {
+        pausesOf(table).forEach(this::clear);
+    }
+
+    private void clear(Pause pause) {
+        bytes -= pause.held.values().stream().mapToLong(OldVersion::memoryBytes).sum();
+        pause.held.clear();
+    }
+
     private void removeIf(Predicate<Pause> test) {
         for (List<Pause> pauses : byTable.values()) {
-            for (Pause pause : pauses) {
-                if (test.test(pause)) {
-                    bytes -= pause.held.values().stream().mapToLong(OldVersion::memoryBytes).sum();
-                }
-            }
+            pauses.stream().filter(test).forEach(this::clear);
             pauses.removeIf(test);
         }
         byTable.values().removeIf(List::isEmpty);

@@ -12,9 +12,9 @@ final class RecentKeys {
 
     private final SequencedMap<Long, Integer> counts = new LinkedHashMap<>();
 
-    /** Returns the key of some values within a plan. */
-    static long of(FaultPlan plan, Object... values) {
-        long key = plan.id();
+    /** Returns the key of some values within a plan, or within one of its runs. */
+    static long of(long id, Object... values) {
+        long key = id;
         for (Object value : values) {
             key = FaultPlan.mix(key, value.hashCode());
         }

@@ -33,6 +33,9 @@ final class SlowTables {
 
     /** Must be followed by {@link #hold} or {@link #cancel}. */
     synchronized void announce(Name name) {
+        if (announced.size() == TABLES_MAX) {
+            announced.clear(); // A request that is denied ends without a word.
+        }
         announced.add(name);
     }
 
@@ -54,6 +57,10 @@ final class SlowTables {
 
     synchronized void release(Name name) {
         holds.remove(name);
+    }
+
+    synchronized void releaseAll(long planId) {
+        holds.keySet().removeIf(name -> name.planId == planId);
     }
 
     /** Returns what a request is to see of a table; empty if that is the real one. */

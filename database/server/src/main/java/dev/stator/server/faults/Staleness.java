@@ -16,7 +16,7 @@ final class Staleness {
      * reaches back to its own time, so that a slow test gets it too.
      */
     static List<OldVersion> versions(FaultScope scope, TableDescriptor table, Occasion.Draw draw) {
-        long nanos = draw.orderedAtNanos().orElseGet(System::nanoTime) - WINDOW_NANOS;
+        long nanos = draw.orderedAtNanos().orElseGet(() -> System.nanoTime() - WINDOW_NANOS);
         return scope.region().oldVersions().since(table.id(), nanos);
     }
 

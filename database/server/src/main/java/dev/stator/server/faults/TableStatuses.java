@@ -92,8 +92,13 @@ record TableStatuses(OperationContext router, FaultScope scope) {
         AdminResponse.Table shown = tables().shown(name).orElse(null);
         ApiError refusal = shown == null ? null : refusal(request, shown.table()).orElse(null);
         if (shown != null && refusal != null) {
-            record(shown.table());
-            router.after(0, () -> then.accept(new AdminResponse.Failed(refusal)));
+            // The refusal tells of the table, so it too waits until the request is authorized.
+            router.callAdmin(
+                    new AdminRequest.DescribeTable(router.accountId(), name.tableName()),
+                    _ -> {
+                        record(shown.table());
+                        then.accept(new AdminResponse.Failed(refusal));
+                    });
         } else {
             send(request, then);
         }

@@ -24,7 +24,7 @@ record TransactionCalls(OperationContext router, FaultScope scope, Failures fail
     private static final String THROTTLED = "An action of the transaction was throttled.";
 
     void write(WriteTransaction transaction, Consumer<WriteOutcome> then) {
-        Optional<Long> token = transaction.token().map(it -> RecentKeys.of(scope.plan(), it));
+        Optional<Long> token = transaction.token().map(it -> RecentKeys.of(scope.plan().id(), it));
         // A repeated transaction may have committed, and must then not be called canceled.
         boolean isNew = token.filter(key -> scope.region().tokens().count(key) > 0).isEmpty();
         Optional<List<Vote>> votes = isNew ? refusal(transaction.writes()) : Optional.empty();
@@ -79,7 +79,7 @@ record TransactionCalls(OperationContext router, FaultScope scope, Failures fail
         ItemWrites itemWrites = new ItemWrites(scope);
         List<Write> sent = new ArrayList<>();
         for (Write write : asked.writes()) {
-            long item = RecentKeys.of(scope.plan(), write.table().id(), write.key());
+            long item = RecentKeys.of(scope.plan().runId(), write.table().id(), write.key());
             scope.region().transactedItems().increment(item);
             boolean remembers = write.change().isPresent() && itemWrites.prepare(write.table());
             sent.add(

@@ -37,9 +37,9 @@ public final class AccountClocks {
         return clocks.size();
     }
 
-    /** Lets no item of a table expire until it is resumed. Returns false if that is so already. */
-    public boolean suspend(TableId table) {
-        return suspended.add(table);
+    /** Lets no item of a table expire, until it is resumed or becomes a global table. */
+    public void suspend(TableId table) {
+        suspended.add(table);
     }
 
     public void resume(TableId table) {
@@ -57,6 +57,9 @@ public final class AccountClocks {
     }
 
     void tableChanged(TableDescriptor table) {
+        if (table.settings().global() != null) {
+            resume(table.id());
+        }
         if (table.settings().timeToLive() != null) {
             accounts.put(table.id(), table.accountId());
         }
