@@ -88,6 +88,16 @@ test("the application's requests appear with their errors, as text", async () =>
   await row('DescribeLimits').getByText('000000000002').waitFor();
 });
 
+test("a request's fault is shown with its advice", async () => {
+  await api('StatorAdmin_20261221.ResetAccount', {});
+  await api('StatorAdmin_20261221.InjectFault', { Kind: 'slow-answer', Operation: 'DescribeTable', Millis: 1 });
+  await api('DescribeTable', { TableName: 'seeded' });
+  await visit(page, 'requests');
+  await page.getByRole('row').filter({ hasText: 'slow-answer' }).getByRole('button').click();
+  await page.getByRole('dialog').getByText('The answer came 1 ms late. Allow for slow answers.').waitFor();
+  await press(page, 'Close');
+});
+
 test('a page of items is sorted exactly, and its columns are chosen', async () => {
   await tableOfNumbers('sorted');
   await press(page, 'amount');
