@@ -118,6 +118,40 @@ class FaultsTest {
         }
     }
 
+    @Test
+    void anotherRequestWithTheSameItemDoesNotEndTheCount() throws Exception {
+        String check =
+                "{'ConditionCheck':{'TableName':'things','Key':%s,'ConditionExpression':'attribute_not_exists(v)'}}"
+                        .formatted(key("parent", 1));
+        String transaction =
+                "{'ClientRequestToken':'%d','TransactItems':[%s,{'Put':{'TableName':'things','Item':%s}}]}";
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            things.set("conflict=1");
+            for (int i = 0; i < 3; i++) {
+                String own = transaction.formatted(i, check, item("a", 1, i));
+                assertThat(things.attempt("TransactWriteItems", own).isEmpty()).isEqualTo(i == 2);
+                things.attempt(
+                        "TransactWriteItems",
+                        transaction.formatted(-1 - i, check, item("b", i, 1)),
+                        "amz-sdk-request",
+                        "attempt=3");
+            }
+            String update =
+                    "{'TableName':'things','Key':%s,'UpdateExpression':'ADD w :one','ConditionExpression':'v IN (:one, :two)','ExpressionAttributeValues':{':one':{'N':'1'},':two':{'N':'2'}}}"
+                            .formatted(key("a", 1));
+            for (int i = 0; i < 3; i++) {
+                assertThat(things.attempt("UpdateItem", update).isEmpty()).isEqualTo(i == 2);
+                assertThat(
+                                things.attempt(
+                                        "UpdateItem",
+                                        update.replace("ADD w", "ADD x"),
+                                        "amz-sdk-request",
+                                        "attempt=3"))
+                        .isEmpty();
+            }
+        }
+    }
+
     private List<String> faultsOfOneRun(String settings, FaultyAccount other) throws Exception {
         try (FaultyAccount things = new FaultyAccount(stator)) {
             things.account.call(
@@ -202,6 +236,37 @@ class FaultsTest {
     }
 
     @Test
+    void chanceGivesNoThrottlingThatAnSdkDoesNotRetry() throws Exception {
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            things.set("throttling=1");
+            for (int n = 0; n < 30; n++) {
+                assertThat(things.put("a", n, 1)).isEqualTo("ThrottlingException");
+            }
+        }
+    }
+
+    @Test
+    void chanceLeavesAnItemUnprocessedAtMostTwiceInARow() throws Exception {
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            things.set("unprocessed=1");
+            for (int batch = 0; batch < 10; batch++) {
+                String id = "of " + batch;
+                String left =
+                        IntStream.range(0, 25)
+                                .mapToObj(n -> "{'PutRequest':{'Item':" + item(id, n, 1) + "}}")
+                                .collect(Collectors.joining(",", "{'things':[", "]}"));
+                for (int attempt = 1; !left.equals("{}"); attempt++) {
+                    assertThat(attempt).isLessThanOrEqualTo(3);
+                    left =
+                            things.ok("BatchWriteItem", "{'RequestItems':" + left + "}")
+                                    .path("UnprocessedItems")
+                                    .toString();
+                }
+            }
+        }
+    }
+
+    @Test
     void exactlyTheUnprocessedItemsAreNotWritten() throws Exception {
         String puts =
                 IntStream.range(0, 10)
@@ -227,6 +292,15 @@ class FaultsTest {
     void aSlowTableIsRefusedAsInItsStatus() throws Exception {
         String slow = "'Kind':'slow-table','Millis':600000";
         try (FaultyAccount things = new FaultyAccount(stator)) {
+            String backup =
+                    things.ok("CreateBackup", "{'TableName':'things','BackupName':'one'}")
+                            .at("/BackupDetails/BackupArn")
+                            .asString();
+            await().until(() ->
+                    things.ok("DescribeBackup", "{'BackupArn':'" + backup + "'}")
+                            .findPath("BackupStatus")
+                            .asString()
+                            .equals("AVAILABLE"));
             things.inject(slow + ",'Times':2");
             things.ok("CreateTable", FaultyAccount.TABLE.formatted("fresh"));
             things.ok("DeleteTable", "{'TableName':'things'}");
@@ -236,6 +310,19 @@ class FaultsTest {
                     .isEqualTo("ResourceNotFoundException");
             assertThat(things.attempt("DeleteTable", "{'TableName':'fresh'}"))
                     .isEqualTo("ResourceInUseException");
+            assertThat(things.attempt("CreateBackup", "{'TableName':'fresh','BackupName':'two'}"))
+                    .isEqualTo("TableNotFoundException");
+            assertThat(
+                            things.attempt(
+                                    "UpdateContinuousBackups",
+                                    "{'TableName':'fresh','PointInTimeRecoverySpecification':{'PointInTimeRecoveryEnabled':true}}"))
+                    .isEqualTo("ContinuousBackupsUnavailableException");
+            assertThat(things.status("fresh")).isEqualTo("CREATING");
+            assertThat(
+                            things.attempt(
+                                    "RestoreTableFromBackup",
+                                    "{'TargetTableName':'things','BackupArn':'" + backup + "'}"))
+                    .isEqualTo("TableAlreadyExistsException");
             assertThat(things.status("things")).isEqualTo("DELETING");
             assertThat(things.attempt("CreateTable", FaultyAccount.TABLE.formatted("things")))
                     .isEqualTo("ResourceInUseException");
@@ -259,6 +346,10 @@ class FaultsTest {
         try (FaultyAccount things = new FaultyAccount(stator)) {
             things.inject("'Kind':'slow-table','Millis':600000");
             things.ok("UpdateTable", create.formatted("fresh"));
+            things.ok("UpdateTable", "{'TableName':'things','DeletionProtectionEnabled':true}");
+            things.ok("CreateBackup", "{'TableName':'things','BackupName':'one'}");
+            assertThat(things.ok("DescribeTable", "{'TableName':'things'}").toString())
+                    .contains("\"DeletionProtectionEnabled\":true", "\"IndexStatus\":\"CREATING\"");
 
             await().during(Duration.ofSeconds(1))
                     .untilAsserted(() ->

@@ -13,6 +13,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -102,6 +106,30 @@ class FaultyReadsTest {
             assertThat(String.join("\n", things.faults()))
                     .contains("items for the next", "passed the filter", "by an empty page")
                     .contains("ExecuteStatement short-page");
+        }
+    }
+
+    @Test
+    void anEqualRequestGetsTheSamePage() throws Exception {
+        try (FaultyAccount things = filled()) {
+            for (String table : List.of("second", "third", "fourth")) {
+                things.ok("CreateTable", FaultyAccount.TABLE.formatted(table));
+            }
+            things.set("short-page=0.7,empty-page=0.5");
+            for (int round = 0; round < 3; round++) {
+                for (String read : READS) {
+                    assertThat(
+                                    pages(things, read).stream()
+                                            .map(page -> page.path("Items"))
+                                            .toList())
+                            .as(read)
+                            .isEqualTo(
+                                    pages(things, read).stream()
+                                            .map(page -> page.path("Items"))
+                                            .toList());
+                }
+                assertThat(things.ok("ListTables", "{}")).isEqualTo(things.ok("ListTables", "{}"));
+            }
         }
     }
 
@@ -215,6 +243,33 @@ class FaultyReadsTest {
     }
 
     @Test
+    void aPausedIndexShowsNoWriteThatIsInFlight() throws Exception {
+        String scan = THINGS + ",'IndexName':'global'";
+        try (FaultyAccount things = filled();
+                ExecutorService clients = Executors.newFixedThreadPool(6)) {
+            List<JsonNode> before = itemsOf(things.pages("Scan", scan));
+            things.account.call("PauseIndex", "{" + scan + "}");
+            List<Callable<Object>> requests = new ArrayList<>();
+            for (int i = 0; i < 1_200; i++) {
+                int number = i;
+                requests.add(
+                        i % 3 == 0
+                                ? () ->
+                                        assertThat(itemsOf(things.pages("Scan", scan)))
+                                                .isEqualTo(before)
+                                : () ->
+                                        assertThat(things.put("new", number / 6, number))
+                                                .isEqualTo(""));
+            }
+
+            for (Future<Object> request : clients.invokeAll(requests)) {
+                request.get();
+            }
+            things.account.call("DropAccount", "");
+        }
+    }
+
+    @Test
     void nothingComesBackIntoAnEmptiedTable() throws Exception {
         try (FaultyAccount things = filled()) {
             things.account.call("PauseIndex", "{'TableName':'things','IndexName':'global'}");
@@ -233,7 +288,8 @@ class FaultyReadsTest {
         String large =
                 "{%s,'Item':{'id':{'S':'%%d'},'n':{'N':'1'},'text':{'S':'%s'}}}"
                         .formatted(THINGS, "x".repeat(390_000));
-        try (FaultyAccount things = new FaultyAccount(stator)) {
+        try (FaultyAccount things = new FaultyAccount(stator);
+                FaultyAccount other = new FaultyAccount(stator)) {
             for (int i = 0; i < 25; i++) {
                 things.ok("PutItem", large.formatted(i));
             }
@@ -246,6 +302,38 @@ class FaultyReadsTest {
             assertThat(written).isBetween(1, 24);
             assertThat(things.faults().getLast()).contains("too far behind");
             assertThat(itemsOf(things.pages("Scan", THINGS + ",'IndexName':'global'"))).isEmpty();
+            other.account.call("PauseIndex", "{'TableName':'things','IndexName':'global'}");
+            assertThat(other.put("a", 1, 1)).isEmpty();
+            things.account.call("DropAccount", "");
+        }
+    }
+
+    @Test
+    void thePagesOfAPausedIndexEndWithTheirLastItems() throws Exception {
+        String large =
+                "{%s,'Item':{'id':{'S':'%%d'},'n':{'N':'1'},'v':{'N':'1'},'text':{'S':'%s'}}}"
+                        .formatted(THINGS, "x".repeat(390_000));
+        try (FaultyAccount things = filled()) {
+            String query =
+                    THINGS
+                            + ",'IndexName':'global','KeyConditionExpression':'v = :v','ExpressionAttributeValues':{':v':{'N':'1'}}";
+            List<JsonNode> before = itemsOf(things.pages("Query", query));
+            things.account.call("PauseIndex", "{'TableName':'things','IndexName':'global'}");
+            for (int i = 0; i < 30; i++) {
+                things.ok("PutItem", large.formatted(i));
+            }
+
+            for (boolean isForward : List.of(true, false)) {
+                List<JsonNode> pages =
+                        things.pages("Query", query + ",'ScanIndexForward':" + isForward);
+                assertThat(itemsOf(pages)).isEqualTo(isForward ? before : before.reversed());
+                for (JsonNode page : pages.subList(0, pages.size() - 1)) {
+                    JsonNode last = page.path("Items").path(page.path("Count").asInt() - 1);
+                    page.path("LastEvaluatedKey")
+                            .forEachEntry(
+                                    (name, value) -> assertThat(last.path(name)).isEqualTo(value));
+                }
+            }
             things.account.call("DropAccount", "");
         }
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The linters have no warning for shell scripts, for Python, or for the workflow. */
 class ScriptsTest {
@@ -35,6 +36,21 @@ class ScriptsTest {
                         "--extend-exclude=" + String.join(",", OLDER_PYTHON),
                         "examples/python",
                         "conformance/src/test/resources");
+        assertThat(Installed.run(ROOT, command)).isEqualTo(new Installed.Result(0, ""));
+    }
+
+    @Test
+    void mypyPasses(@TempDir Path cache) throws Exception {
+        String mypy = System.getenv().getOrDefault("MYPY", "mypy");
+        Installed.require(Installed.works(ROOT, mypy, "--version"), "mypy is not installed");
+        List<String> command =
+                List.of(
+                        mypy,
+                        "--strict",
+                        "--ignore-missing-imports",
+                        "--no-error-summary",
+                        "--cache-dir=" + cache,
+                        "examples/python/mistakes.py");
         assertThat(Installed.run(ROOT, command)).isEqualTo(new Installed.Result(0, ""));
     }
 

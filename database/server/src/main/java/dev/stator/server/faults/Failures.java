@@ -1,15 +1,16 @@
 package dev.stator.server.faults;
 
 import dev.stator.server.faults.kinds.FaultKind;
+import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Decides whether one request fails, and keeps chance from failing it too often in a row.
  *
- * <p>A retry is known by the SDK's header, and else by its operation and the first item or table
- * that it names. Either alone would not do: an application's own retry has no header, and two
- * clients that repeat one request would end each other's count.
+ * <p>A retry is known in three ways, and the highest count holds: by the SDK's header, by the items
+ * or tables that it names, and by these together with what it does there. None alone would do. An
+ * application's own retry has no header, it may have new values, and another client's success with
+ * the same item must not end its count.
  */
 final class Failures {
     /** How the client's connection gets the end of the request. */
@@ -21,7 +22,7 @@ final class Failures {
 
     private final FaultScope scope;
     private final int attempt;
-    private OptionalLong identity = OptionalLong.empty();
+    private List<Long> identities = List.of();
     private boolean hasWritten;
     private boolean hasFailed;
     private Ending ending = Ending.AS_IT_IS;
@@ -34,12 +35,15 @@ final class Failures {
         this.attempt = attempt;
     }
 
-    /** Tells what the request's first call is about. Later ones change nothing. */
-    void identify(Object... subject) {
-        if (identity.isEmpty()) {
-            long key = RecentKeys.of(scope.plan().runId(), subject);
-            identity = OptionalLong.of(FaultPlan.mix(key, scope.operation().wireName().hashCode()));
-        }
+    /**
+     * Tells what the request's first call is about.
+     *
+     * @param subject its items or tables
+     * @param action what it does there
+     */
+    void identify(Object subject, Object action) {
+        long key = RecentKeys.of(scope.plan().runId(), scope.operation().wireName(), subject);
+        identities = List.of(key, RecentKeys.of(key, action));
     }
 
     /** Returns a wanted failure, unless the request has had enough of them. */
@@ -48,7 +52,8 @@ final class Failures {
     }
 
     private boolean mayFail() {
-        int inARow = scope.region().failures().count(identity.orElseThrow());
+        RecentKeys counts = scope.region().failures();
+        int inARow = identities.stream().mapToInt(counts::count).max().orElseThrow();
         return Math.max(inARow, attempt - 1) < scope.plan().chances().maxInARow()
                 && !scope.occasion().isOrderedToFail();
     }
@@ -99,7 +104,7 @@ final class Failures {
     /** Counts the request's result, and returns how it is to end. */
     Ending end() {
         RecentKeys counts = scope.region().failures();
-        identity.ifPresent(hasFailed ? counts::increment : counts::remove);
+        identities.forEach(hasFailed ? counts::increment : counts::remove);
         return ending;
     }
 }

@@ -22,10 +22,18 @@ public record FaultHandler(ApiHandler routers, Faults faults) implements ApiHand
                 instanceof RemoteRequest(var from, RemoteCall.ApplyWrites writes)) {
             replicate(call, from, writes);
         } else if (call.isOfApplication() && FaultKind.isOfDynamoDb(call.request().operation())) {
-            routers.handle(
-                    faults.region(call.caller().region())
-                            .<ApiCall>map(region -> new FaultyCall(call, plan, region))
-                            .orElse(call));
+            faults.region(call.caller().region())
+                    .ifPresentOrElse(
+                            region -> handle(new FaultyCall(call, plan, region), region),
+                            () -> routers.handle(call));
+        } else {
+            routers.handle(call);
+        }
+    }
+
+    private void handle(FaultyCall call, RegionalFaults region) {
+        if (region.pausedIndexes().hasAnyOf(call.caller().accountId())) {
+            region.turns().take(call, routers::handle);
         } else {
             routers.handle(call);
         }

@@ -54,7 +54,7 @@ public final class Faults {
     private volatile boolean isOn;
 
     /**
-     * @param regionBytes bounds the old versions of items that each region keeps
+     * @param regionBytes see {@link RegionalFaults#RegionalFaults(long, LateExpiry)}
      */
     public Faults(Settings settings, Optional<RequestLog> log, long regionBytes) {
         this.ofServer =

@@ -7,6 +7,7 @@ import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.server.endpoint.http.ApiCall;
 import dev.stator.server.faults.kinds.FaultKind;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A request of an account that gets faults. It has those that concern the answer as a whole, and
@@ -19,15 +20,23 @@ final class FaultyCall extends ApiCall {
     private final FaultScope scope;
     private final Failures failures;
     private final Listings listings;
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
     FaultyCall(ApiCall call, FaultPlan plan, RegionalFaults region) {
         super(call, call.request(), call.caller());
-        String operation = call.request().operation().wireName();
-        scope =
-                new FaultScope(
-                        call.request(), new Occasion(plan, operation, call::addFault), region);
+        Operation operation = call.request().operation();
+        Occasion occasion = new Occasion(plan, operation.wireName(), call::addFault);
+        if (FaultKind.SHORT_PAGE.concerns(operation) && operation != Operation.GET_RECORDS) {
+            occasion.keepPagesOf(call.request(), region.pageSeeds());
+        }
+        scope = new FaultScope(call.request(), occasion, region);
         failures = new Failures(scope, call.attempt());
         listings = new Listings(scope);
+    }
+
+    /** Completes when the operation has ended. Its answer may still be delayed. */
+    CompletableFuture<Boolean> ended() {
+        return ended;
     }
 
     @Override
@@ -59,6 +68,7 @@ final class FaultyCall extends ApiCall {
     }
 
     private void end(Runnable asItIs) {
+        ended.complete(true);
         switch (failures.end()) {
             case AS_IT_IS -> perhapsLate(asItIs);
             case SERVER_ERROR -> perhapsLate(this::failOnPurpose);

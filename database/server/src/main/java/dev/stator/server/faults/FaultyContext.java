@@ -26,10 +26,10 @@ import dev.stator.router.transactions.WriteOutcome;
 import dev.stator.router.transactions.WriteTransaction;
 import dev.stator.server.endpoint.http.ApiCall;
 import dev.stator.server.faults.kinds.FaultKind;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 
 /**
  * The router as an operation sees it whose account gets faults. The operation has checked its
@@ -85,20 +85,20 @@ final class FaultyContext extends ForwardingContext {
      * Returns whether a call is to be made. The first may end the request instead.
      *
      * @param throttled returns the error of throttling; empty for a transaction, which is canceled
-     * @param subject what the call is about
+     * @param subject see {@link Failures#identify}, also for the action
      */
     private boolean goesOn(
-            Function<RandomGenerator, Optional<ApiError>> throttled, Object... subject) {
+            Function<Occasion.Draw, Optional<ApiError>> throttled, Object subject, Object action) {
         if (!hasCalled) {
             hasCalled = true;
-            failures.identify(subject);
+            failures.identify(subject, action);
             Optional<ApiError> error =
                     failures.endsAtOnce()
                             ? Optional.of(ApiCall.INJECTED_ERROR)
                             : failures.draw(FaultKind.THROTTLING)
                                     .flatMap(draw ->
                                             throttled
-                                                    .apply(draw.random())
+                                                    .apply(draw)
                                                     .filter(_ -> failures.inject(draw, THROTTLED)));
             hasEnded = error.isPresent();
             error.ifPresent(router::fail);
@@ -118,23 +118,30 @@ final class FaultyContext extends ForwardingContext {
             PartitionRequest<R> request,
             Consumer<Outcome<R>> then) {
         if (goesOn(
-                random -> Optional.of(items.throttled(table, request, random)), table.id(), key)) {
+                draw -> Optional.of(items.throttled(table, request, draw)),
+                List.of(table.id(), key),
+                request)) {
             items.call(table, key, request, then);
         }
     }
 
     @Override
     public void write(WriteTransaction transaction, Consumer<WriteOutcome> then) {
-        WriteTransaction.Write first = transaction.writes().getFirst();
-        if (goesOn(_ -> Optional.empty(), first.table().id(), first.key())) {
+        List<WriteTransaction.Write> writes = transaction.writes();
+        if (goesOn(
+                _ -> Optional.empty(),
+                writes.stream().map(it -> List.of(it.table().id(), it.key())).toList(),
+                writes.stream().map(it -> List.of(it.change(), it.condition())).toList())) {
             transactions.write(transaction, then);
         }
     }
 
     @Override
     public void read(ReadTransaction transaction, Consumer<ReadOutcome> then) {
-        ReadTransaction.Read first = transaction.reads().getFirst();
-        if (goesOn(_ -> Optional.empty(), first.table().id(), first.key())) {
+        if (goesOn(
+                _ -> Optional.empty(),
+                transaction.reads().stream().map(it -> List.of(it.table().id(), it.key())).toList(),
+                scope.request())) {
             transactions.read(transaction, then);
         }
     }
@@ -147,9 +154,9 @@ final class FaultyContext extends ForwardingContext {
             PageUnits before,
             Consumer<RangeOutcome> then) {
         if (goesOn(
-                random -> Optional.of(Throttles.ofRead(router, table, read, random)),
-                read,
-                request.range())) {
+                draw -> Optional.of(Throttles.ofRead(router, table, read, draw)),
+                List.of(read, request.range()),
+                request)) {
             ranges.call(new RangeRows(table, read, request), before, then);
         }
     }
@@ -162,8 +169,8 @@ final class FaultyContext extends ForwardingContext {
             Consumer<Outcome<PartitionResponse.ToReadChanges>> then) {
         if (goesOn(
                 _ -> Optional.of(AdminErrors.RATE_EXCEEDED),
-                partition.groupId(),
-                request.afterLsn())) {
+                List.of(partition.groupId(), request.afterLsn()),
+                request)) {
             StreamPages pages = new StreamPages(scope, failures, request);
             router.readStreamShard(partition, request, rules, it -> then.accept(pages.changed(it)));
         }
@@ -171,7 +178,7 @@ final class FaultyContext extends ForwardingContext {
 
     @Override
     public void callAdmin(AdminRequest request, Consumer<AdminResponse> then) {
-        if (goesOn(_ -> Optional.of(AdminErrors.RATE_EXCEEDED), request.tableNames())) {
+        if (goesOn(_ -> Optional.of(AdminErrors.RATE_EXCEEDED), request.tableNames(), request)) {
             statuses.call(request, then);
         }
     }

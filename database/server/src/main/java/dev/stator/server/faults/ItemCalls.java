@@ -30,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Gives faults to one request's reads and writes of single items. */
@@ -50,10 +49,10 @@ final class ItemCalls {
         this.writes = new ItemWrites(scope);
     }
 
-    ApiError throttled(TableDescriptor table, PartitionRequest<?> request, RandomGenerator random) {
+    ApiError throttled(TableDescriptor table, PartitionRequest<?> request, Occasion.Draw draw) {
         return request instanceof Write
-                ? Throttles.ofWrite(router, table, random)
-                : Throttles.ofRead(router, table, table.id(), random);
+                ? Throttles.ofWrite(router, table, draw)
+                : Throttles.ofRead(router, table, table.id(), draw);
     }
 
     <R extends PartitionResponse.Served> void call(
@@ -61,7 +60,7 @@ final class ItemCalls {
             PlacementKey key,
             PartitionRequest<R> request,
             Consumer<Outcome<R>> then) {
-        Optional<ApiError> refusal = unprocessed(table, request);
+        Optional<ApiError> refusal = unprocessed(table, key, request);
         if (request instanceof Write) {
             refusal =
                     refusal.or(() -> conflict(table, key))
@@ -89,13 +88,41 @@ final class ItemCalls {
         };
     }
 
-    /** Refuses some members of a batch, but never all. */
-    private Optional<ApiError> unprocessed(TableDescriptor table, PartitionRequest<?> request) {
-        Occasion.Draw draw = scope.draw(FaultKind.UNPROCESSED).orElse(null);
-        int members = draw == null ? 0 : membersOf(scope.request());
-        if (draw == null || members < 2) {
+    /**
+     * May refuse a member of a batch. Chance does so no more often in a row than it fails a
+     * request.
+     */
+    private Optional<ApiError> unprocessed(
+            TableDescriptor table, PlacementKey key, PartitionRequest<?> request) {
+        if (!FaultKind.UNPROCESSED.concerns(scope.operation())) {
             return Optional.empty();
         }
+        RecentKeys counts = scope.region().failures();
+        long member =
+                RecentKeys.of(
+                        scope.plan().runId(),
+                        FaultKind.UNPROCESSED,
+                        scope.operation(),
+                        table.id(),
+                        key);
+        int members = membersOf(scope.request());
+        Optional<ApiError> refusal =
+                scope.draw(FaultKind.UNPROCESSED)
+                        .filter(draw -> members > 1 && isNextChosen(draw, members))
+                        .filter(draw ->
+                                draw.isOrdered()
+                                        || counts.count(member)
+                                                < scope.plan().chances().maxInARow())
+                        .filter(draw ->
+                                draw.inject(
+                                        "Some of the %d were left unprocessed.".formatted(members)))
+                        .map(draw -> throttled(table, request, draw));
+        refusal.ifPresentOrElse(_ -> counts.increment(member), () -> counts.remove(member));
+        return refusal;
+    }
+
+    /** Chooses some members of a batch, but never all. */
+    private boolean isNextChosen(Occasion.Draw draw, int members) {
         if (unprocessed == null) {
             int count = draw.random().nextInt(1, members);
             List<Boolean> all = new ArrayList<>(Collections.nCopies(members, false));
@@ -104,10 +131,7 @@ final class ItemCalls {
             Collections.shuffle(all.subList(1, members), draw.random());
             unprocessed = new ArrayDeque<>(all);
         }
-        return Objects.requireNonNullElse(unprocessed.poll(), false)
-                        && draw.inject("Some of the %d were left unprocessed.".formatted(members))
-                ? Optional.of(throttled(table, request, draw.random()))
-                : Optional.empty();
+        return Objects.requireNonNullElse(unprocessed.poll(), false);
     }
 
     private static int membersOf(ApiRequest request) {

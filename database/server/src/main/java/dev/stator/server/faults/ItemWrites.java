@@ -44,13 +44,16 @@ record ItemWrites(FaultScope scope) {
         return scope.region()
                 .pausedIndexes()
                 .fullFor(table.id(), key)
-                .map(index -> {
+                .map(full -> {
+                    String description =
+                            full.isOfAccount()
+                                    ? "The paused index %s is too far behind. Resume it."
+                                    : "The paused index %s has no room, since those of other accounts hold back too much.";
                     scope.occasion()
                             .record(
                                     FaultKind.THROTTLING,
-                                    "The paused index %s is too far behind. Resume it."
-                                            .formatted(index.name()));
-                    return Throttles.ofIndex(context, table, index);
+                                    description.formatted(full.index().name()));
+                    return Throttles.ofIndex(context, table, full.index());
                 });
     }
 

@@ -1,6 +1,7 @@
 package dev.stator.server.faults;
 
 import dev.stator.model.admin.TestCall;
+import dev.stator.router.operations.ApiRequest;
 import dev.stator.server.faults.kinds.FaultKind;
 import dev.stator.server.faults.kinds.FaultRates;
 import java.util.EnumMap;
@@ -24,6 +25,7 @@ final class Occasion {
     private final String operation;
     private final Consumer<TestCall.Fault> log;
     private final long seed;
+    private long pageSeed;
     private final Set<String> tables = new HashSet<>();
     private final Map<FaultKind, Optional<Draw>> draws = new EnumMap<>(FaultKind.class);
 
@@ -78,6 +80,17 @@ final class Occasion {
         this.operation = operation;
         this.log = log;
         this.seed = plan.nextSeed(operation);
+        this.pageSeed = seed;
+    }
+
+    /**
+     * Lets the page end where that of an equal request has ended, as in DynamoDB. To resume within
+     * a page, boto3 and the AWS CLI ask for it again and skip what they have had.
+     */
+    void keepPagesOf(ApiRequest request, RecentKeys pageSeeds) {
+        pageSeed =
+                pageSeeds.first(
+                        RecentKeys.of(plan.runId(), operation, request), Long.hashCode(seed));
     }
 
     FaultPlan plan() {
@@ -94,7 +107,11 @@ final class Occasion {
         return draws.computeIfAbsent(
                 kind,
                 _ -> {
-                    var random = new SplittableRandom(FaultPlan.mix(seed, kind.word().hashCode()));
+                    boolean endsPage = kind == FaultKind.SHORT_PAGE || kind == FaultKind.EMPTY_PAGE;
+                    var random =
+                            new SplittableRandom(
+                                    FaultPlan.mix(
+                                            endsPage ? pageSeed : seed, kind.word().hashCode()));
                     boolean isHit = random.nextDouble() < rates.of(kind);
                     Optional<Order> order =
                             plan.find(it -> it.kind() == kind && it.matches(operation, tables));

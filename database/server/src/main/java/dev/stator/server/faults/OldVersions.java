@@ -16,6 +16,9 @@ final class OldVersions {
     /** A read goes back by at most so many writes of its table. */
     private static final int UNDONE_MAX = 1_000;
 
+    /** Versions stay until there is no room, since an order may reach far back. */
+    private static final long BYTES_MAX = 8 << 20;
+
     private record Entry(TableId table, OldVersion version, long atNanos) {}
 
     private final long bytesMax;
@@ -24,7 +27,7 @@ final class OldVersions {
     private long bytes;
 
     OldVersions(long bytesMax) {
-        this.bytesMax = bytesMax;
+        this.bytesMax = Math.min(bytesMax, BYTES_MAX);
     }
 
     synchronized void add(TableId table, OldVersion version, long nowNanos) {

@@ -13,14 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The global indexes of a region that tests have paused. The real index goes on. A read of it is
  * given the items as they were before their first write since the pause. Any thread may use it.
  */
 final class PausedIndexes {
-    /** A read decodes all that its index holds back, so this bounds its time. */
-    private static final int ITEMS_MAX = 10_000;
+    /** A read decodes all that its index holds back, so this also bounds its time. */
+    private static final long ACCOUNT_BYTES_MAX = 4 << 20;
 
     private static final int INDEXES_MAX = 10_000;
 
@@ -31,8 +32,19 @@ final class PausedIndexes {
         }
     }
 
+    /**
+     * A paused index that can hold back no more.
+     *
+     * @param isOfAccount whether its own account has reached its bound, and not just all together
+     */
+    record Full(SecondaryIndex.Global index, boolean isOfAccount) {}
+
     private final long bytesMax;
     private final Map<TableId, List<Pause>> byTable = new HashMap<>();
+
+    /** Has exactly the accounts with a paused index. */
+    private final Map<String, Long> bytesByAccount = new HashMap<>();
+
     private long bytes;
 
     PausedIndexes(long bytesMax) {
@@ -51,6 +63,7 @@ final class PausedIndexes {
         }
         byTable.computeIfAbsent(table.id(), _ -> new ArrayList<>())
                 .add(new Pause(table.accountId(), index, new HashMap<>()));
+        bytesByAccount.putIfAbsent(table.accountId(), 0L);
     }
 
     synchronized void resume(SecondaryIndex.Global index) {
@@ -74,8 +87,18 @@ final class PausedIndexes {
     }
 
     private void clear(Pause pause) {
-        bytes -= pause.held.values().stream().mapToLong(OldVersion::memoryBytes).sum();
+        count(pause, -pause.held.values().stream().mapToLong(OldVersion::memoryBytes).sum());
         pause.held.clear();
+    }
+
+    private void count(Pause pause, long moreBytes) {
+        bytes += moreBytes;
+        bytesByAccount.merge(pause.accountId, moreBytes, Long::sum);
+    }
+
+    private boolean isAccountFull(Pause pause) {
+        return bytesByAccount.getOrDefault(pause.accountId, 0L)
+                >= Math.min(ACCOUNT_BYTES_MAX, bytesMax / 2);
     }
 
     private void removeIf(Predicate<Pause> test) {
@@ -84,6 +107,16 @@ final class PausedIndexes {
             pauses.removeIf(test);
         }
         byTable.values().removeIf(List::isEmpty);
+        bytesByAccount
+                .keySet()
+                .retainAll(
+                        byTable.values().stream()
+                                .map(pauses -> pauses.getFirst().accountId)
+                                .collect(Collectors.toSet()));
+    }
+
+    synchronized boolean hasAnyOf(String accountId) {
+        return bytesByAccount.containsKey(accountId);
     }
 
     synchronized boolean hasAny(TableId table) {
@@ -94,18 +127,18 @@ final class PausedIndexes {
      * Returns a paused index of the table that cannot hold back a write of this key. The writes in
      * flight may exceed the bounds.
      */
-    synchronized Optional<SecondaryIndex.Global> fullFor(TableId table, PlacementKey key) {
+    synchronized Optional<Full> fullFor(TableId table, PlacementKey key) {
         return pausesOf(table).stream()
-                .filter(pause -> bytes >= bytesMax || pause.held.size() >= ITEMS_MAX)
+                .filter(pause -> bytes >= bytesMax || isAccountFull(pause))
                 .filter(pause -> !pause.held.containsKey(key))
-                .map(Pause::index)
+                .map(pause -> new Full(pause.index, isAccountFull(pause)))
                 .findFirst();
     }
 
     synchronized void add(TableId table, OldVersion version) {
         for (Pause pause : pausesOf(table)) {
             if (pause.held.putIfAbsent(version.key(), version) == null) {
-                bytes += version.memoryBytes();
+                count(pause, version.memoryBytes());
             }
         }
     }

@@ -60,8 +60,7 @@ final class RangeCalls {
                 outcome ->
                         then.accept(
                                 outcome instanceof RangeOutcome.Served served
-                                        ? new RangeOutcome.Served(
-                                                pageOf(range, past, served), served.continueAt())
+                                        ? changed(range, past, served)
                                         : outcome));
     }
 
@@ -79,7 +78,7 @@ final class RangeCalls {
                 draw);
     }
 
-    private Page pageOf(RangeRows range, Past past, RangeOutcome.Served served) {
+    private RangeOutcome changed(RangeRows range, Past past, RangeOutcome.Served served) {
         List<Row> current = range.rowsOf(served.page());
         List<Row> old = undo(range, past, current, range.covered(served));
         List<Row> rows = range.withinBounds(current);
@@ -87,19 +86,25 @@ final class RangeCalls {
         if (!oldRows.equals(rows) && injectsPast(range, past, old.isEmpty(), served)) {
             rows = oldRows;
         }
+        boolean hasMore = served.page().lastKey().isPresent();
+        if (rows.isEmpty()) { // No row can be the last key, so the page goes on behind what was
+            // read.
+            return new RangeOutcome.Served(
+                    range.pageOf(rows, Optional.empty()), range.restAfter(served));
+        }
         Optional<Item> lastKey =
-                range.reachBounds(rows)
+                hasMore || range.reachBounds(rows)
                         ? Optional.of(range.keyOf(rows.getLast()))
-                        : served.page().lastKey();
+                        : Optional.empty();
         boolean isEnd = lastKey.isEmpty() && served.continueAt().isEmpty();
-        OptionalInt cut = rows.isEmpty() ? OptionalInt.empty() : cut(range, rows, isEnd);
+        OptionalInt cut = cut(range, rows, isEnd);
         if (cut.isPresent()) {
             rows = rows.subList(0, cut.getAsInt());
             lastKey = Optional.of(range.keyOf(rows.getLast()));
         }
         Page page = range.pageOf(rows, lastKey);
         hasItems |= page.count() > 0;
-        return page;
+        return new RangeOutcome.Served(page, served.continueAt());
     }
 
     /**

@@ -115,21 +115,26 @@ final class RangeRows {
         return whole.items().stream().map(item -> rowOf(item).orElseThrow()).toList();
     }
 
+    /** Returns where the positions begin that a partition has not read; empty if there are none. */
+    Optional<PlacementKey> restAfter(RangeOutcome.Served served) {
+        KeyRange range = request.range();
+        return served.page()
+                .lastKey()
+                .map(key -> rowOf(key).orElseThrow().position())
+                .map(last -> request.forward() ? last.next() : last)
+                .or(served::continueAt)
+                .filter(bound -> !bound.equals(request.forward() ? range.to() : range.from()));
+    }
+
     /** Returns the positions that a partition has read. */
     KeyRange covered(RangeOutcome.Served served) {
         KeyRange range = request.range();
-        Optional<PlacementKey> end =
-                served.page()
-                        .lastKey()
-                        .map(key -> rowOf(key).orElseThrow().position())
-                        .map(last -> request.forward() ? last.next() : last)
-                        .or(served::continueAt);
-        if (end.isEmpty()) {
-            return range;
-        }
-        return request.forward()
-                ? new KeyRange(range.from(), end.get())
-                : new KeyRange(end.get(), range.to());
+        return restAfter(served)
+                .map(end ->
+                        request.forward()
+                                ? new KeyRange(range.from(), end)
+                                : new KeyRange(end, range.to()))
+                .orElse(range);
     }
 
     Comparator<Row> order() {

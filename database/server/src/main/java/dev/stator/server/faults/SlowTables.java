@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The tables of a region that seem to be still CREATING, UPDATING or DELETING. The change itself is
@@ -53,6 +54,19 @@ final class SlowTables {
         if (announced.remove(name) && holds.size() < TABLES_MAX && inject.getAsBoolean()) {
             holds.put(name, new Hold(answer, nowNanos + TimeUnit.MILLISECONDS.toNanos(millis)));
         }
+    }
+
+    /** Changes what is shown of a table, and returns that; empty if the real one is shown. */
+    synchronized Optional<AdminResponse.Table> change(
+            Name name, UnaryOperator<TableDescriptor> change) {
+        holds.computeIfPresent(
+                name,
+                (_, hold) ->
+                        new Hold(
+                                new AdminResponse.Table(
+                                        change.apply(hold.shown.table()), hold.shown.contents()),
+                                hold.untilNanos));
+        return shown(name);
     }
 
     synchronized void release(Name name) {

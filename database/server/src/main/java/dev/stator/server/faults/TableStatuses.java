@@ -1,9 +1,6 @@
 package dev.stator.server.faults;
 
-import dev.stator.api.rules.ChangeAdmission;
-import dev.stator.controlplane.autoadmin.context.AdminErrors;
 import dev.stator.model.error.ApiError;
-import dev.stator.model.error.ApiException;
 import dev.stator.model.table.IndexStatus;
 import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
@@ -11,6 +8,7 @@ import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.tables.TableChange;
 import dev.stator.router.operations.context.OperationContext;
 import dev.stator.server.faults.kinds.FaultKind;
 import java.util.ArrayList;
@@ -73,11 +71,11 @@ record TableStatuses(OperationContext router, FaultScope scope) {
             router.callAdmin(list, response -> then.accept(withDeleting(list, response)));
             return;
         }
-        if (request.tableNames().size() != 1) {
-            send(request, then);
+        if (request.tableNames().isEmpty()) {
+            router.callAdmin(request, then);
             return;
         }
-        SlowTables.Name name = nameOf(request.tableNames().getFirst());
+        SlowTables.Name name = nameOf(request.tableNames().getLast()); // A restore's target
         if (request instanceof AdminRequest.DescribeTable) {
             // The real answer waits until the request is authorized.
             router.callAdmin(
@@ -90,7 +88,8 @@ record TableStatuses(OperationContext router, FaultScope scope) {
             return;
         }
         AdminResponse.Table shown = tables().shown(name).orElse(null);
-        ApiError refusal = shown == null ? null : refusal(request, shown.table()).orElse(null);
+        ApiError refusal =
+                shown == null ? null : StatusRefusals.of(request, shown.table()).orElse(null);
         if (shown != null && refusal != null) {
             // The refusal tells of the table, so it too waits until the request is authorized.
             router.callAdmin(
@@ -99,64 +98,69 @@ record TableStatuses(OperationContext router, FaultScope scope) {
                         record(shown.table());
                         then.accept(new AdminResponse.Failed(refusal));
                     });
-        } else {
-            send(request, then);
-        }
-    }
-
-    /** Returns auto-admin's error for a request to a table that is as shown. */
-    private static Optional<ApiError> refusal(AdminRequest request, TableDescriptor shown) {
-        String name = shown.name();
-        return switch (request) {
-            case AdminRequest.CreateTable _ -> Optional.of(AdminErrors.exists(name));
-            case AdminRequest.DeleteTable _ ->
-                    Optional.of(
-                            switch (shown.status()) {
-                                case CREATING -> AdminErrors.beingCreated(name);
-                                case DELETING -> AdminErrors.beingDeleted(name);
-                                default ->
-                                        hasChangingIndex(shown)
-                                                ? AdminErrors.INDEXES_CHANGING
-                                                : AdminErrors.beingUpdated(name);
-                            });
-            case AdminRequest.UpdateTable update -> {
-                try {
-                    ChangeAdmission.check(shown, update.change());
-                    yield Optional.empty();
-                } catch (ApiException refused) {
-                    yield Optional.of(refused.error());
-                }
-            }
-            default -> Optional.empty();
-        };
-    }
-
-    private static boolean hasChangingIndex(TableDescriptor table) {
-        return table.schema().globalIndexes().stream()
-                .anyMatch(index -> index.state().status() != IndexStatus.ACTIVE);
-    }
-
-    /** Sends a request. If it changes a table, what was shown of that is outdated. */
-    private void send(AdminRequest request, Consumer<AdminResponse> then) {
-        if (request instanceof AdminRequest.ReadOnly) {
+        } else if (changesNoTable(request)) {
             router.callAdmin(request, then);
-            return;
+        } else if (shown != null && isSetting(request)) {
+            changeSetting(request, name, then);
+        } else {
+            send(request, name, then);
         }
-        List<SlowTables.Name> names = request.tableNames().stream().map(this::nameOf).toList();
-        Optional<Occasion.Draw> draw =
-                scope.draw(FaultKind.SLOW_TABLE).filter(_ -> names.size() == 1);
-        draw.ifPresent(_ -> tables().announce(names.getFirst()));
+    }
+
+    /** Changes what holds at once in any status, so the table stays as slow as it is. */
+    private void changeSetting(
+            AdminRequest request, SlowTables.Name name, Consumer<AdminResponse> then) {
+        router.callAdmin(
+                request,
+                response ->
+                        then.accept(
+                                response instanceof AdminResponse.Table real
+                                        ? tables().change(
+                                                        name,
+                                                        shown ->
+                                                                withSettingsOf(real.table(), shown))
+                                                .orElse(real)
+                                        : response));
+    }
+
+    private static boolean isSetting(AdminRequest request) {
+        return request instanceof AdminRequest.UpdateTable update
+                && (update.change() instanceof TableChange.Tags
+                        || update.change() instanceof TableChange.DeletionProtection
+                        || update.change() instanceof TableChange.ExpirySetting);
+    }
+
+    private static TableDescriptor withSettingsOf(TableDescriptor real, TableDescriptor shown) {
+        return shown.withSettings(
+                shown.settings()
+                        .withTags(real.settings().tags())
+                        .withDeletionProtection(real.settings().deletionProtection())
+                        .withTimeToLive(real.settings().timeToLive()));
+    }
+
+    private static boolean changesNoTable(AdminRequest request) {
+        return request instanceof AdminRequest.ReadOnly
+                || request instanceof AdminRequest.DescribeRecovery
+                || request instanceof AdminRequest.RestoreTable
+                || request instanceof AdminRequest.AboutBackups
+                || request instanceof AdminRequest.AboutImportExports;
+    }
+
+    /** Sends a change of a table. What was shown of that is then outdated. */
+    private void send(AdminRequest request, SlowTables.Name name, Consumer<AdminResponse> then) {
+        Optional<Occasion.Draw> draw = scope.draw(FaultKind.SLOW_TABLE);
+        draw.ifPresent(_ -> tables().announce(name));
         router.callAdmin(
                 request,
                 response -> {
                     if (!(response instanceof AdminResponse.Failed)) {
-                        names.forEach(tables()::release);
+                        tables().release(name);
                     }
                     if (response instanceof AdminResponse.Table answer) {
                         endPausesOfGoneIndexes(answer.table());
                         draw.ifPresent(it -> hold(answer, it));
                     }
-                    draw.ifPresent(_ -> tables().cancel(names.getFirst()));
+                    draw.ifPresent(_ -> tables().cancel(name));
                     then.accept(response);
                 });
     }
@@ -174,7 +178,8 @@ record TableStatuses(OperationContext router, FaultScope scope) {
     private void hold(AdminResponse.Table answer, Occasion.Draw draw) {
         TableDescriptor table = answer.table();
         if (table.settings().global() == null
-                && (table.status() != TableStatus.ACTIVE || hasChangingIndex(table))) {
+                && (table.status() != TableStatus.ACTIVE
+                        || StatusRefusals.hasChangingIndex(table))) {
             int millis = draw.millis(MILLIS_MIN, MILLIS_MAX);
             String description =
                     "Table %s stays %s for %d ms.".formatted(table.name(), statusOf(table), millis);

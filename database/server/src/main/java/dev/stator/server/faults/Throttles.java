@@ -15,7 +15,6 @@ import dev.stator.router.admission.ThrottlingErrors;
 import dev.stator.router.operations.context.OperationContext;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.random.RandomGenerator;
 
 /** Chooses among the throttling errors that DynamoDB could give for a table as it is. */
 final class Throttles {
@@ -25,19 +24,18 @@ final class Throttles {
      * @param read the id of the table, or of the global index that is read
      */
     static ApiError ofRead(
-            OperationContext context, TableDescriptor table, TableId read, RandomGenerator random) {
-        return choose(context, table, read, Access.READ, random);
+            OperationContext context, TableDescriptor table, TableId read, Occasion.Draw draw) {
+        return choose(context, table, read, Access.READ, draw);
     }
 
     /** A write can be throttled by a global index too. */
-    static ApiError ofWrite(
-            OperationContext context, TableDescriptor table, RandomGenerator random) {
+    static ApiError ofWrite(OperationContext context, TableDescriptor table, Occasion.Draw draw) {
         List<SecondaryIndex.Global> indexes = table.schema().globalSecondaryIndexes();
         TableId limited =
-                indexes.isEmpty() || random.nextBoolean()
+                indexes.isEmpty() || draw.random().nextBoolean()
                         ? table.id()
-                        : indexes.get(random.nextInt(indexes.size())).placement().id();
-        return choose(context, table, limited, Access.WRITE, random);
+                        : indexes.get(draw.random().nextInt(indexes.size())).placement().id();
+        return choose(context, table, limited, Access.WRITE, draw);
     }
 
     /** Returns the error of a write whose index cannot keep up. */
@@ -56,7 +54,7 @@ final class Throttles {
             TableDescriptor table,
             TableId limited,
             Access access,
-            RandomGenerator random) {
+            Occasion.Draw draw) {
         TableSettings.Billing billing = table.settings().billing();
         Throughput throughput =
                 table.schema().globalIndexes().stream()
@@ -67,14 +65,16 @@ final class Throttles {
         List<Limit> limits = new ArrayList<>(List.of(Limit.KEY_RANGE));
         if (billing.mode() == BillingMode.PROVISIONED) {
             limits.add(Limit.PROVISIONED_THROUGHPUT);
-        } else if (!context.operation().has(Trait.ENCLOSING)) {
-            limits.add(Limit.ACCOUNT); // A cancellation has no reason with this limit's message.
+        } else if (draw.isOrdered() && !context.operation().has(Trait.ENCLOSING)) {
+            // By default boto3 does not retry it, and a cancellation has no reason with its
+            // message.
+            limits.add(Limit.ACCOUNT);
         }
         Long maximum = throughput.limits().units(access);
         if (billing.mode() != BillingMode.PROVISIONED && maximum != null && maximum > 0) {
             limits.add(Limit.MAX_ON_DEMAND);
         }
-        Limit limit = limits.get(random.nextInt(limits.size()));
+        Limit limit = limits.get(draw.random().nextInt(limits.size()));
         return ThrottlingErrors.of(table, arnOf(context, table), limited, access, limit);
     }
 

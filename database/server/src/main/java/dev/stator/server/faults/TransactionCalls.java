@@ -53,7 +53,7 @@ record TransactionCalls(OperationContext router, FaultScope scope, Failures fail
         Occasion.Draw draw = injected(FaultKind.THROTTLING, THROTTLED);
         if (draw != null) {
             int index = draw.random().nextInt(writes.size());
-            ApiError error = Throttles.ofWrite(router, writes.get(index).table(), draw.random());
+            ApiError error = Throttles.ofWrite(router, writes.get(index).table(), draw);
             votes.set(index, new Vote.Refused(error));
             return Optional.of(votes);
         }
@@ -120,9 +120,7 @@ record TransactionCalls(OperationContext router, FaultScope scope, Failures fail
             TableDescriptor table = reads.get(index).table();
             List<Optional<ApiError>> errors =
                     new ArrayList<>(Collections.nCopies(reads.size(), Optional.empty()));
-            errors.set(
-                    index,
-                    Optional.of(Throttles.ofRead(router, table, table.id(), throttling.random())));
+            errors.set(index, Optional.of(Throttles.ofRead(router, table, table.id(), throttling)));
             router.after(0, () -> then.accept(new ReadOutcome.Throttled(errors)));
         } else if (conflict != null) {
             List<Boolean> conflicts = new ArrayList<>(Collections.nCopies(reads.size(), false));

@@ -2,6 +2,7 @@ package dev.stator.controlplane.autoadmin.backups;
 
 import dev.stator.controlplane.autoadmin.archive.ArchiveAdmin;
 import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.context.AdminErrors;
 import dev.stator.controlplane.autoadmin.records.BackupRecords;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
 import dev.stator.controlplane.autoadmin.records.TableRecords.Trait;
@@ -98,8 +99,7 @@ final class BackupRules {
 
     Optional<ApiError> refusalToCreate(TableRecord source) {
         if (source.status() == TableStatus.DELETING) {
-            return Optional.of(
-                    new ApiError.TableInUse("Table is being deleted: " + source.table().name()));
+            return Optional.of(AdminErrors.sourceBeingDeleted(source.table().name()));
         }
         if (!archive.isAvailable()) {
             return Optional.of(NO_ARCHIVE);

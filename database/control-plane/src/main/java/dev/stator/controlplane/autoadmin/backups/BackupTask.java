@@ -1,6 +1,7 @@
 package dev.stator.controlplane.autoadmin.backups;
 
 import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.context.AdminErrors;
 import dev.stator.controlplane.autoadmin.context.ClientTask;
 import dev.stator.controlplane.autoadmin.records.Commit;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
@@ -68,7 +69,7 @@ abstract class BackupTask extends ClientTask {
                                             && !found.table().isBeingFilled())
                             .orElse(null);
             if (source == null) {
-                fail(new ApiError.TableNotFound("Table not found: " + request.tableName()));
+                fail(AdminErrors.sourceNotFound(request.tableName()));
                 return;
             }
             rules.refusalToCreate(source)

@@ -77,6 +77,26 @@ public final class AdminErrors {
         return new ApiError.ResourceInUse("Table already exists: " + tableName);
     }
 
+    /** As {@link #exists}, for the target of a restore. */
+    public static ApiError targetExists(String tableName) {
+        return new ApiError.TableAlreadyExists("Table already exists: " + tableName);
+    }
+
+    /** As {@link #notFound}, for the source of a backup, a restore or an export. */
+    public static ApiError sourceNotFound(String tableName) {
+        return new ApiError.TableNotFound("Table not found: " + tableName);
+    }
+
+    public static ApiError sourceBeingDeleted(String tableName) {
+        return new ApiError.TableInUse("Table is being deleted: " + tableName);
+    }
+
+    /** Terraform retries a call that gets this error. */
+    public static ApiError backupsBeingEnabled(String tableName) {
+        return new ApiError.ContinuousBackupsUnavailable(
+                "Backups are being enabled for the table: " + tableName + ". Please retry later");
+    }
+
     public static ApiError noSuchNode(String name) {
         return new ApiError.Validation(
                 "The cluster has no node '" + name + "': 'stator admin nodes' lists its nodes");

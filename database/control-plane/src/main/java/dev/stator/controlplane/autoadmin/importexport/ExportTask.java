@@ -1,6 +1,7 @@
 package dev.stator.controlplane.autoadmin.importexport;
 
 import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.context.AdminErrors;
 import dev.stator.controlplane.autoadmin.context.JobQuota;
 import dev.stator.controlplane.autoadmin.records.Commit;
 import dev.stator.controlplane.autoadmin.records.Counters;
@@ -65,8 +66,7 @@ final class ExportTask extends ImportExportTask {
     private Optional<ApiError> refusal(ImportExport asked, ImportExport export) {
         TableRecord source = tables().find(export.table().id()).orElse(null);
         if (source == null || source.status() == TableStatus.DELETING) {
-            return Optional.of(
-                    new ApiError.TableNotFound("Table not found: " + export.table().name()));
+            return Optional.of(AdminErrors.sourceNotFound(export.table().name()));
         }
         List<String> unfinished =
                 records().importExports().unfinished().stream()

@@ -124,7 +124,7 @@ public final class RecoveryAdmin {
                 .find(accountId, tableName)
                 .<AdminResponse>map(record ->
                         new AdminResponse.Table(record.table().header(), TableContents.NONE))
-                .orElseGet(() -> new AdminResponse.Failed(RecoveryErrors.notFound(tableName)));
+                .orElseGet(() -> new AdminResponse.Failed(AdminErrors.sourceNotFound(tableName)));
     }
 
     // ---- Windows
@@ -184,7 +184,7 @@ public final class RecoveryAdmin {
             Consumer<AdminResponse> reply) {
         PointInTimeRecovery recovery = source.settings().recovery();
         if (!source.id().equals(request.source().id())) {
-            reply.accept(new AdminResponse.Failed(RecoveryErrors.notFound(source.name())));
+            reply.accept(new AdminResponse.Failed(AdminErrors.sourceNotFound(source.name())));
         } else if (recovery == null) {
             reply.accept(new AdminResponse.Failed(RestoredTables.notEnabled(source.name())));
         } else {

@@ -11,16 +11,6 @@ final class RecoveryErrors {
 
     private RecoveryErrors() {}
 
-    static ApiError notFound(String tableName) {
-        return new ApiError.TableNotFound("Table not found: " + tableName);
-    }
-
-    /** Terraform retries a call that gets this error. */
-    static ApiError beingCreated(String tableName) {
-        return new ApiError.ContinuousBackupsUnavailable(
-                "Backups are being enabled for the table: " + tableName + ". Please retry later");
-    }
-
     static ApiError notArchived(String tableName) {
         return new ApiError.PointInTimeRecoveryUnavailable(
                 "The archive does not have table '"

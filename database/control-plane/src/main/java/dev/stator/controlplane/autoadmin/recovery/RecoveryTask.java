@@ -2,6 +2,7 @@ package dev.stator.controlplane.autoadmin.recovery;
 
 import dev.stator.controlplane.autoadmin.archive.ArchiveAdmin;
 import dev.stator.controlplane.autoadmin.context.AdminContext;
+import dev.stator.controlplane.autoadmin.context.AdminErrors;
 import dev.stator.controlplane.autoadmin.context.ClientTask;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
 import dev.stator.model.error.ApiError;
@@ -35,7 +36,7 @@ final class RecoveryTask extends ClientTask {
     public void start() {
         TableRecord before = tables().find(request.accountId(), request.tableName()).orElse(null);
         if (before == null || before.status() == TableStatus.DELETING) {
-            fail(RecoveryErrors.notFound(request.tableName()));
+            fail(AdminErrors.sourceNotFound(request.tableName()));
         } else if (request.periodDays() > PointInTimeRecovery.PERIOD_DAYS_MAX) {
             fail(new ApiError.Validation("The recovery period is too long"));
         } else if (records().level() < FeatureLevel.RESTORES) {
@@ -43,7 +44,7 @@ final class RecoveryTask extends ClientTask {
         } else if (request.periodDays() > 0 && !archive.isAvailable()) {
             fail(RecoveryErrors.NO_ARCHIVE);
         } else if (before.status() == TableStatus.CREATING || before.table().isBeingFilled()) {
-            fail(RecoveryErrors.beingCreated(request.tableName()));
+            fail(AdminErrors.backupsBeingEnabled(request.tableName()));
 
         } else {
             change(before);

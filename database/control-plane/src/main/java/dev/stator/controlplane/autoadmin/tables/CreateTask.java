@@ -119,11 +119,11 @@ final class CreateTask extends TableTask {
         Restore running = existing.table().settings().restore();
         Restore asked = wanted.settings().restore();
         if (asked != null && asked.isImport()) {
-            return new ApiError.ResourceInUse("Table already exists: " + wanted.name());
+            return AdminErrors.exists(wanted.name());
         }
         if (asked != null) {
             return running == null || running.isImport()
-                    ? new ApiError.TableAlreadyExists("Table already exists: " + wanted.name())
+                    ? AdminErrors.targetExists(wanted.name())
                     : new ApiError.TableInUse(
                             "Table: "
                                     + wanted.name()

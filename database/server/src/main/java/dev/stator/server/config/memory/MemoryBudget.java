@@ -171,9 +171,12 @@ public record MemoryBudget(
         return share(heapBytes, 2, 16 * MIB);
     }
 
-    /** Returns the memory for the old items that faults show. It is outside the shares. */
+    /**
+     * Bounds the old items of stale reads, and again those of paused indexes. They are outside the
+     * shares.
+     */
     public long oldVersionBytes() {
-        return share(heapBytes, 2, 16 * MIB);
+        return share(heapBytes, 1, 64 * MIB);
     }
 
     /** Returns the memory for the states that tests have saved. It is outside the shares. */
