@@ -1,8 +1,12 @@
 // The calls for tests. CommonJS, because Jest loads it; without fetch, because jsdom has none.
+const { execFileSync } = require('node:child_process');
 const { randomInt } = require('node:crypto');
 const { request } = require('node:http');
 
 /** @typedef {import('./types/testing.cjs').Account} Account */
+
+/** A failing test prints the faults of so many further accounts. Jest and Vitest run five tests at once. */
+const OTHERS_MAX = 10;
 
 /** @param {string} name */
 function variable(name) {
@@ -107,10 +111,29 @@ function accountOf(key) {
   };
 }
 
+/**
+ * The accounts of newAccount() whose faults a failing test prints. One that is dropped keeps its last report here.
+ * @type {Map<string, string | undefined>}
+ */
+const others = new Map();
+
 /** Workers do not know of each other, so the key is random. */
 function newAccount() {
   const key = String(randomInt(10 ** 11, 10 ** 12));
-  return accountOf(() => key);
+  const faults = process.env.STATOR_TEST_FAULTS;
+  if (faults) {
+    // The test's first request must find the faults set, and only another process can be awaited without a promise.
+    const script = 'require(process.argv[1]).beginFaults(process.argv[2], process.argv[3], "")';
+    execFileSync(process.execPath, ['-e', script, __filename, key, faults], { env: process.env, stdio: 'pipe' });
+  }
+  others.set(key, undefined);
+  const made = accountOf(() => key);
+  const { drop } = made;
+  made.drop = async () => {
+    others.set(key, await reportOf(key));
+    await drop();
+  };
+  return made;
 }
 
 const account = accountOf(() => variable('STATOR_TEST_KEY'));
@@ -121,17 +144,31 @@ async function renew() {
 }
 
 /**
- * Gives the next test the faults of the configuration.
+ * Gives an account the faults of the configuration.
+ * @param {string} key
  * @param {string} faults
  * @param {string} testName
  */
-async function beginFaults(faults, testName) {
-  await call(variable('STATOR_TEST_KEY'), 'SetFaults', { Faults: `none,${faults}`, TestName: testName.slice(0, 1000) });
+async function beginFaults(key, faults, testName) {
+  await call(key, 'SetFaults', { Faults: `none,${faults}`, TestName: testName.slice(0, 1000) });
 }
 
-/** @returns {Promise<string>} empty if the account has had no fault */
+/**
+ * @param {string} key
+ * @returns {Promise<string>} empty if the account has had no fault
+ */
+async function reportOf(key) {
+  return (await call(key, 'GetFaultReport')).Lines.join('\n');
+}
+
+/** Returns the reports of the test's account and of the others, where they are not empty. */
 async function faultReport() {
-  return (await call(variable('STATOR_TEST_KEY'), 'GetFaultReport')).Lines.join('\n');
+  const reports = [await reportOf(variable('STATOR_TEST_KEY'))];
+  for (const [key, last] of [...others].slice(-OTHERS_MAX)) {
+    const report = last ?? (await reportOf(key));
+    reports.push(report && `In the account ${key}, of newAccount():\n${report}`);
+  }
+  return reports.filter(Boolean).join('\n');
 }
 
-module.exports = { account, beginFaults, faultReport, newAccount, renew };
+module.exports = { account, beginFaults, faultReport, newAccount, others, renew, variable };

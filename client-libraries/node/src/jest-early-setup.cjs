@@ -4,5 +4,6 @@ const { account } = require('./account.cjs');
 const { pointTo } = require('./variables.cjs');
 
 pointTo(globalThis.statorSettings.variable, String(process.env.JEST_WORKER_ID).padStart(12, '0'));
+process.env.STATOR_TEST_FAULTS = globalThis.statorSettings.faults ?? '';
 
 module.exports = () => account.drop();

@@ -1,6 +1,6 @@
 // Jest runs this before each file of tests. It provides the module, also where the package is not installed.
 const { afterEach, beforeEach, expect } = require('@jest/globals');
-const { afterFailure, beforeTest, TIMEOUT_MILLIS } = require('./hooks.cjs');
+const { afterTest, beforeTest, TIMEOUT_MILLIS } = require('./hooks.cjs');
 
 /** Jest tells no hook whether its test has failed. Its runner keeps that in a global state. */
 function hasFailed() {
@@ -9,4 +9,4 @@ function hasFailed() {
 }
 
 beforeEach(() => beforeTest(globalThis.statorSettings, expect.getState().currentTestName ?? ''), TIMEOUT_MILLIS);
-afterEach(async () => (hasFailed() ? afterFailure() : undefined), TIMEOUT_MILLIS);
+afterEach(() => afterTest(hasFailed()), TIMEOUT_MILLIS);

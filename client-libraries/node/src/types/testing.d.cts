@@ -80,5 +80,5 @@ export interface Account {
 /** The account of the current test. The AWS variables of the environment name it. */
 export const account: Account;
 
-/** Returns another account, for a test that runs beside others of its file. Drop it afterwards. */
+/** Returns another account, for a test that runs beside others of its file. It has the configured faults. Drop it afterwards. */
 export function newAccount(): Account;

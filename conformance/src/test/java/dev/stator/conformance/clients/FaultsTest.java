@@ -236,6 +236,57 @@ class FaultsTest {
     }
 
     @Test
+    void anOrderHitsTheTableAndTheOperationThatItNames() throws Exception {
+        String put = "{'Put':{'TableName':'%s','Item':" + key("a", 1) + "}}";
+        String puts = "[{'PutRequest':{'Item':" + key("a", 1) + "}}]";
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            things.ok("CreateTable", FaultyAccount.TABLE.formatted("others"));
+            await().until(() -> things.status("others").equals("ACTIVE"));
+            things.inject("'Kind':'throttling','TableName':'things','Times':21");
+            for (int i = 0; i < 20; i++) {
+                JsonNode canceled =
+                        things.account.request(
+                                "TransactWriteItems",
+                                "{'TransactItems':[%s,%s]}"
+                                        .formatted(
+                                                put.formatted("others"), put.formatted("things")));
+                assertThat(canceled.findValuesAsString("Code"))
+                        .containsExactly("None", "ThrottlingError");
+            }
+            assertThat(
+                            things.account
+                                    .request(
+                                            "BatchWriteItem",
+                                            "{'RequestItems':{'others':%s,'things':%s}}"
+                                                    .formatted(puts, puts))
+                                    .findPath("resource")
+                                    .asString())
+                    .contains("table/things");
+
+            things.inject("'Kind':'error-before','Operation':'DescribeLimits'");
+            assertThat(things.attempt("DescribeLimits", "{}")).isEqualTo("InternalServerError");
+        }
+    }
+
+    @Test
+    void theReportHasTheSeedWhenOtherAccountsHaveFilledTheList() throws Exception {
+        String large =
+                "{'TableName':'things','Item':{'id':{'S':'a'},'n':{'N':'1'},'text':{'S':'%s'}}}"
+                        .formatted("x".repeat(62_000));
+        try (FaultyAccount things = new FaultyAccount(stator);
+                FaultyAccount other = new FaultyAccount(stator)) {
+            things.inject("'Kind':'error-after'");
+            things.put("a", 1, 1);
+            for (int i = 0; i < 300; i++) {
+                other.ok("PutItem", large);
+            }
+
+            assertThat(things.account.call("GetFaultReport", "").toString())
+                    .contains("STATOR_FAULT_SEED=" + seed, "has lost 1.");
+        }
+    }
+
+    @Test
     void chanceGivesNoThrottlingThatAnSdkDoesNotRetry() throws Exception {
         try (FaultyAccount things = new FaultyAccount(stator)) {
             things.set("throttling=1");

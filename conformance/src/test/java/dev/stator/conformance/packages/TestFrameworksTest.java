@@ -107,6 +107,15 @@ class TestFrameworksTest {
                   await logIn('second');
                   expect(await count()).toBe(2);
                 });
+                test('counts in another account', async () => {
+                  const own = newAccount();
+                  const client = new DynamoDB(own.config);
+                  const key = { id: { S: 'second' } };
+                  await client.putItem({ TableName: 'sessions', Item: key });
+                  const { Item } = await client.getItem({ TableName: 'sessions', Key: key });
+                  await own.drop();
+                  expect(Item).toBeDefined();
+                });
                 """;
         Path part = Files.createDirectory(project.resolve("faulty"));
         String options = "{ seed: '../seed', faults: 'stale-read=1' }";
@@ -116,7 +125,7 @@ class TestFrameworksTest {
                         .formatted(options));
         Files.writeString(
                 part.resolve("a.cjs"),
-                "const { account } = require('stator-db/testing'), { count, logIn } = require('../sessions.cjs');"
+                "const { account, newAccount } = require('stator-db/testing'), { count, logIn } = require('../sessions.cjs'), { DynamoDB } = require('@aws-sdk/client-dynamodb');"
                         + test);
         Files.writeString(
                 part.resolve("vitest.config.mjs"),
@@ -124,13 +133,17 @@ class TestFrameworksTest {
                         .formatted(options));
         Files.writeString(
                 part.resolve("a.mjs"),
-                "import { account } from 'stator-db/testing'; import { count, logIn } from '../sessions.cjs';"
+                "import { account, newAccount } from 'stator-db/testing'; import { count, logIn } from '../sessions.cjs'; import { DynamoDB } from '@aws-sdk/client-dynamodb';"
                         + test);
         for (String runner : List.of("jest -c jest.config.cjs", "vitest run")) {
             assertThatThrownBy(() ->
                             run(part, (FAULT_SEED + " ../node_modules/.bin/" + runner).split(" ")))
                     .hasMessageContainingAll(
-                            FAULT_SEED, "PutItem, error-after", "Scan, stale-read");
+                            FAULT_SEED,
+                            "PutItem, error-after",
+                            "Scan, stale-read",
+                            "of newAccount()",
+                            "GetItem, stale-read");
         }
     }
 

@@ -37,6 +37,8 @@ final class FaultPlan {
     /** The oldest comes first. */
     private final Set<Order> orders = new LinkedHashSet<>();
 
+    private final AtomicLong injected = new AtomicLong();
+
     private long runId = id;
     private Chances chances;
 
@@ -52,6 +54,15 @@ final class FaultPlan {
     /** As {@link #id}, but it also changes when the chances begin anew. */
     synchronized long runId() {
         return runId;
+    }
+
+    void onInjected() {
+        injected.incrementAndGet();
+    }
+
+    /** Returns how many faults the account has had since its reset. */
+    long injected() {
+        return injected.get();
     }
 
     synchronized Chances chances() {

@@ -16,10 +16,14 @@ final class FaultReport {
     /**
      * Returns no lines if the account has had no fault, and waits for none.
      *
-     * @param requests those that had faults; empty if the server keeps no requests
+     * @param injected how many faults it has had
+     * @param requests those that had faults and are still kept; empty if the server keeps no
+     *     requests
      */
     static TestCall.FaultReport of(
-            TestCall.AccountFaults plan, Optional<List<TestCall.RecentRequest>> requests) {
+            TestCall.AccountFaults plan,
+            long injected,
+            Optional<List<TestCall.RecentRequest>> requests) {
         List<String> faults = new ArrayList<>();
         Set<String> advice = new LinkedHashSet<>();
         for (TestCall.RecentRequest request : requests.orElse(List.of())) {
@@ -35,16 +39,23 @@ final class FaultReport {
             lines.add(
                     "Stator's faults have the seed %d. With --request-log it would list them."
                             .formatted(plan.seed()));
-        } else if (!faults.isEmpty()) {
+        } else if (injected > 0) {
             lines.add(
                     "Stator has injected these faults. To repeat them, run the test with STATOR_FAULT_SEED=%d."
                             .formatted(plan.seed()));
+            if (injected > faults.size()) {
+                lines.add(
+                        "  The list of requests keeps only the latest, and has lost %d."
+                                .formatted(injected - faults.size()));
+            }
             int leftOut = Math.max(0, faults.size() - FAULTS_MAX);
             if (leftOut > 0) {
                 lines.add("  %d earlier ones are in the list of requests.".formatted(leftOut));
             }
             lines.addAll(faults.subList(leftOut, faults.size()));
-            lines.add("What a correct application does:");
+            if (!advice.isEmpty()) {
+                lines.add("What a correct application does:");
+            }
             lines.addAll(advice);
         }
         for (TestCall.InjectFault order : plan.waiting()) {

@@ -214,7 +214,8 @@ public final class Faults {
         }
         return plan == null
                 ? new TestCall.FaultReport(List.of())
-                : FaultReport.of(plan.described(), log.map(it -> it.withFaults(accountId)));
+                : FaultReport.of(
+                        plan.described(), plan.injected(), log.map(it -> it.withFaults(accountId)));
     }
 
     /** May keep the items of a table that are about to expire, since a test moves the time. */

@@ -1,6 +1,7 @@
 package dev.stator.server.faults;
 
 import dev.stator.api.catalogue.IamAction;
+import dev.stator.api.shapes.ApiResponse;
 import dev.stator.controlplane.autoadmin.context.AdminErrors;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
@@ -26,6 +27,7 @@ import dev.stator.router.transactions.WriteOutcome;
 import dev.stator.router.transactions.WriteTransaction;
 import dev.stator.server.endpoint.http.ApiCall;
 import dev.stator.server.faults.kinds.FaultKind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -47,6 +49,7 @@ final class FaultyContext extends ForwardingContext {
     private final TransactionCalls transactions;
     private final RangeCalls ranges;
     private final TableStatuses statuses;
+    private final List<TableDescriptor> found = new ArrayList<>();
     private boolean hasCalled;
     private boolean hasEnded;
 
@@ -108,7 +111,23 @@ final class FaultyContext extends ForwardingContext {
 
     @Override
     public void findTable(String tableName, Consumer<Optional<TableDescriptor>> then) {
-        router.findTable(tableName, found -> then.accept(found.flatMap(statuses::forItems)));
+        router.findTable(
+                tableName,
+                real -> {
+                    Optional<TableDescriptor> shown = real.flatMap(statuses::forItems);
+                    shown.ifPresent(found::add);
+                    then.accept(shown);
+                });
+    }
+
+    /** An operation that needs no call, such as DescribeLimits, can fail too. */
+    @Override
+    public void answer(ApiResponse response) {
+        if (scope.operation().metering().consumesCapacity()
+                || goesOn(
+                        _ -> Optional.of(AdminErrors.RATE_EXCEEDED), List.of(), scope.request())) {
+            router.answer(response);
+        }
     }
 
     @Override
@@ -118,7 +137,15 @@ final class FaultyContext extends ForwardingContext {
             PartitionRequest<R> request,
             Consumer<Outcome<R>> then) {
         if (goesOn(
-                draw -> Optional.of(items.throttled(table, request, draw)),
+                draw ->
+                        Optional.of(
+                                items.throttled(
+                                        found.stream()
+                                                .filter(draw::isFor)
+                                                .findFirst()
+                                                .orElse(table),
+                                        request,
+                                        draw)),
                 List.of(table.id(), key),
                 request)) {
             items.call(table, key, request, then);

@@ -1,17 +1,20 @@
 package dev.stator.server.faults;
 
 import dev.stator.model.admin.TestCall;
+import dev.stator.model.table.TableDescriptor;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.server.faults.kinds.FaultKind;
 import dev.stator.server.faults.kinds.FaultRates;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * A request, or something else that can get faults, such as a trigger's batch. One thread owns it.
@@ -49,6 +52,17 @@ final class Occasion {
 
         boolean isOrdered() {
             return order.isPresent();
+        }
+
+        /** Returns the index of one of the request's tables: the ordered one, or else any. */
+        int choose(List<TableDescriptor> named) {
+            int[] indexes =
+                    IntStream.range(0, named.size()).filter(i -> isFor(named.get(i))).toArray();
+            return indexes[random.nextInt(indexes.length)];
+        }
+
+        boolean isFor(TableDescriptor table) {
+            return order.map(it -> it.matches(operation, Set.of(table.name()))).orElse(true);
         }
 
         /** Returns when the fault was ordered; empty if chance wants it. */
@@ -128,6 +142,7 @@ final class Occasion {
 
     /** Records a fault that needs no draw, since it follows from an earlier one. */
     void record(FaultKind kind, String description) {
+        plan.onInjected();
         log.accept(new TestCall.Fault(kind.word(), description, kind.advice()));
     }
 }

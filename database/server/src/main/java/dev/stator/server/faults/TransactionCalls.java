@@ -50,9 +50,10 @@ record TransactionCalls(OperationContext router, FaultScope scope, Failures fail
                 return Optional.of(votes);
             }
         }
+        List<TableDescriptor> tables = writes.stream().map(Write::table).toList();
         Occasion.Draw draw = injected(FaultKind.THROTTLING, THROTTLED);
         if (draw != null) {
-            int index = draw.random().nextInt(writes.size());
+            int index = draw.choose(tables);
             ApiError error = Throttles.ofWrite(router, writes.get(index).table(), draw);
             votes.set(index, new Vote.Refused(error));
             return Optional.of(votes);
@@ -62,7 +63,7 @@ record TransactionCalls(OperationContext router, FaultScope scope, Failures fail
             return Optional.empty();
         }
         // No condition was evaluated, so none may be reported as met.
-        int index = draw.random().nextInt(writes.size());
+        int index = draw.choose(tables);
         for (int i = 0; i < writes.size(); i++) {
             if (i == index || writes.get(i).condition().isPresent()) {
                 votes.set(i, new Vote.Conflict());
@@ -113,10 +114,11 @@ record TransactionCalls(OperationContext router, FaultScope scope, Failures fail
 
     void read(ReadTransaction transaction, Consumer<ReadOutcome> then) {
         List<ReadTransaction.Read> reads = transaction.reads();
+        List<TableDescriptor> tables = reads.stream().map(ReadTransaction.Read::table).toList();
         Occasion.Draw throttling = injected(FaultKind.THROTTLING, THROTTLED);
         Occasion.Draw conflict = injected(FaultKind.CONFLICT, CONFLICT);
         if (throttling != null) {
-            int index = throttling.random().nextInt(reads.size());
+            int index = throttling.choose(tables);
             TableDescriptor table = reads.get(index).table();
             List<Optional<ApiError>> errors =
                     new ArrayList<>(Collections.nCopies(reads.size(), Optional.empty()));
@@ -124,7 +126,7 @@ record TransactionCalls(OperationContext router, FaultScope scope, Failures fail
             router.after(0, () -> then.accept(new ReadOutcome.Throttled(errors)));
         } else if (conflict != null) {
             List<Boolean> conflicts = new ArrayList<>(Collections.nCopies(reads.size(), false));
-            conflicts.set(conflict.random().nextInt(reads.size()), true);
+            conflicts.set(conflict.choose(tables), true);
             router.after(0, () -> then.accept(new ReadOutcome.Canceled(conflicts)));
         } else {
             router.read(transaction, then);
