@@ -2,11 +2,14 @@
 const { execFileSync } = require('node:child_process');
 const { randomInt } = require('node:crypto');
 const { request } = require('node:http');
+const further = require('./further-accounts.cjs');
 
 /** @typedef {import('./types/testing.cjs').Account} Account */
 
-/** A failing test prints the faults of so many further accounts. Jest and Vitest run five tests at once. */
-const OTHERS_MAX = 10;
+/** The server answers every call within half of it. */
+const TIMEOUT_MILLIS = 60_000;
+
+const TEST_NAME_LENGTH_MAX = 1000;
 
 /** @param {string} name */
 function variable(name) {
@@ -111,28 +114,24 @@ function accountOf(key) {
   };
 }
 
-/**
- * The accounts of newAccount() whose faults a failing test prints. One that is dropped keeps its last report here.
- * @type {Map<string, string | undefined>}
- */
-const others = new Map();
+/** Workers do not know of each other, so a key is random. */
+function newKey() {
+  return String(randomInt(10 ** 11, 10 ** 12));
+}
 
-/** Workers do not know of each other, so the key is random. */
 function newAccount() {
-  const key = String(randomInt(10 ** 11, 10 ** 12));
+  const key = newKey();
   const faults = process.env.STATOR_TEST_FAULTS;
   if (faults) {
     // The test's first request must find the faults set, and only another process can be awaited without a promise.
-    const script = 'require(process.argv[1]).beginFaults(process.argv[2], process.argv[3], "")';
-    execFileSync(process.execPath, ['-e', script, __filename, key, faults], { env: process.env, stdio: 'pipe' });
+    const script = 'require(process.argv[1]).beginFaults(...JSON.parse(process.argv[2]))';
+    const values = JSON.stringify([key, faults, further.tests.currentName().slice(0, TEST_NAME_LENGTH_MAX)]);
+    execFileSync(process.execPath, ['-e', script, __filename, values], { env: process.env, stdio: 'pipe', timeout: TIMEOUT_MILLIS });
   }
-  others.set(key, undefined);
+  further.add(key, () => reportOf(key));
   const made = accountOf(() => key);
   const { drop } = made;
-  made.drop = async () => {
-    others.set(key, await reportOf(key));
-    await drop();
-  };
+  made.drop = () => further.beforeDrop(key).finally(drop);
   return made;
 }
 
@@ -150,7 +149,7 @@ async function renew() {
  * @param {string} testName
  */
 async function beginFaults(key, faults, testName) {
-  await call(key, 'SetFaults', { Faults: `none,${faults}`, TestName: testName.slice(0, 1000) });
+  await call(key, 'SetFaults', { Faults: `none,${faults}`, TestName: testName.slice(0, TEST_NAME_LENGTH_MAX) });
 }
 
 /**
@@ -161,14 +160,4 @@ async function reportOf(key) {
   return (await call(key, 'GetFaultReport')).Lines.join('\n');
 }
 
-/** Returns the reports of the test's account and of the others, where they are not empty. */
-async function faultReport() {
-  const reports = [await reportOf(variable('STATOR_TEST_KEY'))];
-  for (const [key, last] of [...others].slice(-OTHERS_MAX)) {
-    const report = last ?? (await reportOf(key));
-    reports.push(report && `In the account ${key}, of newAccount():\n${report}`);
-  }
-  return reports.filter(Boolean).join('\n');
-}
-
-module.exports = { account, beginFaults, faultReport, newAccount, others, renew, variable };
+module.exports = { account, beginFaults, newAccount, newKey, renew, reportOf, TIMEOUT_MILLIS, variable };

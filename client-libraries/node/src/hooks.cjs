@@ -1,5 +1,6 @@
 // What runs before and after each test.
-const { beginFaults, faultReport, others, renew, variable } = require('./account.cjs');
+const { beginFaults, renew, reportOf, variable } = require('./account.cjs');
+const further = require('./further-accounts.cjs');
 const { checkUnchanged } = require('./variables.cjs');
 
 /**
@@ -9,18 +10,13 @@ const { checkUnchanged } = require('./variables.cjs');
  * @property {string} [faults]
  */
 
-/** The server answers every call within half of it. */
-const TIMEOUT_MILLIS = 60_000;
-
-let runningTests = 0;
-
 /**
  * A file of tests keeps one key, because an SDK's client reads the variables only once.
  * @param {Settings} settings
  * @param {string} testName
  */
 async function beforeTest(settings, testName) {
-  runningTests++;
+  further.tests.running++;
   checkUnchanged();
   if (settings.reset) {
     await renew();
@@ -30,19 +26,37 @@ async function beforeTest(settings, testName) {
   }
 }
 
-/**
- * Adds the faults to the errors of a test that has failed, where every reporter shows them.
- * @param {boolean} hasFailed
- */
+/** @param {boolean} hasFailed */
 async function afterTest(hasFailed) {
-  const report = hasFailed ? await faultReport() : '';
-  if (--runningTests <= 0) {
-    runningTests = 0;
-    others.clear();
-  }
-  if (report !== '') {
-    throw Object.assign(new Error(report), { stack: report });
+  try {
+    if (hasFailed) {
+      const own = await reportOf(variable('STATOR_TEST_KEY'));
+      show([own, ...(await further.reports((account) => !(account.isOfFile && account.isDropped)))]);
+    }
+  } finally {
+    further.tests.running = Math.max(0, further.tests.running - 1);
+    further.forget((account) => further.tests.running === 0 && !account.isOfFile);
   }
 }
 
-module.exports = { afterTest, beforeTest, TIMEOUT_MILLIS };
+/** @param {boolean} hasFailed whether a test has failed that has had no hooks */
+async function afterFile(hasFailed) {
+  try {
+    show(hasFailed ? await further.reports(() => true) : []);
+  } finally {
+    further.forget(() => true);
+  }
+}
+
+/**
+ * Adds the faults to the errors, where every reporter shows them.
+ * @param {string[]} reports
+ */
+function show(reports) {
+  const text = reports.filter(Boolean).join('\n');
+  if (text !== '') {
+    throw Object.assign(new Error(text), { stack: text });
+  }
+}
+
+module.exports = { afterFile, afterTest, beforeTest };

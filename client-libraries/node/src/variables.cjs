@@ -1,5 +1,5 @@
 // Points the AWS SDK of this process at the server.
-const { newAccount } = require('./account.cjs');
+const { newKey } = require('./account.cjs');
 
 /** A worker that shares its modules among files of tests keeps their clients, and so it must keep the key. */
 const KEY = Symbol.for('stator.key');
@@ -21,7 +21,7 @@ function pointTo(variable, fixedKey) {
   env.AWS_REGION ||= env.AWS_DEFAULT_REGION || 'us-east-1';
   /** @type {{ [KEY]?: string }} */
   const kept = /** @type {object} */ (globalThis);
-  const key = fixedKey ?? (kept[KEY] ??= newAccount().config.credentials.accessKeyId);
+  const key = fixedKey ?? (kept[KEY] ??= newKey());
   env.STATOR_TEST_KEY = env.AWS_ACCESS_KEY_ID = key;
   env.AWS_SECRET_ACCESS_KEY = 'any';
   env.AWS_ENDPOINT_URL_DYNAMODB = env.AWS_ENDPOINT_URL_DYNAMODB_STREAMS = `${server}/${key}`;

@@ -263,6 +263,28 @@ class FaultsTest {
                                     .asString())
                     .contains("table/things");
 
+            things.inject("'Kind':'unprocessed','TableName':'things','Times':2");
+            for (String tables :
+                    List.of("{'things':%s,'others':%s}", "{'others':%s,'things':%s}")) {
+                JsonNode answer =
+                        things.ok(
+                                "BatchWriteItem",
+                                "{'RequestItems':" + tables.formatted(puts, puts) + "}");
+                assertThat(answer.path("UnprocessedItems").propertyNames())
+                        .containsExactly("things");
+            }
+
+            things.inject("'Kind':'stale-read','TableName':'things'");
+            things.ok("PutItem", "{'TableName':'others','Item':" + key("b", 1) + "}");
+            String keys = "{'Keys':[" + key("b", 1) + "]}";
+            assertThat(
+                            things.ok(
+                                            "BatchGetItem",
+                                            "{'RequestItems':{'things':%s,'others':%s}}"
+                                                    .formatted(keys, keys))
+                                    .at("/Responses/others"))
+                    .hasSize(1);
+
             things.inject("'Kind':'error-before','Operation':'DescribeLimits'");
             assertThat(things.attempt("DescribeLimits", "{}")).isEqualTo("InternalServerError");
         }

@@ -301,6 +301,13 @@ class FaultyReadsTest {
 
             assertThat(written).isBetween(1, 24);
             assertThat(things.faults().getLast()).contains("too far behind");
+            things.attempt(
+                    "BatchWriteItem",
+                    "{'RequestItems':{'things':[{'DeleteRequest':{'Key':%s}},{'DeleteRequest':{'Key':%s}}]}}"
+                            .formatted(FaultyAccount.key("23", 1), FaultyAccount.key("24", 1)));
+            assertThat(things.account.call("GetFaultReport", "").toString())
+                    .contains("BatchWriteItem, throttling")
+                    .doesNotContain("has lost");
             assertThat(itemsOf(things.pages("Scan", THINGS + ",'IndexName':'global'"))).isEmpty();
             other.account.call("PauseIndex", "{'TableName':'things','IndexName':'global'}");
             assertThat(other.put("a", 1, 1)).isEmpty();

@@ -116,6 +116,11 @@ class TestFrameworksTest {
                   await own.drop();
                   expect(Item).toBeDefined();
                 });
+                test.concurrent('counts beside others', async () => {
+                  const client = new DynamoDB(newAccount().config);
+                  await client.deleteItem({ TableName: 'sessions', Key: (await client.scan({ TableName: 'sessions' })).Items.map(({ id }) => ({ id }))[0] });
+                  expect((await client.executeStatement({ Statement: 'SELECT * FROM sessions' })).Items).toEqual([]);
+                });
                 """;
         Path part = Files.createDirectory(project.resolve("faulty"));
         String options = "{ seed: '../seed', faults: 'stale-read=1' }";
@@ -143,7 +148,8 @@ class TestFrameworksTest {
                             "PutItem, error-after",
                             "Scan, stale-read",
                             "of newAccount()",
-                            "GetItem, stale-read");
+                            "GetItem, stale-read",
+                            "ExecuteStatement, stale-read");
         }
     }
 

@@ -90,7 +90,7 @@ final class ItemCalls {
 
     /**
      * May refuse a member of a batch. Chance does so no more often in a row than it fails a
-     * request.
+     * request. An order for one of several tables refuses all members of that table.
      */
     private Optional<ApiError> unprocessed(
             TableDescriptor table, PlacementKey key, PartitionRequest<?> request) {
@@ -108,7 +108,10 @@ final class ItemCalls {
         int members = membersOf(scope.request());
         Optional<ApiError> refusal =
                 scope.draw(FaultKind.UNPROCESSED)
-                        .filter(draw -> members > 1 && isNextChosen(draw, members))
+                        .filter(draw ->
+                                draw.sparesATable()
+                                        ? draw.isFor(table)
+                                        : members > 1 && isNextChosen(draw, members))
                         .filter(draw ->
                                 draw.isOrdered()
                                         || counts.count(member)
@@ -149,6 +152,7 @@ final class ItemCalls {
     private Optional<ApiError> conflict(TableDescriptor table, PlacementKey key) {
         long item = RecentKeys.of(scope.plan().runId(), table.id(), key);
         return failures.draw(FaultKind.CONFLICT)
+                .filter(draw -> draw.isFor(table))
                 .filter(draw ->
                         draw.isOrdered() || scope.region().transactedItems().count(item) > 0)
                 .filter(draw -> failures.inject(draw, "A transaction seemed to hold the item."))
@@ -186,7 +190,8 @@ final class ItemCalls {
 
     /** May replace an item with a version that a recent write has replaced. */
     private Outcome<ToGet> aged(TableDescriptor table, Get get, Outcome<ToGet> outcome) {
-        Occasion.Draw draw = scope.draw(FaultKind.STALE_READ).orElse(null);
+        Occasion.Draw draw =
+                scope.draw(FaultKind.STALE_READ).filter(it -> it.isFor(table)).orElse(null);
         if (draw == null || !(outcome instanceof Outcome.Served(Got current))) {
             return outcome;
         }

@@ -50,6 +50,7 @@ public final class LateExpiry {
         TableSettings.TimeToLive setting = table.settings().timeToLive();
         if (setting != null && setting.enabled() && table.settings().global() == null) {
             occasion.draw(FaultKind.LATE_EXPIRY)
+                    .filter(draw -> draw.isFor(table))
                     .ifPresent(draw ->
                             suspend(
                                     table.name(),

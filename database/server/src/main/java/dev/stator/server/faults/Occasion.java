@@ -23,6 +23,9 @@ import java.util.stream.IntStream;
  * would then make a difference, {@link Draw#inject} uses the order up and records the fault.
  */
 final class Occasion {
+    /** A batch can have a fault for each member. */
+    private static final int RECORDED_MAX = 16;
+
     private final FaultPlan plan;
     private final FaultRates rates;
     private final String operation;
@@ -30,6 +33,7 @@ final class Occasion {
     private final long seed;
     private long pageSeed;
     private final Set<String> tables = new HashSet<>();
+    private final Set<TestCall.Fault> recorded = new HashSet<>();
     private final Map<FaultKind, Optional<Draw>> draws = new EnumMap<>(FaultKind.class);
 
     /** A fault that is wanted. */
@@ -62,7 +66,16 @@ final class Occasion {
         }
 
         boolean isFor(TableDescriptor table) {
-            return order.map(it -> it.matches(operation, Set.of(table.name()))).orElse(true);
+            return isFor(table.name());
+        }
+
+        private boolean isFor(String table) {
+            return order.map(it -> it.matches(operation, Set.of(table))).orElse(true);
+        }
+
+        /** Returns whether an order leaves out one of the request's tables. */
+        boolean sparesATable() {
+            return !tables.stream().allMatch(this::isFor);
         }
 
         /** Returns when the fault was ordered; empty if chance wants it. */
@@ -142,7 +155,10 @@ final class Occasion {
 
     /** Records a fault that needs no draw, since it follows from an earlier one. */
     void record(FaultKind kind, String description) {
-        plan.onInjected();
-        log.accept(new TestCall.Fault(kind.word(), description, kind.advice()));
+        var fault = new TestCall.Fault(kind.word(), description, kind.advice());
+        if (recorded.size() < RECORDED_MAX && recorded.add(fault)) {
+            plan.onInjected();
+            log.accept(fault);
+        }
     }
 }

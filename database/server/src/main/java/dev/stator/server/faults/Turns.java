@@ -25,10 +25,13 @@ final class Turns {
         var _ = own.thenRun(() -> lastByAccount.remove(accountId, own));
         Runnable begin =
                 () -> {
-                    var _ =
-                            own.completeOnTimeout(
-                                    false, call.isOver() ? 0 : TURN_SECONDS_MAX, TimeUnit.SECONDS);
-                    handler.accept(call);
+                    if (call.isOver()) {
+                        own.complete(false);
+                        call.failOnPurpose(); // Nobody gets it, and it frees the request's memory.
+                    } else {
+                        var _ = own.completeOnTimeout(false, TURN_SECONDS_MAX, TimeUnit.SECONDS);
+                        handler.accept(call);
+                    }
                 };
         if (before == null) {
             begin.run();

@@ -25,9 +25,6 @@ public final class LoggedRequest {
     /** The memory of this object and its texts, without the body and the message. */
     private static final int OWN_BYTES = 256;
 
-    /** A batch can have the same fault for each member. */
-    private static final int FAULTS_MAX = 16;
-
     private final long arrivedMillis = System.currentTimeMillis();
     private final String accountId;
     private final String region;
@@ -67,9 +64,7 @@ public final class LoggedRequest {
     }
 
     public void add(TestCall.Fault fault) {
-        if (!faults.contains(fault) && faults.size() < FAULTS_MAX) {
-            faults = Stream.concat(faults.stream(), Stream.of(fault)).toList();
-        }
+        faults = Stream.concat(faults.stream(), Stream.of(fault)).toList();
     }
 
     boolean hasFaults() {
