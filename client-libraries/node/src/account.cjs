@@ -11,6 +11,9 @@ const TIMEOUT_MILLIS = 60_000;
 
 const TEST_NAME_LENGTH_MAX = 1000;
 
+/** Whether the code of the tests has given faults to the file's account. */
+let hasFaults = false;
+
 /** @param {string} name */
 function variable(name) {
   const value = process.env[name];
@@ -90,6 +93,10 @@ function membersOf({ operation, table, times, millis, ...others }) {
  */
 function accountOf(key) {
   const send = async (/** @type {string} */ operation, members = {}) => void (await call(key(), operation, members));
+  const sendFault = (/** @type {string} */ operation, /** @type {object} */ members) => {
+    hasFaults ||= key() === process.env.STATOR_TEST_KEY;
+    return send(operation, members);
+  };
   return {
     get config() {
       return {
@@ -107,9 +114,9 @@ function accountOf(key) {
     setTime: (time) => send('SetTime', { Time: time.toISOString() }),
     advanceTime: (seconds) => send('SetTime', { AdvanceSeconds: seconds }),
     requests: () => requestsOf(key()),
-    setFaults: (faults) => send('SetFaults', { Faults: faults }),
-    injectFault: (kind, options = {}) => send('InjectFault', { Kind: kind, ...membersOf(options) }),
-    pauseIndex: (table, index) => send('PauseIndex', { TableName: table, IndexName: index }),
+    setFaults: (faults) => sendFault('SetFaults', { Faults: faults }),
+    injectFault: (kind, options = {}) => sendFault('InjectFault', { Kind: kind, ...membersOf(options) }),
+    pauseIndex: (table, index) => sendFault('PauseIndex', { TableName: table, IndexName: index }),
     resumeIndex: (table, index) => send('ResumeIndex', { TableName: table, IndexName: index }),
   };
 }
@@ -153,6 +160,17 @@ async function beginFaults(key, faults, testName) {
 }
 
 /**
+ * Keeps a test's faults from the beforeAll and afterAll that follow it.
+ * @param {boolean} isConfigured whether the configuration has faults
+ */
+async function endFaults(isConfigured) {
+  if (isConfigured || hasFaults) {
+    hasFaults = false;
+    await call(variable('STATOR_TEST_KEY'), 'SetFaults', { Faults: 'none', Clear: true });
+  }
+}
+
+/**
  * @param {string} key
  * @returns {Promise<string>} empty if the account has had no fault
  */
@@ -160,4 +178,4 @@ async function reportOf(key) {
   return (await call(key, 'GetFaultReport')).Lines.join('\n');
 }
 
-module.exports = { account, beginFaults, newAccount, newKey, renew, reportOf, TIMEOUT_MILLIS, variable };
+module.exports = { account, beginFaults, endFaults, newAccount, newKey, renew, reportOf, TIMEOUT_MILLIS, variable };

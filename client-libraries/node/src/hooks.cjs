@@ -1,5 +1,5 @@
 // What runs before and after each test.
-const { beginFaults, renew, reportOf, variable } = require('./account.cjs');
+const { beginFaults, endFaults, renew, reportOf, variable } = require('./account.cjs');
 const further = require('./further-accounts.cjs');
 const { checkUnchanged } = require('./variables.cjs');
 
@@ -26,8 +26,11 @@ async function beforeTest(settings, testName) {
   }
 }
 
-/** @param {boolean} hasFailed */
-async function afterTest(hasFailed) {
+/**
+ * @param {Settings} settings
+ * @param {boolean} hasFailed
+ */
+async function afterTest(settings, hasFailed) {
   try {
     if (hasFailed) {
       const own = await reportOf(variable('STATOR_TEST_KEY'));
@@ -35,7 +38,12 @@ async function afterTest(hasFailed) {
     }
   } finally {
     further.tests.running = Math.max(0, further.tests.running - 1);
-    further.forget((account) => further.tests.running === 0 && !account.isOfFile);
+    if (further.tests.running === 0) {
+      further.forget((account) => !account.isOfFile);
+      if (settings.reset || settings.faults) {
+        await endFaults(Boolean(settings.faults));
+      }
+    }
   }
 }
 

@@ -17,5 +17,5 @@ function hasFailedConcurrently(block) {
 
 tests.currentName = () => expect.getState().currentConcurrentTestName?.() ?? expect.getState().currentTestName ?? '';
 beforeEach(() => beforeTest(globalThis.statorSettings, expect.getState().currentTestName ?? ''), TIMEOUT_MILLIS);
-afterEach(() => afterTest(state().currentlyRunningTest?.errors.length > 0), TIMEOUT_MILLIS);
+afterEach(() => afterTest(globalThis.statorSettings, state().currentlyRunningTest?.errors.length > 0), TIMEOUT_MILLIS);
 afterAll(() => afterFile(hasFailedConcurrently(state().rootDescribeBlock)), TIMEOUT_MILLIS);

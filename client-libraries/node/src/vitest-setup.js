@@ -1,5 +1,5 @@
 // Vitest runs this before each file of tests.
-import { afterAll, afterEach, beforeEach } from 'vitest';
+import { afterAll, beforeEach } from 'vitest';
 import { account, TIMEOUT_MILLIS } from './account.cjs';
 import { tests } from './further-accounts.cjs';
 import { afterFile, afterTest, beforeTest } from './hooks.cjs';
@@ -8,11 +8,16 @@ import { pointTo } from './variables.cjs';
 const settings = JSON.parse(process.env.STATOR_TEST_SETTINGS);
 pointTo(settings.variable);
 process.env.STATOR_TEST_FAULTS = settings.faults ?? '';
+
+/** Returns a test's name with those of its suites and its file. */
+const fullName = (task) => (task.suite ? `${fullName(task.suite)} > ${task.name}` : `${task.file?.name} > ${task.name}`);
+
 tests.currentName = () => '';
-beforeEach(({ task }) => {
+beforeEach(({ task, onTestFinished }) => {
   // Vitest does not tell which of its concurrent tests is running, and the order of their starts may differ between runs.
-  tests.currentName = () => (task.concurrent ? task.file.name : task.name);
-  return beforeTest(settings, task.name);
+  tests.currentName = () => (task.concurrent ? task.file.name : fullName(task));
+  // Unlike an afterEach, this runs also when another afterEach has failed.
+  onTestFinished(() => afterTest(settings, task.result?.state === 'fail'), TIMEOUT_MILLIS);
+  return beforeTest(settings, fullName(task));
 }, TIMEOUT_MILLIS);
-afterEach(({ task }) => afterTest(task.result?.state === 'fail'), TIMEOUT_MILLIS);
 afterAll(() => afterFile(false).then(account.drop), TIMEOUT_MILLIS);

@@ -17,6 +17,7 @@ from .testing import Account, Server, StatorError
 _ENDPOINT = "STATOR_TEST_ENDPOINT"
 _ACCOUNT = pytest.StashKey[Account]()
 _SERVER = pytest.StashKey[Server]()
+_HAS_BEGUN = pytest.StashKey[bool]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -81,17 +82,22 @@ def _botocore_version() -> tuple[float, ...]:
 
 
 @pytest.fixture(autouse=True)
-def _stator_reset(pytestconfig: pytest.Config, request: pytest.FixtureRequest) -> None:
+def _stator_reset(pytestconfig: pytest.Config, request: pytest.FixtureRequest) -> Generator[None, None, None]:
     """A worker keeps one key, because a client reads the variables only once. Dropping the account makes it new."""
     account = pytestconfig.stash.get(_ACCOUNT, None)
     if account is None:
+        yield
         return
     _check_unchanged(account)
-    if pytestconfig.getini("stator_reset"):
+    resets, faults = pytestconfig.getini("stator_reset"), pytestconfig.getini("stator_faults")
+    if resets:
         account.drop(keep_states=True)
-    faults = pytestconfig.getini("stator_faults")
     if faults:
         account.set_faults(f"none,{faults}", test_name=request.node.nodeid[:1000])
+    request.node.stash[_HAS_BEGUN] = True
+    yield
+    if resets or faults:  # Fixtures of a wider scope run before the next test's account is made new.
+        account._end_faults()
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -100,11 +106,15 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     account = item.config.stash.get(_ACCOUNT, None)
     if account is None or not report.failed:
         return
+    if _HAS_BEGUN not in item.stash and not account._has_faults:
+        return  # A fixture of a wider scope has failed, and the report is that of the test before.
     try:
         text = account.fault_report()
     except StatorError as error:  # Raised here, it would end the whole run.
         text = str(error)
-    if text:
+    if text and hasattr(report.longrepr, "addsection"):  # Only this is in the XML for CI, and cannot be hidden.
+        report.longrepr.addsection("Stator's faults", text)
+    elif text:
         report.sections.append(("Stator's faults", text))
 
 

@@ -64,6 +64,7 @@ class Account:
         self.secret_access_key = "any"
         # The endpoint names the account too, so that a client with a made-up key has it.
         self.endpoint = urlsplit(endpoint)._replace(path=f"/{self.access_key_id}").geturl()
+        self._has_faults = False
 
     @property
     def config(self) -> dict[str, str]:
@@ -82,6 +83,7 @@ class Account:
     def drop(self, *, keep_states: bool = False) -> None:
         """Deletes all that the account has. Its next request loads the seed."""
         self._call("DropAccount", KeepStates=keep_states)
+        self._has_faults = False
 
     def save_state(self, name: str) -> None:
         """Saves the tables with their items and settings, the triggers and the time."""
@@ -118,6 +120,7 @@ class Account:
 
     def set_faults(self, faults: str | None = None, *, seed: int | None = None, test_name: str | None = None) -> None:
         """Turns kinds of faults on or off, as in "all,slow-answer=0" or "none". Other kinds stay as they are."""
+        self._has_faults = True
         self._call("SetFaults", Faults=faults, Seed=seed, TestName=test_name)
 
     def inject_fault(
@@ -130,18 +133,25 @@ class Account:
         millis: int | None = None,
     ) -> None:
         """Orders a fault, such as "error-after", for the next requests that match and that it can change."""
+        self._has_faults = True
         self._call("InjectFault", Kind=kind, Operation=operation, TableName=table, Times=times, Millis=millis)
 
     def pause_index(self, table: str, index: str) -> None:
         """Keeps further writes out of a global secondary index, until it is resumed."""
+        self._has_faults = True
         self._call("PauseIndex", TableName=table, IndexName=index)
 
     def resume_index(self, table: str, index: str) -> None:
         self._call("ResumeIndex", TableName=table, IndexName=index)
 
     def fault_report(self) -> str:
-        """Returns the seed and the faults since the last reset, as text. It is empty if there were none."""
+        """Returns the seed and the faults as text, also those before a reset. It is empty if there were none."""
         return "\n".join(self._call("GetFaultReport")["Lines"])
+
+    def _end_faults(self) -> None:
+        if self._has_faults:
+            self._call("SetFaults", Faults="none", Clear=True)
+            self._has_faults = False
 
     def _call(self, operation: str, **members: object) -> Any:
         headers = {

@@ -138,7 +138,7 @@ public final class StatorAccount {
         call("ResumeIndex", Map.of("TableName", table, "IndexName", index));
     }
 
-    /** Returns the seed and the faults since the last reset; empty if there were none. */
+    /** Returns the seed and the faults, also those before a reset; empty if there were none. */
     public String faultReport() {
         List<?> lines = member(call("GetFaultReport", Map.of()), "Lines", List.class);
         return lines.stream().map(String::valueOf).collect(Collectors.joining("\n"));

@@ -10,6 +10,7 @@ import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -323,11 +324,7 @@ class FaultsTest {
         try (FaultyAccount things = new FaultyAccount(stator)) {
             things.set("unprocessed=1");
             for (int batch = 0; batch < 10; batch++) {
-                String id = "of " + batch;
-                String left =
-                        IntStream.range(0, 25)
-                                .mapToObj(n -> "{'PutRequest':{'Item':" + item(id, n, 1) + "}}")
-                                .collect(Collectors.joining(",", "{'things':[", "]}"));
+                String left = puts("of " + batch, 25);
                 for (int attempt = 1; !left.equals("{}"); attempt++) {
                     assertThat(attempt).isLessThanOrEqualTo(3);
                     left =
@@ -336,6 +333,88 @@ class FaultsTest {
                                     .toString();
                 }
             }
+        }
+    }
+
+    @Test
+    void anAnswerThatIsLostDoesNotBeginTheCountOfAnItemAgain() throws Exception {
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            things.set("unprocessed=1");
+            for (int batch = 0; batch < 10; batch++) {
+                String left = puts("of " + batch, 25);
+                for (int answer = 1; !left.equals("{}"); answer++) {
+                    assertThat(answer).isLessThanOrEqualTo(3);
+                    String body = "{'RequestItems':" + left + "}";
+                    if (answer == 3) {
+                        things.inject("'Kind':'error-after'");
+                        assertThat(things.attempt("BatchWriteItem", body))
+                                .isEqualTo("InternalServerError");
+                    }
+                    left = things.ok("BatchWriteItem", body).path("UnprocessedItems").toString();
+                }
+            }
+        }
+    }
+
+    private static String puts(String id, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(n -> "{'PutRequest':{'Item':" + item(id, n, 1) + "}}")
+                .collect(Collectors.joining(",", "{'things':[", "]}"));
+    }
+
+    @Test
+    void eachMemberOfABatchCanBeUnprocessed() throws Exception {
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            things.set("unprocessed=1");
+            List<Integer> left = new ArrayList<>();
+            for (int batch = 0; batch < 40; batch++) {
+                JsonNode unprocessed =
+                        things.ok(
+                                        "BatchWriteItem",
+                                        "{'RequestItems':" + puts("of " + batch, 2) + "}")
+                                .at("/UnprocessedItems/things");
+                assertThat(unprocessed).hasSize(1);
+                left.add(unprocessed.at("/0/PutRequest/Item/n/N").asInt());
+            }
+            assertThat(left).contains(0, 1);
+        }
+    }
+
+    @Test
+    void turningAKindOffEndsItsOrderedDelayAndClearEndsOrdersAndPauses() throws Exception {
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            things.inject("'Kind':'slow-table','Millis':600000");
+            things.ok("CreateTable", FaultyAccount.TABLE.formatted("fresh"));
+            things.set("conflict=0");
+            assertThat(things.status("fresh")).isEqualTo("CREATING");
+            things.set("slow-table=0");
+            await().until(() -> things.status("fresh").equals("ACTIVE"));
+
+            things.account.call("PauseIndex", "{'TableName':'things','IndexName':'global'}");
+            things.put("a", 1, 1);
+            things.inject("'Kind':'error-before'");
+            assertThat(things.account.call("SetFaults", "{'Clear':true}").path("Waiting"))
+                    .isEmpty();
+            assertThat(
+                            things.ok("Scan", "{'TableName':'things','IndexName':'global'}")
+                                    .path("Items"))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
+    void theReportOutlivesAResetAndEndsWithTheNextTest() throws Exception {
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            things.inject("'Kind':'error-after'");
+            things.put("a", 1, 1);
+
+            things.account.reset();
+            assertThat(things.account.call("GetFaultReport", "").toString())
+                    .contains("PutItem, error-after")
+                    .doesNotContain("has lost");
+
+            things.account.call("SetFaults", "{'TestName':'next'}");
+            assertThat(things.account.call("GetFaultReport", "").path("Lines")).isEmpty();
         }
     }
 

@@ -284,6 +284,25 @@ class FaultyReadsTest {
     }
 
     @Test
+    void anOrderedStaleReadOutlastsTheWritesOfAnotherAccountAndAMovedTime() throws Exception {
+        String large =
+                "{%s,'Item':{'id':{'S':'a'},'n':{'N':'1'},'text':{'S':'%s%%d'}}}"
+                        .formatted(THINGS, "x".repeat(390_000));
+        try (FaultyAccount things = new FaultyAccount(stator);
+                FaultyAccount other = new FaultyAccount(stator)) {
+            things.inject("'Kind':'stale-read'");
+            things.put("a", 1, 1);
+            other.set("stale-read");
+            for (int i = 0; i < 25; i++) {
+                other.ok("PutItem", large.formatted(i));
+            }
+            things.account.call("SetTime", "{'AdvanceSeconds':1}");
+
+            assertThat(things.get("a", 1, false)).isEqualTo(-1);
+        }
+    }
+
+    @Test
     void anIndexThatIsTooFarBehindThrottlesItsTable() throws Exception {
         String large =
                 "{%s,'Item':{'id':{'S':'%%d'},'n':{'N':'1'},'text':{'S':'%s'}}}"

@@ -102,10 +102,18 @@ class TestFrameworksTest {
     private static void aFailureShowsItsFaults(Path project) throws Exception {
         String test =
                 """
-                test('counts', async () => {
-                  await account.injectFault('error-after', { operation: 'PutItem', table: 'sessions' });
-                  await logIn('second');
-                  expect(await count()).toBe(2);
+                test('leaves an order', () => account.injectFault('error-before', { times: 100 }));
+                describe('with hooks', () => {
+                  beforeAll(() => count());
+                  afterEach(async () => {
+                    await account.reset();
+                    throw new Error('a hook fails');
+                  });
+                  test('counts', async () => {
+                    await account.injectFault('error-after', { operation: 'PutItem', table: 'sessions' });
+                    await logIn('second');
+                    expect(await count()).toBe(2);
+                  });
                 });
                 test('counts in another account', async () => {
                   const own = newAccount();
@@ -225,16 +233,26 @@ class TestFrameworksTest {
                 project.resolve("faulty.py"),
                 """
                 import boto3
+                import pytest
 
-                def test_counts(stator):
+                def test_leaves_an_order(stator):
+                    stator.inject_fault("error-before", times=100)
+
+                @pytest.fixture(scope="module")
+                def wide():
+                    boto3.client("dynamodb").list_tables()
+
+                def test_counts(stator, wide):
                     client = boto3.client("dynamodb")
                     stator.inject_fault("error-after", operation="PutItem", table="sessions")
                     client.put_item(TableName="sessions", Item={"id": {"S": "second"}})
                     assert client.scan(TableName="sessions")["Count"] == 2
                 """);
-        String faulty = " ../venv/bin/python -m pytest -n1 -o stator_faults=stale-read=1 faulty.py";
+        String faulty =
+                " ../venv/bin/python -m pytest -n1 --junitxml=ci.xml -o stator_faults=stale-read=1 faulty.py";
         assertThatThrownBy(() -> run(project, (FAULT_SEED + faulty).split(" ")))
                 .hasMessageContainingAll(FAULT_SEED, "PutItem, error-after", "Scan, stale-read");
+        assertThat(project.resolve("ci.xml")).content().contains(FAULT_SEED);
 
         Files.writeString(
                 project.resolve("conftest.py"),

@@ -97,12 +97,14 @@ public sealed interface TestCall<A> extends OperatorCall<A> {
      * @param faults as the flag --faults
      * @param testName is mixed into the seed, so that each test of a run gets other faults
      * @param maxInARow how often in a row one request may fail by chance
+     * @param clear whether the waiting orders and the pauses of indexes end
      */
     record SetFaults(
             Optional<String> faults,
             Optional<Integer> seed,
             Optional<String> testName,
-            Optional<Integer> maxInARow)
+            Optional<Integer> maxInARow,
+            @Default("false") boolean clear)
             implements TestCall<AccountFaults> {}
 
     /**

@@ -1,6 +1,7 @@
 package dev.stator.server.faults;
 
 import dev.stator.server.faults.kinds.FaultKind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,6 +24,7 @@ final class Failures {
     private final FaultScope scope;
     private final int attempt;
     private List<Long> identities = List.of();
+    private final List<Long> processed = new ArrayList<>();
     private boolean hasWritten;
     private boolean hasFailed;
     private Ending ending = Ending.AS_IT_IS;
@@ -76,6 +78,11 @@ final class Failures {
                         "Nothing was done, and the connection was closed.");
     }
 
+    /** Ends the count of a batch's member, if the client gets to know that it was processed. */
+    void onProcessed(long member) {
+        processed.add(member);
+    }
+
     void onWritten() {
         hasWritten = true;
     }
@@ -105,6 +112,9 @@ final class Failures {
     Ending end() {
         RecentKeys counts = scope.region().failures();
         identities.forEach(hasFailed ? counts::increment : counts::remove);
+        if (ending == Ending.AS_IT_IS) {
+            processed.forEach(counts::remove);
+        }
         return ending;
     }
 }

@@ -31,19 +31,28 @@ final class FaultPlan {
      */
     record Chances(FaultRates rates, int seed, String testName, int maxInARow) {}
 
+    /**
+     * What a failing test prints. It outlives a reset, which a test may call before it fails.
+     *
+     * @param afterRequest the number in the list of requests after which it begins
+     * @param injected how many faults there have been since
+     */
+    record History(long afterRequest, AtomicLong injected) {}
+
     private final long id = IDS.incrementAndGet();
     private final Map<String, Long> counts = new HashMap<>();
 
     /** The oldest comes first. */
     private final Set<Order> orders = new LinkedHashSet<>();
 
-    private final AtomicLong injected = new AtomicLong();
+    private volatile History history;
 
     private long runId = id;
     private Chances chances;
 
-    FaultPlan(Chances chances) {
+    FaultPlan(Chances chances, History history) {
         this.chances = chances;
+        this.history = history;
     }
 
     /** Returns a number that no other plan has, so also none of this account before its reset. */
@@ -56,13 +65,12 @@ final class FaultPlan {
         return runId;
     }
 
-    void onInjected() {
-        injected.incrementAndGet();
+    History history() {
+        return history;
     }
 
-    /** Returns how many faults the account has had since its reset. */
-    long injected() {
-        return injected.get();
+    void setHistory(History history) {
+        this.history = history;
     }
 
     synchronized Chances chances() {
@@ -97,6 +105,10 @@ final class FaultPlan {
                             ORDERS_MAX + " faults of this account still wait for a request"));
         }
         orders.add(order);
+    }
+
+    synchronized void clearOrders() {
+        orders.clear();
     }
 
     /** Returns the oldest order that passes a test. */

@@ -16,6 +16,7 @@ import dev.stator.server.config.Settings;
 import dev.stator.server.endpoint.requests.LoggedRequest;
 import dev.stator.server.endpoint.requests.RequestLog;
 import dev.stator.server.faults.kinds.FaultKind;
+import dev.stator.server.faults.kinds.FaultRates;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +103,8 @@ public final class Faults {
     }
 
     private synchronized FaultPlan requirePlan(String accountId) {
-        FaultPlan plan = plans.computeIfAbsent(accountId, _ -> new FaultPlan(ofServer));
+        FaultPlan plan =
+                plans.computeIfAbsent(accountId, _ -> new FaultPlan(ofServer, newHistory()));
         isOn = true;
         if (plans.size() > ACCOUNTS_MAX) {
             Map.Entry<String, FaultPlan> oldest = plans.firstEntry();
@@ -117,6 +120,10 @@ public final class Faults {
         return plan;
     }
 
+    private FaultPlan.History newHistory() {
+        return new FaultPlan.History(log.map(RequestLog::last).orElse(0L), new AtomicLong());
+    }
+
     /** Forgets all about an account. */
     public synchronized void drop(String accountId) {
         if (plans.remove(accountId) != null) {
@@ -130,7 +137,9 @@ public final class Faults {
         FaultPlan plan = plans.get(accountId);
         if (plan != null) {
             drop(accountId);
-            requirePlan(accountId).set(plan.chances(), true);
+            FaultPlan renewed = requirePlan(accountId);
+            renewed.set(plan.chances(), true);
+            renewed.setHistory(plan.history());
         }
     }
 
@@ -152,20 +161,27 @@ public final class Faults {
                     "TestName has more than %d characters".formatted(TEST_NAME_LENGTH_MAX));
         }
         FaultPlan plan = requirePlan(accountId);
+        // An order can have begun a delay of a kind that is off already.
+        FaultRates named = FaultRates.NONE.with(List.of("all")).with(words);
         for (RegionalFaults region : regions.values()) {
-            if (turnsOff(FaultKind.LATE_EXPIRY, old, changed)) {
+            if (call.clear()) {
+                region.pausedIndexes().resumeAll(accountId);
+            }
+            if (named.of(FaultKind.LATE_EXPIRY) == 0) {
                 region.lateExpiry().end(plan);
             }
-            if (turnsOff(FaultKind.SLOW_TABLE, old, changed)) {
+            if (named.of(FaultKind.SLOW_TABLE) == 0) {
                 region.slowTables().releaseAll(plan.id());
             }
         }
+        if (call.clear()) {
+            plan.clearOrders();
+        }
+        if (call.testName().isPresent()) {
+            plan.setHistory(newHistory());
+        }
         plan.set(changed, call.seed().isPresent() || call.testName().isPresent());
         return plan.described();
-    }
-
-    private static boolean turnsOff(FaultKind kind, FaultPlan.Chances old, FaultPlan.Chances now) {
-        return old.rates().of(kind) > 0 && now.rates().of(kind) == 0;
     }
 
     static <T> T validated(Supplier<T> parser) {
@@ -212,20 +228,24 @@ public final class Faults {
         synchronized (this) {
             plan = plans.get(accountId);
         }
-        return plan == null
-                ? new TestCall.FaultReport(List.of())
-                : FaultReport.of(
-                        plan.described(), plan.injected(), log.map(it -> it.withFaults(accountId)));
+        if (plan == null) {
+            return new TestCall.FaultReport(List.of());
+        }
+        FaultPlan.History history = plan.history();
+        return FaultReport.of(
+                plan.described(),
+                history.injected().get(),
+                log.map(it -> it.withFaults(accountId, history.afterRequest())));
     }
 
     /** May keep the items of a table that are about to expire, since a test moves the time. */
     public void beforeTimeMoves(String region, TableDescriptor table) {
-        region(region)
-                .orElseThrow()
-                .oldVersions()
-                .forget(table.id()); // They would outlive the items.
+        RegionalFaults faults = region(region).orElseThrow();
+        if (LateExpiry.expires(table)) {
+            faults.oldVersions().forget(table.id()); // They would outlive the items.
+        }
         occasion(table.accountId(), region, Operation.SET_TIME.wireName(), table.name())
-                .ifPresent(it -> region(region).orElseThrow().lateExpiry().consider(table, it));
+                .ifPresent(it -> faults.lateExpiry().consider(table, it));
     }
 
     /** Keeps the old items of a table that a test has emptied from being read. */

@@ -120,7 +120,7 @@ final class ItemCalls {
                                 draw.inject(
                                         "Some of the %d were left unprocessed.".formatted(members)))
                         .map(draw -> throttled(table, request, draw));
-        refusal.ifPresentOrElse(_ -> counts.increment(member), () -> counts.remove(member));
+        refusal.ifPresentOrElse(_ -> counts.increment(member), () -> failures.onProcessed(member));
         return refusal;
     }
 
@@ -129,9 +129,8 @@ final class ItemCalls {
         if (unprocessed == null) {
             int count = draw.random().nextInt(1, members);
             List<Boolean> all = new ArrayList<>(Collections.nCopies(members, false));
-            // The first is always processed. A statement that is invalid makes no call.
-            Collections.fill(all.subList(1, 1 + count), true);
-            Collections.shuffle(all.subList(1, members), draw.random());
+            Collections.fill(all.subList(0, count), true);
+            Collections.shuffle(all, draw.random());
             unprocessed = new ArrayDeque<>(all);
         }
         return Objects.requireNonNullElse(unprocessed.poll(), false);

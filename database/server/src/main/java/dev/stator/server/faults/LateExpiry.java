@@ -47,8 +47,7 @@ public final class LateExpiry {
 
     /** May stop the expiry in a table. It is called before an item can expire by a request. */
     void consider(TableDescriptor table, Occasion occasion) {
-        TableSettings.TimeToLive setting = table.settings().timeToLive();
-        if (setting != null && setting.enabled() && table.settings().global() == null) {
+        if (expires(table) && table.settings().global() == null) {
             occasion.draw(FaultKind.LATE_EXPIRY)
                     .filter(draw -> draw.isFor(table))
                     .ifPresent(draw ->
@@ -56,6 +55,11 @@ public final class LateExpiry {
                                     table.name(),
                                     new Suspension(table.id(), occasion.plan(), draw)));
         }
+    }
+
+    static boolean expires(TableDescriptor table) {
+        TableSettings.TimeToLive setting = table.settings().timeToLive();
+        return setting != null && setting.enabled();
     }
 
     private synchronized void suspend(String name, Suspension wanted) {

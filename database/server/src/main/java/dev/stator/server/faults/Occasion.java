@@ -27,6 +27,7 @@ final class Occasion {
     private static final int RECORDED_MAX = 16;
 
     private final FaultPlan plan;
+    private final FaultPlan.History history;
     private final FaultRates rates;
     private final String operation;
     private final Consumer<TestCall.Fault> log;
@@ -103,6 +104,7 @@ final class Occasion {
 
     Occasion(FaultPlan plan, String operation, Consumer<TestCall.Fault> log) {
         this.plan = plan;
+        this.history = plan.history();
         this.rates = plan.chances().rates();
         this.operation = operation;
         this.log = log;
@@ -157,7 +159,7 @@ final class Occasion {
     void record(FaultKind kind, String description) {
         var fault = new TestCall.Fault(kind.word(), description, kind.advice());
         if (recorded.size() < RECORDED_MAX && recorded.add(fault)) {
-            plan.onInjected();
+            history.injected().incrementAndGet();
             log.accept(fault);
         }
     }

@@ -75,13 +75,19 @@ public final class RequestLog {
         entries.forEach(entry -> entry.isForgotten |= entry.isOf(accountId));
     }
 
-    /** Returns an account's requests that had faults. */
-    public synchronized List<TestCall.RecentRequest> withFaults(String accountId) {
+    /** Returns the number of the last request. */
+    public synchronized long last() {
+        return last;
+    }
+
+    /** Returns an account's requests after a number that had faults, also those before a reset. */
+    public synchronized List<TestCall.RecentRequest> withFaults(String accountId, long after) {
         long number = last - entries.size();
         List<TestCall.RecentRequest> found = new ArrayList<>();
         for (Entry entry : entries) {
-            number++;
-            if (entry.isOf(accountId) && entry.request.hasFaults()) {
+            if (++number > after
+                    && entry.request.accountId().equals(accountId)
+                    && entry.request.hasFaults()) {
                 found.add(entry.request.described(number));
             }
         }
