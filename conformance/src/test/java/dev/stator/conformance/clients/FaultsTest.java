@@ -95,6 +95,8 @@ class FaultsTest {
                     SetFaults   | {'Faults':'all=2'}                            | between 0 and 1
                     SetFaults   | {'Faults':'all,'}                             | no kind of fault
                     SetFaults   | {'MaxInARow':0}                               | at least 1
+                    SetFaults   | {'Clear':false,'faults':'all'}                | no member faults
+                    InjectFault | {'Kind':'conflict','Times':1,'Table':'a'}     | no member Table
                     """)
     void whatCouldNeverHappenIsRefused(String call, String body, String message) throws Exception {
         try (TestAccount account = new TestAccount(stator.endpoint())) {
@@ -360,6 +362,23 @@ class FaultsTest {
         return IntStream.range(0, count)
                 .mapToObj(n -> "{'PutRequest':{'Item':" + item(id, n, 1) + "}}")
                 .collect(Collectors.joining(",", "{'things':[", "]}"));
+    }
+
+    @Test
+    void chanceHidesNoOrderAndAnOrderForWritesSparesNoRead() throws Exception {
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            things.set("error-after=1");
+            things.inject("'Kind':'unprocessed'");
+            assertThat(
+                            things.ok("BatchWriteItem", "{'RequestItems':" + puts("a", 2) + "}")
+                                    .path("UnprocessedItems"))
+                    .hasSize(1);
+
+            things.set("error-before=1");
+            things.inject("'Kind':'error-after'");
+            assertThat(things.attempt("Scan", "{'TableName':'things'}"))
+                    .isEqualTo("InternalServerError");
+        }
     }
 
     @Test

@@ -303,6 +303,24 @@ class FaultyReadsTest {
     }
 
     @Test
+    void anOrderedStaleReadWaitsForAnAnswerThatShowsIt() throws Exception {
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            for (int n = 0; n < 5; n++) {
+                things.put("a", n, 1);
+            }
+            things.inject("'Kind':'stale-read'");
+            things.put("a", 4, 2);
+            things.ok("Scan", "{" + THINGS + ",'Select':'COUNT'}");
+            things.ok("Scan", "{" + THINGS + ",'ProjectionExpression':'id'}");
+            things.set("short-page=1");
+
+            assertThat(itemsOf(things.pages("Scan", THINGS)))
+                    .extracting(item -> item.at("/v/N").asInt())
+                    .containsExactly(1, 1, 1, 1, 1);
+        }
+    }
+
+    @Test
     void anIndexThatIsTooFarBehindThrottlesItsTable() throws Exception {
         String large =
                 "{%s,'Item':{'id':{'S':'%%d'},'n':{'N':'1'},'text':{'S':'%s'}}}"

@@ -20,14 +20,14 @@ record DuplicatingPort(FunctionPort functions, Faults faults) implements Functio
     @Override
     public Runnable invoke(
             Mapping mapping, List<Bytes> records, Runnable sent, Consumer<Invocation> then) {
-        Occasion.Draw draw =
+        Optional<Occasion> occasion =
                 faults.occasion(
-                                mapping.accountId(),
-                                mapping.region(),
-                                INVOKE,
-                                mapping.stream().tableName())
-                        .flatMap(occasion -> occasion.draw(FaultKind.DUPLICATE_BATCH))
-                        .orElse(null);
+                        mapping.accountId(),
+                        mapping.region(),
+                        INVOKE,
+                        mapping.stream().tableName());
+        Occasion.Draw draw =
+                occasion.flatMap(it -> it.draw(FaultKind.DUPLICATE_BATCH)).orElse(null);
         if (draw == null) {
             return functions.invoke(mapping, records, sent, then);
         }
@@ -39,7 +39,9 @@ record DuplicatingPort(FunctionPort functions, Faults faults) implements Functio
         AtomicReference<Runnable> abort = new AtomicReference<>();
         Consumer<Invocation> afterFirst =
                 first -> {
-                    if (first instanceof Invocation.Succeeded && draw.inject(description)) {
+                    if (first instanceof Invocation.Succeeded
+                            && faults.isCurrent(mapping.accountId(), occasion.orElseThrow().plan())
+                            && draw.inject(description)) {
                         // The batch is handled, however the second call ends.
                         abort.set(functions.invoke(mapping, kept, sent, _ -> then.accept(first)));
                     } else {

@@ -57,7 +57,9 @@ final class Failures {
         RecentKeys counts = scope.region().failures();
         int inARow = identities.stream().mapToInt(counts::count).max().orElseThrow();
         return Math.max(inARow, attempt - 1) < scope.plan().chances().maxInARow()
-                && !scope.occasion().isOrderedToFail();
+                && !scope.occasion().hasUsedOrder()
+                && !scope.occasion()
+                        .isOrdered(kind -> kind.isFailure() && kind.concerns(scope.operation()));
     }
 
     /** As {@link Occasion.Draw#inject}, for a draw of this class. */

@@ -33,7 +33,7 @@ public record FaultHandler(ApiHandler routers, Faults faults) implements ApiHand
 
     private void handle(FaultyCall call, RegionalFaults region) {
         if (region.pausedIndexes().hasAnyOf(call.caller().accountId())) {
-            region.turns().take(call, routers::handle);
+            region.turns().take(call, call.ended(), routers::handle);
         } else {
             routers.handle(call);
         }

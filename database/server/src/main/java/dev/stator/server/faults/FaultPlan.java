@@ -26,10 +26,10 @@ final class FaultPlan {
     private static final AtomicLong IDS = new AtomicLong();
 
     /**
-     * @param testName gives each test of a run other chances
+     * @param testNameHash gives each test of a run other chances
      * @param maxInARow how often in a row chance may fail one request
      */
-    record Chances(FaultRates rates, int seed, String testName, int maxInARow) {}
+    record Chances(FaultRates rates, int seed, int testNameHash, int maxInARow) {}
 
     /**
      * What a failing test prints. It outlives a reset, which a test may call before it fails.
@@ -90,7 +90,7 @@ final class FaultPlan {
 
     /** Counts a request, and returns the seed of its chances. */
     synchronized long nextSeed(String operation) {
-        long ofTest = mix(chances.seed, chances.testName.hashCode());
+        long ofTest = mix(chances.seed, chances.testNameHash);
         return mix(mix(ofTest, operation.hashCode()), counts.merge(operation, 1L, Long::sum));
     }
 
@@ -105,6 +105,10 @@ final class FaultPlan {
                             ORDERS_MAX + " faults of this account still wait for a request"));
         }
         orders.add(order);
+    }
+
+    synchronized int waitingOrders() {
+        return orders.size();
     }
 
     synchronized void clearOrders() {

@@ -2,9 +2,9 @@ package dev.stator.server.faults;
 
 import dev.stator.api.catalogue.Operation;
 import dev.stator.consumers.triggers.FunctionPort;
-import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.json.Json;
 import dev.stator.model.admin.TestCall;
+import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.CanaryAccount;
 import dev.stator.model.table.IndexStatus;
@@ -27,7 +27,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +40,9 @@ public final class Faults {
 
     /** Beyond this, the account that was used least recently returns to the server's settings. */
     static final int ACCOUNTS_MAX = 10_000;
+
+    /** All accounts together may have so many waiting orders. */
+    private static final int ORDERS_MAX = 10_000;
 
     private static final int TEST_NAME_LENGTH_MAX = 10_000;
 
@@ -64,7 +66,7 @@ public final class Faults {
                         settings.get(Setting.FAULTS),
                         settings.get(Setting.FAULT_SEED)
                                 .orElseGet(() -> ThreadLocalRandom.current().nextInt(1_000_000)),
-                        "",
+                        0,
                         settings.get(Setting.MAX_FAULTS_IN_A_ROW));
         this.log = log;
         this.regionBytes = regionBytes;
@@ -100,6 +102,11 @@ public final class Faults {
         synchronized (this) {
             return ofServer.rates().isNone() ? plans.get(accountId) : requirePlan(accountId);
         }
+    }
+
+    /** Returns false if the account has been reset or dropped since it had the plan. */
+    synchronized boolean isCurrent(String accountId, FaultPlan plan) {
+        return plan.equals(plans.get(accountId));
     }
 
     private synchronized FaultPlan requirePlan(String accountId) {
@@ -149,14 +156,14 @@ public final class Faults {
         List<String> words = call.faults().map(it -> List.of(it.split(",", -1))).orElse(List.of());
         var changed =
                 new FaultPlan.Chances(
-                        validated(() -> old.rates().with(words)),
+                        Order.validated(() -> old.rates().with(words)),
                         call.seed().orElse(old.seed()),
-                        call.testName().orElse(old.testName()),
+                        call.testName().map(String::hashCode).orElse(old.testNameHash()),
                         call.maxInARow().orElse(old.maxInARow()));
         if (changed.seed() < 0 || changed.maxInARow() < 1) {
             throw ApiException.validation("Seed must be at least 0, and MaxInARow at least 1");
         }
-        if (changed.testName().length() > TEST_NAME_LENGTH_MAX) {
+        if (call.testName().orElse("").length() > TEST_NAME_LENGTH_MAX) {
             throw ApiException.validation(
                     "TestName has more than %d characters".formatted(TEST_NAME_LENGTH_MAX));
         }
@@ -184,17 +191,14 @@ public final class Faults {
         return plan.described();
     }
 
-    static <T> T validated(Supplier<T> parser) {
-        try {
-            return parser.get();
-        } catch (IllegalArgumentException wrong) {
-            throw ApiException.validation(
-                    DisplayText.text(String.valueOf(wrong.getMessage()), 1_000));
-        }
-    }
-
-    public TestCall.AccountFaults inject(String accountId, TestCall.InjectFault call) {
+    public synchronized TestCall.AccountFaults inject(String accountId, TestCall.InjectFault call) {
         Order order = new Order(call);
+        if (plans.values().stream().mapToInt(FaultPlan::waitingOrders).sum() >= ORDERS_MAX) {
+            throw new ApiException(
+                    new ApiError.LimitExceeded(
+                            ORDERS_MAX
+                                    + " faults of all accounts still wait for a request. Drop some accounts."));
+        }
         FaultPlan plan = requirePlan(accountId);
         plan.add(order);
         return plan.described();

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -150,9 +151,16 @@ final class Occasion {
                 });
     }
 
-    /** Returns whether a test has ordered this request to fail. */
-    boolean isOrderedToFail() {
-        return plan.find(it -> it.kind().isFailure() && it.matches(operation, tables)).isPresent();
+    /** Returns whether an order of some kinds waits for this occasion. */
+    boolean isOrdered(Predicate<FaultKind> kinds) {
+        return plan.find(it -> kinds.test(it.kind()) && it.matches(operation, tables)).isPresent();
+    }
+
+    /** Returns whether an ordered fault has happened here. Chance must not hide it. */
+    boolean hasUsedOrder() {
+        return draws.values().stream()
+                .flatMap(Optional::stream)
+                .anyMatch(draw -> draw.isInjected && draw.isOrdered());
     }
 
     /** Records a fault that needs no draw, since it follows from an earlier one. */

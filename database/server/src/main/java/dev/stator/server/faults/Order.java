@@ -1,6 +1,7 @@
 package dev.stator.server.faults;
 
 import dev.stator.api.catalogue.Operation;
+import dev.stator.interchange.DisplayText;
 import dev.stator.model.admin.TestCall;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableName;
@@ -8,6 +9,7 @@ import dev.stator.server.faults.kinds.FaultKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -26,7 +28,7 @@ final class Order {
      * @throws ApiException if no request could ever match
      */
     Order(TestCall.InjectFault call) {
-        this.kind = Faults.validated(() -> FaultKind.of(call.kind()));
+        this.kind = validated(() -> FaultKind.of(call.kind()));
         this.call = call;
         this.left = call.times();
         call.operation().ifPresent(this::checkOperation);
@@ -42,6 +44,16 @@ final class Order {
                             ? "The fault %s has no duration, so leave Millis out"
                                     .formatted(kind.word())
                             : "Millis must be between 1 and " + kind.millisMax());
+        }
+    }
+
+    /** Turns the parser's refusal of a kind or a rate into the error of a call. */
+    static <T> T validated(Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException wrong) {
+            throw ApiException.validation(
+                    DisplayText.text(String.valueOf(wrong.getMessage()), 1_000));
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives faults to the page of one Query, Scan or SELECT, which may read several partitions. The
@@ -83,7 +84,10 @@ final class RangeCalls {
         List<Row> old = undo(range, past, current, range.covered(served));
         List<Row> rows = range.withinBounds(current);
         List<Row> oldRows = range.withinBounds(old);
-        if (!oldRows.equals(rows) && injectsPast(range, past, old.isEmpty(), served)) {
+        // A paused index must show its own keys also where the client gets the same items.
+        boolean differs =
+                past.draw.isEmpty() ? !oldRows.equals(rows) : !range.lookAlike(oldRows, rows);
+        if (differs && injectsPast(range, past, old.isEmpty(), served)) {
             rows = oldRows;
         }
         boolean hasMore = served.page().lastKey().isPresent();
@@ -156,7 +160,7 @@ final class RangeCalls {
     private OptionalInt cut(RangeRows range, List<Row> rows, boolean isEnd) {
         int all = rows.size();
         boolean mayEndAtLast = !range.endsRange(rows.getLast());
-        Occasion.Draw empty = scope.draw(FaultKind.EMPTY_PAGE).orElse(null);
+        Occasion.Draw empty = drawOfCut(FaultKind.EMPTY_PAGE);
         if (empty != null && !hasItems) {
             int filtered = (int) rows.stream().takeWhile(row -> !range.passes(row)).count();
             if (filtered > 0
@@ -167,7 +171,7 @@ final class RangeCalls {
                 return OptionalInt.of(filtered);
             }
         }
-        Occasion.Draw shorter = scope.draw(FaultKind.SHORT_PAGE).orElse(null);
+        Occasion.Draw shorter = drawOfCut(FaultKind.SHORT_PAGE);
         if (shorter != null && all > 1) {
             int kept = shorter.random().nextInt(1, all);
             if (shorter.inject(
@@ -184,5 +188,10 @@ final class RangeCalls {
                                         .formatted(range.name()))
                 ? OptionalInt.of(all)
                 : OptionalInt.empty();
+    }
+
+    /** Returns null for a page that is stale by order, since a cut could take off what is stale. */
+    private Occasion.@Nullable Draw drawOfCut(FaultKind kind) {
+        return scope.occasion().hasUsedOrder() ? null : scope.draw(kind).orElse(null);
     }
 }

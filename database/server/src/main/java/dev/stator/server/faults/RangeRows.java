@@ -205,8 +205,15 @@ final class RangeRows {
                 lastKey);
     }
 
+    /** Returns whether a client would get the same items, or the same count, of both. */
+    boolean lookAlike(List<Row> some, List<Row> others) {
+        Page one = pageOf(some, Optional.empty());
+        Page other = pageOf(others, Optional.empty());
+        return one.count() == other.count() && one.items().equals(other.items());
+    }
+
     /** Returns what a client would get of a row that passes. */
-    Item projected(Row row) {
+    private Item projected(Row row) {
         return request.projection().map(it -> it.apply(row.item())).orElse(row.item());
     }
 }

@@ -1,5 +1,6 @@
 package dev.stator.server.faults;
 
+import dev.stator.server.endpoint.http.ApiCall;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,10 +18,14 @@ final class Turns {
 
     private final Map<String, CompletableFuture<Boolean>> lastByAccount = new ConcurrentHashMap<>();
 
-    /** Runs in the call's event loop, and so does the handler. */
-    void take(FaultyCall call, Consumer<FaultyCall> handler) {
+    /**
+     * Runs in the call's event loop, and so does the handler.
+     *
+     * @param own completes when the call's operation has ended
+     */
+    void take(ApiCall call, CompletableFuture<Boolean> own, Consumer<ApiCall> handler) {
         String accountId = call.caller().accountId();
-        CompletableFuture<Boolean> own = call.ended();
+
         CompletableFuture<Boolean> before = lastByAccount.put(accountId, own);
         var _ = own.thenRun(() -> lastByAccount.remove(accountId, own));
         Runnable begin =

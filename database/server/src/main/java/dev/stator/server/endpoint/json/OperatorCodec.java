@@ -1,10 +1,13 @@
 package dev.stator.server.endpoint.json;
 
 import dev.stator.api.catalogue.Operation;
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.json.Json;
 import dev.stator.interchange.json.OperatorCallJson;
 import dev.stator.model.admin.JobCall;
 import dev.stator.model.admin.OperatorCall;
+import dev.stator.model.admin.TestCall;
+import dev.stator.model.error.ApiException;
 import dev.stator.router.operations.admin.OperatorRequest;
 import dev.stator.router.operations.admin.OperatorResponse;
 import java.util.List;
@@ -15,11 +18,31 @@ final class OperatorCodec {
     private OperatorCodec() {}
 
     static OperatorRequest read(Operation operation, RequestReader in) {
-        OperatorCall<?> call = OperatorCallJson.readCall(operation.wireName(), in.requestAsTree());
+        Json given = in.requestAsTree();
+        OperatorCall<?> call = OperatorCallJson.readCall(operation.wireName(), given);
         if (call instanceof JobCall.RestoreArchivedTable restore) {
             RestoreCodec.checkNames(restore.tableName(), restore.targetTableName());
         }
+        if (call instanceof TestCall.SetFaults || call instanceof TestCall.InjectFault) {
+            refuseUnknownMembers(operation, (Json.Obj) given, call);
+        }
         return new OperatorRequest(operation, call);
+    }
+
+    /** With a misspelt member, a test would pass without its faults. */
+    private static void refuseUnknownMembers(
+            Operation operation, Json.Obj given, OperatorCall<?> call) {
+        List<String> known =
+                OperatorCallJson.writeCall(call).members().stream().map(Json.Member::name).toList();
+        for (Json.Member member : given.members()) {
+            if (!known.contains(member.name()) && !member.value().equals(new Json.Raw("null"))) {
+                throw ApiException.validation(
+                        "%s has no member %s"
+                                .formatted(
+                                        operation.wireName(),
+                                        DisplayText.text(member.name(), 100)));
+            }
+        }
     }
 
     static <A> void write(OperatorResponse<A> response, JsonGenerator out) {
