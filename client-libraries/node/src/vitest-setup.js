@@ -12,10 +12,11 @@ process.env.STATOR_TEST_FAULTS = settings.faults ?? '';
 /** Returns a test's name with those of its suites and its file. */
 const fullName = (task) => (task.suite ? `${fullName(task.suite)} > ${task.name}` : `${task.file?.name} > ${task.name}`);
 
-tests.currentName = () => '';
+let name = '';
+tests.currentName = () => (tests.running > 0 ? name : '');
 beforeEach(({ task, onTestFinished }) => {
   // Vitest does not tell which of its concurrent tests is running, and the order of their starts may differ between runs.
-  tests.currentName = () => (task.concurrent ? task.file.name : fullName(task));
+  name = task.concurrent ? task.file.name : fullName(task);
   // Unlike an afterEach, this runs also when another afterEach has failed.
   onTestFinished(() => afterTest(settings, task.result?.state === 'fail'), TIMEOUT_MILLIS);
   return beforeTest(settings, fullName(task));

@@ -106,7 +106,8 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     account = item.config.stash.get(_ACCOUNT, None)
     if account is None or not report.failed:
         return
-    if _HAS_BEGUN not in item.stash and not account._has_faults:
+    server_has_faults = any(flag.startswith("--faults") for flag in item.config.getini("stator_flags"))
+    if _HAS_BEGUN not in item.stash and not (account._has_faults or server_has_faults):
         return  # A fixture of a wider scope has failed, and the report is that of the test before.
     try:
         text = account.fault_report()

@@ -6,15 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.DynamicTestInvocationContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /** Provides the accounts of {@link StatorTest}. */
-final class AccountExtension implements ParameterResolver, AfterEachCallback {
+final class AccountExtension
+        implements ParameterResolver, AfterEachCallback, InvocationInterceptor {
     private static final ExtensionContext.Namespace NAMESPACE =
             ExtensionContext.Namespace.create(AccountExtension.class);
 
@@ -77,6 +81,25 @@ final class AccountExtension implements ParameterResolver, AfterEachCallback {
         if (account != null) {
             context.getExecutionException().ifPresent(failure -> addFaults(account, failure));
             account.drop();
+        }
+    }
+
+    /** A dynamic test has the account of its factory, and no afterEach of its own. */
+    @Override
+    public void interceptDynamicTest(
+            Invocation<@Nullable Void> invocation,
+            DynamicTestInvocationContext test,
+            ExtensionContext context)
+            throws Throwable {
+        try {
+            invocation.proceed();
+        } catch (Throwable failure) {
+            StatorAccount account =
+                    context.getStore(NAMESPACE).get(StatorAccount.class, StatorAccount.class);
+            if (account != null) {
+                addFaults(account, failure);
+            }
+            throw failure;
         }
     }
 

@@ -321,6 +321,36 @@ class FaultyReadsTest {
     }
 
     @Test
+    void aReadGoesNotBackBehindAWriteThatWasMadeWithoutFaults() throws Exception {
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            things.set("stale-read=1");
+            things.put("a", 1, 1);
+            things.set("none");
+            things.put("a", 2, 1);
+            things.set("stale-read=1");
+
+            assertThat(itemsOf(things.pages("Scan", THINGS))).hasSize(2);
+        }
+    }
+
+    @Test
+    void newItemsCountForTheBoundOfAPausedIndex() throws Exception {
+        String large =
+                "{%s,'Item':{'id':{'S':'%%d'},'n':{'N':'1'},'v':{'N':'1'},'text':{'S':'%s'}}}"
+                        .formatted(THINGS, "x".repeat(390_000));
+        try (FaultyAccount things = new FaultyAccount(stator)) {
+            things.account.call("PauseIndex", "{'TableName':'things','IndexName':'global'}");
+            int written = 0;
+            while (written < 25 && things.attempt("PutItem", large.formatted(written)).isEmpty()) {
+                written++;
+            }
+
+            assertThat(written).isBetween(1, 11);
+            assertThat(itemsOf(things.pages("Scan", THINGS + ",'IndexName':'global'"))).isEmpty();
+        }
+    }
+
+    @Test
     void anIndexThatIsTooFarBehindThrottlesItsTable() throws Exception {
         String large =
                 "{%s,'Item':{'id':{'S':'%%d'},'n':{'N':'1'},'text':{'S':'%s'}}}"
@@ -363,7 +393,7 @@ class FaultyReadsTest {
                             + ",'IndexName':'global','KeyConditionExpression':'v = :v','ExpressionAttributeValues':{':v':{'N':'1'}}";
             List<JsonNode> before = itemsOf(things.pages("Query", query));
             things.account.call("PauseIndex", "{'TableName':'things','IndexName':'global'}");
-            for (int i = 0; i < 30; i++) {
+            for (int i = 0; i < 10; i++) {
                 things.ok("PutItem", large.formatted(i));
             }
 

@@ -42,7 +42,7 @@ class KinesisClientLibraryTest {
     private static final String TABLE = "orders";
     private static final String SHARD_SECONDS = "stator.changeLog.shardSeconds";
     private static final int ITEMS = 20;
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private Duration limit = Duration.ofMinutes(2);
 
     @TempDir private Path data;
 
@@ -119,7 +119,7 @@ class KinesisClientLibraryTest {
 
     private void writeUntil(String event, BooleanSupplier happened) {
         await(event)
-                .atMost(LIMIT)
+                .atMost(limit)
                 .pollInterval(Duration.ofMillis(100))
                 .until(() -> {
                     write();
@@ -166,13 +166,15 @@ class KinesisClientLibraryTest {
             int begun = first.shardsBegun.get();
             writeUntil("the first worker takes over", () -> first.shardsBegun.get() > begun);
 
-            await("all changes").atMost(LIMIT).until(() -> processed.equals(made));
+            await("all changes").atMost(limit).until(() -> processed.equals(made));
         }
         assertThat(mistakes).isEmpty();
     }
 
     @Test
     void everyChangeIsProcessedInOrderWithAllFaults() throws Exception {
+        // Each lost answer to a write of the leader's lock costs the library three minutes.
+        limit = Duration.ofMinutes(10);
         stator = Stator.startInMemory(FaultyClientsTest.withFaults("all,slow-table=0"));
         client = stator.client();
         String stream = makeTable();
@@ -182,7 +184,7 @@ class KinesisClientLibraryTest {
             worker.start();
             writeUntil("the worker has many records", () -> worker.recordsProcessed.get() > 200);
 
-            await("all changes").atMost(LIMIT).until(() -> processed.equals(made));
+            await("all changes").atMost(limit).until(() -> processed.equals(made));
         }
         assertThat(mistakes).isEmpty();
     }
@@ -244,7 +246,7 @@ class KinesisClientLibraryTest {
                                                                 .startingSequenceNumber()))));
             }
             await("the trimming of all shards")
-                    .atMost(LIMIT)
+                    .atMost(limit)
                     .until(() -> {
                         for (int item = 0; item < ITEMS; item++) {
                             put(
@@ -257,7 +259,7 @@ class KinesisClientLibraryTest {
 
             List<String> late = IntStream.range(0, ITEMS).mapToObj(item -> "late-" + item).toList();
             await("new records of all shards")
-                    .atMost(LIMIT)
+                    .atMost(limit)
                     .until(() -> {
                         late.forEach(id -> put(id, made.merge(id, 1, Integer::sum)));
                         return seen.containsAll(late);

@@ -125,7 +125,9 @@ class TestFrameworksTest {
                   expect(Item).toBeDefined();
                 });
                 test.concurrent('counts beside others', async () => {
-                  const client = new DynamoDB(newAccount().config);
+                  const own = newAccount();
+                  const client = new DynamoDB(own.config);
+                  await own.injectFault('stale-read', { operation: 'ExecuteStatement' });
                   await client.deleteItem({ TableName: 'sessions', Key: (await client.scan({ TableName: 'sessions' })).Items.map(({ id }) => ({ id }))[0] });
                   expect((await client.executeStatement({ Statement: 'SELECT * FROM sessions' })).Items).toEqual([]);
                 });

@@ -28,6 +28,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,7 @@ final class ItemCalls {
         if (request instanceof Write) {
             refusal =
                     refusal.or(() -> conflict(table, key))
-                            .or(() -> writes.refusalOfPause(router, table, key));
+                            .or(() -> writes.refusalOfPause(router, table));
         }
         if (refusal.isPresent()) {
             Outcome<R> outcome = new Outcome.Failed<>(refusal.get(), true);
@@ -129,8 +130,10 @@ final class ItemCalls {
         if (unprocessed == null) {
             int count = draw.random().nextInt(1, members);
             List<Boolean> all = new ArrayList<>(Collections.nCopies(members, false));
-            Collections.fill(all.subList(0, count), true);
-            Collections.shuffle(all, draw.random());
+            // An invalid statement makes no call, so the first that makes one is processed.
+            int spared = scope.request() instanceof BatchExecuteStatementRequest ? 1 : 0;
+            Collections.fill(all.subList(spared, spared + count), true);
+            Collections.shuffle(all.subList(spared, members), draw.random());
             unprocessed = new ArrayDeque<>(all);
         }
         return Objects.requireNonNullElse(unprocessed.poll(), false);
@@ -141,7 +144,9 @@ final class ItemCalls {
             case BatchWriteItemRequest batch ->
                     batch.requestItems().values().stream().mapToInt(List::size).sum();
             case BatchGetItemRequest batch ->
-                    batch.requestItems().values().stream().mapToInt(it -> it.keys().size()).sum();
+                    batch.requestItems().values().stream()
+                            .mapToInt(it -> Set.copyOf(it.keys()).size())
+                            .sum();
             case BatchExecuteStatementRequest batch -> batch.statements().size();
             default -> throw new IllegalArgumentException("no batch: " + request.operation());
         };

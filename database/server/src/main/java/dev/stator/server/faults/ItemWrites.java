@@ -16,6 +16,9 @@ record ItemWrites(FaultScope scope) {
     /** Returns whether the write must return the item that it replaces. */
     boolean prepare(TableDescriptor table) {
         scope.region().lateExpiry().consider(table, scope.occasion());
+        if (!mayBeReadStale()) { // A read that went back behind this write would still show it.
+            scope.region().oldVersions().forget(table.id());
+        }
         return mayBeReadStale() || scope.region().pausedIndexes().hasAny(table.id());
     }
 
@@ -32,18 +35,17 @@ record ItemWrites(FaultScope scope) {
             return; // Nothing has changed.
         }
         OldVersion version = OldVersion.of(key, written.before());
-        scope.region().pausedIndexes().add(table, version);
+        scope.region().pausedIndexes().add(table, version, written.afterSizeBytes());
         if (mayBeReadStale()) {
             scope.region().oldVersions().add(table, version, System.nanoTime());
         }
     }
 
     /** Returns the error for a write that a paused index has no room to hold back. */
-    Optional<ApiError> refusalOfPause(
-            OperationContext context, TableDescriptor table, PlacementKey key) {
+    Optional<ApiError> refusalOfPause(OperationContext context, TableDescriptor table) {
         return scope.region()
                 .pausedIndexes()
-                .fullFor(table.id(), key)
+                .fullFor(table.id())
                 .map(full -> {
                     String description =
                             full.isOfAccount()

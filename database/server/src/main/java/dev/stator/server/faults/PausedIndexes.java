@@ -20,13 +20,25 @@ import java.util.stream.Collectors;
  * given the items as they were before their first write since the pause. Any thread may use it.
  */
 final class PausedIndexes {
-    /** A read decodes all that its index holds back, so this also bounds its time. */
+    /**
+     * A read decodes all old items, and may have to read past all new ones. So both count, and this
+     * also bounds its time and memory.
+     */
     private static final long ACCOUNT_BYTES_MAX = 4 << 20;
 
     private static final int INDEXES_MAX = 10_000;
 
+    /**
+     * @param newBytes the largest size that the item has had since
+     */
+    private record Held(OldVersion version, long newBytes) {
+        long bytes() {
+            return version.memoryBytes() + newBytes;
+        }
+    }
+
     private record Pause(
-            String accountId, SecondaryIndex.Global index, Map<PlacementKey, OldVersion> held) {
+            String accountId, SecondaryIndex.Global index, Map<PlacementKey, Held> held) {
         TableId indexId() {
             return index.placement().id();
         }
@@ -87,7 +99,7 @@ final class PausedIndexes {
     }
 
     private void clear(Pause pause) {
-        count(pause, -pause.held.values().stream().mapToLong(OldVersion::memoryBytes).sum());
+        count(pause, -pause.held.values().stream().mapToLong(Held::bytes).sum());
         pause.held.clear();
     }
 
@@ -124,28 +136,32 @@ final class PausedIndexes {
     }
 
     /**
-     * Returns a paused index of the table that cannot hold back a write of this key. The writes in
-     * flight may exceed the bounds.
+     * Returns a paused index of the table that cannot hold back a write. The writes in flight may
+     * exceed the bounds.
      */
-    synchronized Optional<Full> fullFor(TableId table, PlacementKey key) {
+    synchronized Optional<Full> fullFor(TableId table) {
         return pausesOf(table).stream()
                 .filter(pause -> bytes >= bytesMax || isAccountFull(pause))
-                .filter(pause -> !pause.held.containsKey(key))
                 .map(pause -> new Full(pause.index, isAccountFull(pause)))
                 .findFirst();
     }
 
-    synchronized void add(TableId table, OldVersion version) {
+    synchronized void add(TableId table, OldVersion version, long newBytes) {
         for (Pause pause : pausesOf(table)) {
-            if (pause.held.putIfAbsent(version.key(), version) == null) {
-                count(pause, version.memoryBytes());
-            }
+            Held known = pause.held.get(version.key());
+            Held held =
+                    known == null
+                            ? new Held(version, newBytes)
+                            : new Held(known.version, Math.max(known.newBytes, newBytes));
+            pause.held.put(version.key(), held);
+            count(pause, held.bytes() - (known == null ? 0 : known.bytes()));
         }
     }
 
     /** Returns the versions that an index still shows; empty unless it is paused. */
     synchronized Optional<List<OldVersion>> heldBy(TableId table, TableId index) {
-        return find(table, index).map(pause -> List.copyOf(pause.held.values()));
+        return find(table, index)
+                .map(pause -> pause.held.values().stream().map(Held::version).toList());
     }
 
     private Optional<Pause> find(TableId table, TableId index) {

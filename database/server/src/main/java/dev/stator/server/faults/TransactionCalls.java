@@ -43,8 +43,7 @@ record TransactionCalls(OperationContext router, FaultScope scope, Failures fail
             Optional<ApiError> error =
                     write.change()
                             .flatMap(_ ->
-                                    new ItemWrites(scope)
-                                            .refusalOfPause(router, write.table(), write.key()));
+                                    new ItemWrites(scope).refusalOfPause(router, write.table()));
             if (error.isPresent()) {
                 votes.set(i, new Vote.Refused(error.get()));
                 return Optional.of(votes);
