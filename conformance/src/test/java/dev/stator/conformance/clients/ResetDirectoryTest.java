@@ -18,20 +18,21 @@ class ResetDirectoryTest {
         try (Stator stator = Stator.start(directory);
                 TestAccount account = new TestAccount(stator.endpoint())) {
             new KeyedTable("kept", "id").createAndWait(account.client);
-            String body =
-                    "{'Name':'a','TableName':'kept','AdvanceSeconds':1,'Kind':'conflict','IndexName':'any'}";
+            String body = "{'Name':'a','TableName':'kept','AdvanceSeconds':1,'IndexName':'any'}";
             for (String call :
                     List.of(
                             "ResetAccount",
                             "DropAccount",
                             "RestoreState",
                             "EmptyTable",
-                            "SetFaults",
-                            "InjectFault",
                             "PauseIndex",
                             "SetTime")) {
                 assertThat(account.send(call, body).toString()).contains("--allow-reset");
             }
+            assertThat(account.send("SetFaults", "{'Faults':'all'}").toString())
+                    .contains("--allow-reset");
+            assertThat(account.send("InjectFault", "{'Kind':'conflict'}").toString())
+                    .contains("--allow-reset");
             assertThat(account.send("GetRequests", "").toString()).contains("--request-log");
             assertThat(account.client.listTables().tableNames()).containsExactly("kept");
         }
