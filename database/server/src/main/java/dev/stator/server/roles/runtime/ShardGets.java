@@ -130,7 +130,7 @@ final class ShardGets {
         for (int from = 0; from < unsent.size(); from += each) {
             List<PendingGet> gets =
                     List.copyOf(unsent.subList(from, Math.min(from + each, unsent.size())));
-            readers.get().get(() -> readOrReport(gets));
+            readers.get().get(() -> readOrReport(gets), (double) gets.size() / each);
         }
         unsent.clear();
     }

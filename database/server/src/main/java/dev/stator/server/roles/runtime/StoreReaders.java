@@ -3,6 +3,7 @@ package dev.stator.server.roles.runtime;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -20,7 +21,7 @@ public final class StoreReaders {
     private static final int SCAN_THREADS_MAX = 32;
     private static final int KIB_SHIFT = 10;
 
-    private final ExecutorService getThreads;
+    private final GetThreads getThreads;
     private final ExecutorService scanThreads;
     private final ScanScheduler scans;
     private final int resultKibMax;
@@ -37,8 +38,8 @@ public final class StoreReaders {
                         SCAN_THREADS_MIN,
                         SCAN_THREADS_MAX);
         int getters = Math.min(processors * GET_THREADS_PER_PROCESSOR, GET_THREADS_MAX);
-        this.getThreads = threads(getters, name + "-read-");
-        this.scanThreads = threads(scanners, name + "-scan-");
+        this.getThreads = new GetThreads(getters, threads(name + "-read-"));
+        this.scanThreads = Executors.newFixedThreadPool(scanners, threads(name + "-scan-"));
         this.scans =
                 new ScanScheduler(
                         scanThreads,
@@ -51,13 +52,13 @@ public final class StoreReaders {
         this.resultKib = new Semaphore(resultKibMax, true);
     }
 
-    private static ExecutorService threads(int count, String name) {
-        return Executors.newFixedThreadPool(
-                count, Thread.ofPlatform().daemon().name(name, 0).factory());
+    private static ThreadFactory threads(String name) {
+        return Thread.ofPlatform().daemon().name(name, 0).factory();
     }
 
-    void get(Runnable gets) {
-        getThreads.execute(gets);
+    /** See {@link GetThreads#execute}. */
+    void get(Runnable gets, double load) {
+        getThreads.execute(gets, load);
     }
 
     /** See {@link ScanScheduler}. */
@@ -87,11 +88,11 @@ public final class StoreReaders {
     public boolean stop(long millisMax) {
         // An interrupt would close the files of the change log that a reader has open.
         scans.stop();
-        getThreads.shutdown();
+        getThreads.stop();
         scanThreads.shutdown();
         resultKib.release(Integer.MAX_VALUE / 2);
         try {
-            return getThreads.awaitTermination(millisMax, TimeUnit.MILLISECONDS)
+            return getThreads.awaitEnd(millisMax)
                     && scanThreads.awaitTermination(millisMax, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
