@@ -139,7 +139,7 @@ groups:
           action: Raise STATOR_MEMORY, or add nodes.
           page: docs/reference/alarms.md#statorstorereadsmuch
       - alert: StatorStoreStalls
-        expr: rate(stator_store_stall_seconds_total[2m]) > 0 or stator_store_level0_files > 20
+        expr: rate(stator_store_stall_seconds_total[2m]) > 0 or stator_store_level0_files > 26
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -36,23 +36,14 @@ final class BackgroundRate {
      */
     private static final int WHOLE_STORE_SECONDS = 3_600;
 
-    /**
-     * RocksDB compacts level 0 from this many files on. While gets read files, each further file
-     * doubles the rate.
-     */
-    static final int LEVEL0_FILES_DUE = 4;
-
     /** For how long gets count as reading files after one has done so. */
     private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** Each file in level 0 beyond this number doubles the rate. */
-    private static final int LEVEL0_FILES_NORMAL = 8;
+    private static final int LEVEL0_FILES_NORMAL = Level0Trigger.FILES_WHILE_UNREAD + 2;
 
-    /**
-     * From this many files in level 0 on, ingestion waits and the rate is the highest. RocksDB
-     * slows writes from 20 on.
-     */
-    static final int LEVEL0_FILES_MAX = 12;
+    /** From this many files in level 0 on, ingestion waits and the rate is the highest. */
+    static final int LEVEL0_FILES_MAX = LEVEL0_FILES_NORMAL + 6;
 
     /**
      * With less free space the rate is the highest, since the space that compactions free is needed
@@ -79,11 +70,17 @@ final class BackgroundRate {
      * A store's outstanding work, and the space for it.
      *
      * @param level0Files the files in level 0, which every read checks
+     * @param level0Trigger from how many files on RocksDB compacts level 0
      * @param pendingBytes what compactions must write until all levels have their target size
      * @param storedBytes the size of all files
      * @param freeBytes the disk's free space
      */
-    record Debt(long level0Files, long pendingBytes, long storedBytes, long freeBytes) {
+    record Debt(
+            long level0Files,
+            int level0Trigger,
+            long pendingBytes,
+            long storedBytes,
+            long freeBytes) {
         boolean lacksSpace() {
             return freeBytes < FREE_BYTES_MIN;
         }
@@ -147,11 +144,11 @@ final class BackgroundRate {
                 written * WRITE_RATE_FACTOR
                         + debt.pendingBytes() / PENDING_SECONDS
                         + debt.storedBytes() / WHOLE_STORE_SECONDS;
-        boolean slowsGets = nowNanos - readUntilNanos < 0 && debt.level0Files() >= LEVEL0_FILES_DUE;
+        boolean slowsGets =
+                nowNanos - readUntilNanos < 0 && debt.level0Files() >= debt.level0Trigger();
         long urgent = slowsGets || nowNanos - urgentUntilNanos < 0 ? BYTES_PER_SECOND_URGENT : 0;
         long baseRate = bounded(Math.max(Math.max(needed, urgent), flushBytes));
-        int normalFiles = slowsGets ? LEVEL0_FILES_DUE : LEVEL0_FILES_NORMAL;
-        return bounded(baseRate << Math.max(0, debt.level0Files() - normalFiles));
+        return bounded(baseRate << Math.max(0, debt.level0Files() - LEVEL0_FILES_NORMAL));
     }
 
     private static long bounded(long bytesPerSecond) {

@@ -104,7 +104,8 @@ public final class RocksPartitionStore implements PartitionStore {
         this.db = db;
         this.items = families.get(0);
         this.positionsFamily = families.get(1);
-        this.throttle = new RocksThrottle(db, items, positionsFamily, settings, directory);
+        this.throttle =
+                new RocksThrottle(db, items, positionsFamily, settings, directory, isReadOnly);
         this.fileSize = new RocksFileSize(db, items, settings.database.maxOpenFiles());
         this.tombstones = new TombstoneCompactor(db, items, throttle, guard);
         if (isReadOnly) {
@@ -242,7 +243,7 @@ public final class RocksPartitionStore implements PartitionStore {
                 addPosition(batch, writes);
             }
             addUnreadable(left, writes);
-            throttle.onWrite(writes.getDataSize(), Batches.deletes(batches));
+            throttle.onWrite(writes.getDataSize(), writes.count(), Batches.deletes(batches));
             synchronized (adding) {
                 db.write(settings.write, writes);
             }
@@ -291,7 +292,7 @@ public final class RocksPartitionStore implements PartitionStore {
                 addWrites(rows, writes);
             }
             addUnreadable(changed, writes);
-            throttle.onWrite(writes.getDataSize(), 0);
+            throttle.onWrite(writes.getDataSize(), writes.count(), 0);
             db.write(settings.write, writes);
             unreadable = changed;
         } catch (RocksDBException e) {
@@ -392,9 +393,7 @@ public final class RocksPartitionStore implements PartitionStore {
             byte[] stored = db.get(items, options, key);
             long readBytes = counts.getBlockReadByte() - readBefore;
             gets.count(readBytes);
-            if (readBytes > 0) {
-                throttle.onRead();
-            }
+            throttle.onGet(readBytes > 0);
             return lost.checked(key, decoded(key, stored));
         } catch (RocksDBException e) {
             if (isDamage(e)) {
@@ -435,6 +434,7 @@ public final class RocksPartitionStore implements PartitionStore {
                 wasAbsent = stored == null;
             }
             gets.count(0);
+            throttle.onGet(false);
             return new MemoryRead.Known(lost.checked(key, decoded(key, stored)));
         } catch (RocksDBException e) {
             Status status = e.getStatus();
@@ -503,6 +503,7 @@ public final class RocksPartitionStore implements PartitionStore {
             StoreRange range, boolean forward, ReadOptions options, ItemVisitor visitor)
             throws IOException {
         try {
+            throttle.onScan();
             scans.scan(range, forward, options, visitor);
         } catch (RocksDBException e) {
             throw failure("reading", e);

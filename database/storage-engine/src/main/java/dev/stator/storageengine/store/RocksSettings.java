@@ -67,6 +67,19 @@ final class RocksSettings implements AutoCloseable {
     private static final long LOG_FILE_BYTES = 1 << 20;
     private static final int LOG_FILES = 2;
     private static final int MEMTABLES_MAX = 2;
+    private static final int LEVEL0_FILES_SLOWING = 26;
+    private static final int LEVEL0_FILES_STOPPING = 42;
+
+    /**
+     * The size of the level below level 0. RocksDB compacts level 0 when it has that size too,
+     * whatever its {@link Level0Trigger}. Both together must fit into the space for a compaction.
+     */
+    private static final int BASE_LEVEL_MEMTABLES = 8;
+
+    private static final int BASE_LEVEL_DISK_DIVISOR = 16;
+    private static final long BASE_LEVEL_BYTES_MIN = 256L << 20;
+    private static final long BASE_LEVEL_BYTES_MAX = 512L << 20;
+
     private static final int BLOCK_BYTES = 4 << 10;
     private static final int BLOOM_BITS_PER_KEY = 10;
     private static final int FORMAT_VERSION = 6;
@@ -149,7 +162,17 @@ final class RocksSettings implements AutoCloseable {
                         .setTableFormatConfig(table)
                         .setWriteBufferSize(options.memtableBytes())
                         .setMaxWriteBufferNumber(MEMTABLES_MAX)
-                        .setLevel0FileNumCompactionTrigger(BackgroundRate.LEVEL0_FILES_DUE)
+                        .setLevel0FileNumCompactionTrigger(Level0Trigger.FILES_WHILE_READ)
+                        .setLevel0SlowdownWritesTrigger(LEVEL0_FILES_SLOWING)
+                        .setLevel0StopWritesTrigger(LEVEL0_FILES_STOPPING)
+                        .setMaxBytesForLevelBase(
+                                Math.clamp(
+                                        Math.min(
+                                                options.memtableBytes() * BASE_LEVEL_MEMTABLES,
+                                                directory.toFile().getTotalSpace()
+                                                        / BASE_LEVEL_DISK_DIVISOR),
+                                        BASE_LEVEL_BYTES_MIN,
+                                        BASE_LEVEL_BYTES_MAX))
                         .setMemtableWholeKeyFiltering(true)
                         .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_RATIO)
                         .setCompressionOptions(own(new CompressionOptions()).setLevel(LZ4_LEVEL))
@@ -160,6 +183,8 @@ final class RocksSettings implements AutoCloseable {
                         .setWriteBufferSize(
                                 Math.min(POSITIONS_MEMTABLE_BYTES, options.memtableBytes()))
                         .setMaxWriteBufferNumber(MEMTABLES_MAX)
+                        .setLevel0SlowdownWritesTrigger(LEVEL0_FILES_SLOWING)
+                        .setLevel0StopWritesTrigger(LEVEL0_FILES_STOPPING)
                         .setCompressionType(CompressionType.NO_COMPRESSION);
         write = own(new WriteOptions()).setDisableWAL(true);
     }

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the flushes, compactions and deletions of a RocksDB at its {@link BackgroundRate}. It has
  * no thread: the rate is set by the writes, flushes and ingestions of the store, which are all that
- * adds to its debt, and by the gets that read files, which a rate of past writes would slow.
+ * adds to its debt, and by the reads, which a rate of past writes would slow. It also applies the
+ * {@link Level0Trigger}.
  */
 final class RocksThrottle {
     /**
@@ -29,9 +30,12 @@ final class RocksThrottle {
     private final ColumnFamilyHandle positions;
     private final RocksSettings settings;
     private final Path directory;
+    private final boolean isReadOnly;
     private final BackgroundRate rate = new BackgroundRate(System.nanoTime());
 
-    private BackgroundRate.Debt debt = new BackgroundRate.Debt(0, 0, 0, 0);
+    private final Level0Trigger trigger = new Level0Trigger();
+    private int level0Trigger = Level0Trigger.FILES_WHILE_READ;
+    private BackgroundRate.Debt debt = new BackgroundRate.Debt(0, level0Trigger, 0, 0, 0);
     private volatile long checkAtNanos = System.nanoTime();
     private volatile boolean hasRead;
     private int flushes;
@@ -49,7 +53,9 @@ final class RocksThrottle {
             ColumnFamilyHandle items,
             ColumnFamilyHandle positions,
             RocksSettings settings,
-            Path directory) {
+            Path directory,
+            boolean isReadOnly) {
+        this.isReadOnly = isReadOnly;
         this.db = db;
         this.items = items;
         this.positions = positions;
@@ -58,7 +64,8 @@ final class RocksThrottle {
     }
 
     /** Adjusts the rate. It is called before the write, which may wait for a flush. */
-    synchronized void onWrite(long bytes, int deletes) throws RocksDBException {
+    synchronized void onWrite(long bytes, int rows, int deletes) throws RocksDBException {
+        trigger.onWrite(rows);
         long now = System.nanoTime();
         rate.onWrite(bytes, now);
         rate.onDeletes(deletes, now);
@@ -68,9 +75,20 @@ final class RocksThrottle {
         adjust();
     }
 
-    /** Notes that a get has read from a file. */
-    void onRead() throws RocksDBException {
-        hasRead = true;
+    void onGet(boolean hasReadFile) throws RocksDBException {
+        trigger.onGet();
+        if (hasReadFile) {
+            hasRead = true;
+            checkIfDue();
+        }
+    }
+
+    void onScan() throws RocksDBException {
+        trigger.onScan();
+        checkIfDue();
+    }
+
+    private void checkIfDue() throws RocksDBException {
         if (System.nanoTime() - checkAtNanos >= 0) {
             synchronized (this) {
                 measureDebt();
@@ -92,6 +110,7 @@ final class RocksThrottle {
 
     private synchronized void onFlushBegun(long bytes) throws RocksDBException {
         flushes++;
+        trigger.onFlush();
         flushBytes = Math.max(flushBytes, bytes);
         measureDebt();
         adjust();
@@ -155,16 +174,42 @@ final class RocksThrottle {
             hasRead = false;
             rate.onRead(System.nanoTime());
         }
+        applyTrigger();
         debt =
                 new BackgroundRate.Debt(
                         // Both column families wait for the same threads.
                         Math.max(level0Files(items), level0Files(positions)),
+                        level0Trigger,
                         db.getLongProperty(items, "rocksdb.estimate-pending-compaction-bytes"),
                         db.getLongProperty(items, "rocksdb.live-sst-files-size"),
                         directory.toFile().getUsableSpace());
         // RocksDB can limit the trash only as a fraction of all its files, the trash included.
         double trashBytesMax = debt.lacksSpace() ? 0 : TRASH_BYTES_MAX;
         settings.deleter.setMaxTrashDBRatio(trashBytesMax / (settings.deleter.getTotalSize() + 1));
+    }
+
+    /** RocksDB writes its options to a file at each change, which may fail. */
+    private void applyTrigger() {
+        int wanted = trigger.files();
+        // With fewer files both triggers have the same effect.
+        if (wanted == level0Trigger
+                || isReadOnly
+                || debt.level0Files() < Level0Trigger.FILES_WHILE_READ - 1) {
+            return;
+        }
+        level0Trigger = wanted;
+        try {
+            db.setOptions(
+                    items,
+                    MutableColumnFamilyOptions.builder()
+                            .setLevel0FileNumCompactionTrigger(wanted)
+                            .build());
+        } catch (RocksDBException e) {
+            LOG.warn(
+                    "{} may compact more or less often than it should: {}",
+                    directory,
+                    e.getMessage());
+        }
     }
 
     private void adjust() {

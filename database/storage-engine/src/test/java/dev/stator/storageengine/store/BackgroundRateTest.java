@@ -12,7 +12,7 @@ class BackgroundRateTest {
     private static final long GIB = 1L << 30;
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final long FREE_BYTES = 100 * GIB;
-    private static final Debt LITTLE = new Debt(4, 60 * MIB, 200 * MIB, FREE_BYTES);
+    private static final Debt LITTLE = new Debt(4, 4, 60 * MIB, 200 * MIB, FREE_BYTES);
 
     private long nowNanos = -5 * SECOND_NANOS;
     private final BackgroundRate rate = new BackgroundRate(nowNanos);
@@ -49,10 +49,12 @@ class BackgroundRateTest {
     void getsThatReadFilesExpediteALevelZeroThatIsDue() {
         rate.onRead(nowNanos);
 
-        assertThat(with(new Debt(3, 60 * MIB, 200 * MIB, FREE_BYTES)))
+        assertThat(with(new Debt(3, 4, 60 * MIB, 200 * MIB, FREE_BYTES)))
                 .isEqualTo(BYTES_PER_SECOND_MIN);
         assertThat(with(LITTLE)).isEqualTo(64 * MIB);
-        assertThat(with(new Debt(6, 60 * MIB, 200 * MIB, FREE_BYTES))).isEqualTo(256 * MIB);
+        assertThat(with(new Debt(9, 10, 60 * MIB, 200 * MIB, FREE_BYTES)))
+                .isEqualTo(BYTES_PER_SECOND_MIN);
+        assertThat(with(new Debt(14, 4, 60 * MIB, 200 * MIB, FREE_BYTES))).isEqualTo(256 * MIB);
         nowNanos += 5 * SECOND_NANOS;
         assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
     }
@@ -71,20 +73,20 @@ class BackgroundRateTest {
 
     @Test
     void pendingCompactionsGetTheirBytesInFiveMinutes() {
-        assertThat(with(new Debt(0, 30_000 * MIB, 0, FREE_BYTES))).isEqualTo(100 * MIB);
+        assertThat(with(new Debt(0, 4, 30_000 * MIB, 0, FREE_BYTES))).isEqualTo(100 * MIB);
     }
 
     @Test
     void aLargeStoreCanBeReadInAnHour() {
-        assertThat(with(new Debt(0, 0, 360_000 * MIB, FREE_BYTES))).isEqualTo(100 * MIB);
+        assertThat(with(new Debt(0, 4, 0, 360_000 * MIB, FREE_BYTES))).isEqualTo(100 * MIB);
     }
 
     @Test
     void newestFilesBringTheHighestRateOnceCopiesWait() {
-        assertThat(with(new Debt(8, 0, 0, FREE_BYTES))).isEqualTo(BYTES_PER_SECOND_MIN);
-        assertThat(with(new Debt(10, 0, 0, FREE_BYTES))).isEqualTo(4 * BYTES_PER_SECOND_MIN);
-        assertThat(with(new Debt(12, 0, 0, FREE_BYTES))).isEqualTo(BYTES_PER_SECOND_MAX);
-        assertThat(with(new Debt(72, Long.MAX_VALUE, 0, FREE_BYTES)))
+        assertThat(with(new Debt(12, 4, 0, 0, FREE_BYTES))).isEqualTo(BYTES_PER_SECOND_MIN);
+        assertThat(with(new Debt(14, 4, 0, 0, FREE_BYTES))).isEqualTo(4 * BYTES_PER_SECOND_MIN);
+        assertThat(with(new Debt(18, 4, 0, 0, FREE_BYTES))).isEqualTo(BYTES_PER_SECOND_MAX);
+        assertThat(with(new Debt(72, 4, Long.MAX_VALUE, 0, FREE_BYTES)))
                 .isEqualTo(BYTES_PER_SECOND_MAX);
     }
 
@@ -105,6 +107,6 @@ class BackgroundRateTest {
 
     @Test
     void aNearlyFullDiskGetsTheHighestRate() {
-        assertThat(with(new Debt(0, 0, 0, GIB - 1))).isEqualTo(BYTES_PER_SECOND_MAX);
+        assertThat(with(new Debt(0, 4, 0, 0, GIB - 1))).isEqualTo(BYTES_PER_SECOND_MAX);
     }
 }

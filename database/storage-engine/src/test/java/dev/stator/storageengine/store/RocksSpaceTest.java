@@ -210,6 +210,10 @@ class RocksSpaceTest {
             write(group, ROWS);
             store.flush();
         }
+        while (store.level0Files() < Level0Trigger.FILES_WHILE_UNREAD) {
+            write(0, 1);
+            store.flush();
+        }
         disk.fillAllBut(1 << 20);
         store.fitInto(SHORT_BYTES);
         Path log = directory.resolve("store").resolve("LOG");

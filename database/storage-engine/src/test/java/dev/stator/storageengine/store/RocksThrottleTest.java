@@ -90,15 +90,15 @@ class RocksThrottleTest {
 
     @Test
     void flushesAndWhatCompactionsReadAndWriteAreLimited() throws IOException {
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < Level0Trigger.FILES_WHILE_UNREAD; i++) {
             write(MIB / 4);
             store.flush();
         }
-        await(() -> store.level0Files() == 0);
-
-        // Four are written, these are read, and one is written again.
+        await(() ->
+                store.level0Files()
+                        == 0); // Ten are written, these are read, and one is written again.
         assertThat(store.settings().limiter.getTotalBytesThrough())
-                .isGreaterThanOrEqualTo(9 * MIB / 4);
+                .isGreaterThanOrEqualTo(21 * MIB / 4);
     }
 
     @Test

@@ -430,7 +430,7 @@ public enum Metric {
     STORE_LEVEL0_FILES(
             GAUGE,
             "stator_store_level0_files{node}",
-            "The newest files of the store, which every read consults. From 20 on, writes are slowed down."),
+            "The newest files of the store, which every read consults. From 26 on, writes are slowed down."),
     CHANGE_LOG_BYTES(
             GAUGE,
             "stator_change_log_bytes{node}",
