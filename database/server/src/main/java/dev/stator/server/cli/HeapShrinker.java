@@ -28,6 +28,7 @@ final class HeapShrinker {
     private static final String FREE_MAX = "MaxHeapFreeRatio";
 
     private static final String FREE_MIN = "MinHeapFreeRatio";
+    private static final int IDLE_FREE_PERCENT = 40;
 
     /**
      * The interval is long because memory that is soon needed again must be faulted back in page by
@@ -89,12 +90,16 @@ final class HeapShrinker {
      */
     private static void collect() {
         var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-        String usual = jvm.getVMOption(FREE_MAX).getValue();
-        jvm.setVMOption(FREE_MAX, jvm.getVMOption(FREE_MIN).getValue());
+        String usualMin = jvm.getVMOption(FREE_MIN).getValue();
+        String usualMax = jvm.getVMOption(FREE_MAX).getValue();
+        String idle = Integer.toString(Math.min(Integer.parseInt(usualMin), IDLE_FREE_PERCENT));
+        jvm.setVMOption(FREE_MIN, idle);
+        jvm.setVMOption(FREE_MAX, idle);
         try {
             System.gc();
         } finally {
-            jvm.setVMOption(FREE_MAX, usual);
+            jvm.setVMOption(FREE_MAX, usualMax);
+            jvm.setVMOption(FREE_MIN, usualMin);
         }
     }
 
