@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  * grows with the data: seconds for small tables, hours for terabytes. DynamoDB itself counts every
  * six hours (API reference, TableDescription).
  *
- * <p>An unchanged group is not counted again. The scan checks every item that it reads. In a group
- * above the size limit it also finds the key below which half of that limit lies.
+ * <p>An unchanged group is not counted again, and a changed one only after a rest that grows with
+ * its size. The scan checks every item that it reads. In a group above the size limit it also finds
+ * the key below which half of that limit lies.
  *
  * <p>Only the shard's thread uses this class.
  */
@@ -43,6 +44,13 @@ final class ItemCountScan {
     static final long PAGE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     static final int PAGE_BYTES = 512 << 10;
+
+    /**
+     * A group rests for a second for each so many bytes, so a small one is not read all the time.
+     */
+    static final int BYTES_OF_A_SECOND_OF_REST = 64 << 10;
+
+    private static final long REST_SECONDS_MAX = 30;
 
     /** The most groups that one search for the next group to count examines. */
     static final int SEARCHED_MAX = 256;
@@ -101,7 +109,7 @@ final class ItemCountScan {
         void corrupt(byte[] key, String detail);
     }
 
-    private record GroupCount(GroupContents contents, long upToLsn) {}
+    private record GroupCount(GroupContents contents, long upToLsn, long restsUntilNanos) {}
 
     /** The scan of one group: first its items, then the entries of each local index. */
     private final class GroupScan {
@@ -181,7 +189,14 @@ final class ItemCountScan {
             }
             GroupContents contents =
                     new GroupContents(countable.id(), ballotRound, ofItems, entries);
-            counted.put(countable.id(), new GroupCount(contents, fromLsn));
+            long restSeconds =
+                    Math.min(ofItems.sizeBytes() / BYTES_OF_A_SECOND_OF_REST, REST_SECONDS_MAX);
+            counted.put(
+                    countable.id(),
+                    new GroupCount(
+                            contents,
+                            fromLsn,
+                            nextPageNanos + TimeUnit.SECONDS.toNanos(restSeconds)));
             if (ofItems.sizeBytes() <= sizeBytesMax.getAsLong()) {
                 oversized.remove(countable.id());
             }
@@ -304,7 +319,8 @@ final class ItemCountScan {
         }
         GroupCount before = counted.get(countable.id());
         return before == null
-                || before.upToLsn() != countable.appliedLsn()
+                || (before.upToLsn() != countable.appliedLsn()
+                        && nextPageNanos - before.restsUntilNanos() > 0)
                 || before.contents().ballotRound() != countable.ballotRound();
     }
 

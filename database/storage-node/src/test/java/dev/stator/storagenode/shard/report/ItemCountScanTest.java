@@ -173,6 +173,18 @@ class ItemCountScanTest {
     }
 
     @Test
+    void aGroupThatKeepsChangingRestsBetweenItsCounts() {
+        Group group = group(7);
+        put(1, item(1, 5 * ItemCountScan.BYTES_OF_A_SECOND_OF_REST));
+        pass(1);
+        group.appliedLsn++;
+        pass(20);
+        assertThat(pages.scans).as("in five seconds").isEqualTo(1);
+        pass(1);
+        assertThat(pages.scans).isEqualTo(2);
+    }
+
+    @Test
     void readsOnePageInItsTimeAndNoMore() {
         Group group = group(7);
         put(1, item(1, 10));
