@@ -2,10 +2,7 @@ package dev.stator.benchmarks.peers;
 
 import dev.stator.tools.load.BenchException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -13,19 +10,18 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
 
 /** pgvector without a vector index: inline vectors in shared buffers, and prepared statements. */
 final class PgVectorStore implements VectorStore {
     private static final int BATCH_ROWS = 500;
+    private static final int TIMEOUT_SECONDS = 300;
 
     /** A longer vector does not fit into a page. */
     private static final int INLINE_DIMENSIONS_MAX = 2_000;
 
     private final MemberProcesses members;
     private final Vectors data;
-    private final String password = UUID.randomUUID().toString();
+
     private final List<Connection> connections = new ArrayList<>();
     private final List<PreparedStatement> searches = new ArrayList<>();
 
@@ -37,9 +33,14 @@ final class PgVectorStore implements VectorStore {
     @Override
     public String load(Programs programs) throws IOException, InterruptedException, BenchException {
         Programs.Program program = programs.pgvector();
-        start(program.path());
+        PostgresPrograms postgres = new PostgresPrograms(program.path(), members);
+        postgres.createPrimary();
+        // A scan of more than a quarter of the buffers would not keep its pages in them.
+        long mebibytes =
+                128 + ((8L * data.stored().length * data.dimensions() * Float.BYTES) >> 20);
+        postgres.start(0, List.of("--shared_buffers=" + mebibytes + "MB"));
         while (connections.size() < CLIENTS) {
-            members.await("PostgreSQL", this::connect);
+            members.await("PostgreSQL", () -> connections.add(postgres.connect(TIMEOUT_SECONDS)));
         }
         // The subquery converts the vector once, where a generic plan would for every row.
         String search =
@@ -54,42 +55,6 @@ final class PgVectorStore implements VectorStore {
             throw new IOException(e);
         }
         return program.version();
-    }
-
-    private void start(Path postgres) throws IOException, InterruptedException, BenchException {
-        Path home = members.directory();
-        Path file = Files.writeString(home.resolve("password"), password);
-        List<String> server = new ArrayList<>();
-        if ("root".equals(System.getProperty("user.name"))) { // PostgreSQL needs a plain user.
-            Programs.output(List.of("chmod", "711", home.resolve("..").toString()));
-            Programs.output(List.of("chmod", "700", home.toString()));
-            Programs.output(List.of("chown", "-R", "65534", home.toString()));
-            server.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
-        }
-        String directory = "-D" + members.dataDirectory(0);
-        List<String> init = new ArrayList<>(server);
-        init.addAll(List.of(postgres.resolveSibling("initdb").toString(), directory, "--no-sync"));
-        init.addAll(List.of("--username=postgres", "--auth=scram-sha-256", "--pwfile=" + file));
-        Programs.output(init);
-        // A scan of more than a quarter of the buffers would not keep its pages in them.
-        long mebibytes =
-                128 + ((8L * data.stored().length * data.dimensions() * Float.BYTES) >> 20);
-        server.addAll(List.of(postgres.toString(), directory, "--port=" + members.clientPort(0)));
-        server.addAll(
-                List.of(
-                        "--listen_addresses=" + MemberProcesses.HOST,
-                        "--unix_socket_directories="));
-        server.addAll(List.of("--shared_buffers=" + mebibytes + "MB", "--jit=off"));
-        members.start(server, Map.of());
-    }
-
-    private boolean connect() throws IOException {
-        String url = "jdbc:postgresql://" + members.clientAddress(0) + "/?socketTimeout=300";
-        try {
-            return connections.add(DriverManager.getConnection(url, "postgres", password));
-        } catch (SQLException e) {
-            throw new IOException(e);
-        }
     }
 
     private void fill(Connection connection) throws SQLException {

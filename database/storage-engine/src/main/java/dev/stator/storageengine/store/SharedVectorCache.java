@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * The vector cache of a process. A full cache evicts only blocks that have been idle for a while:
  * each search reads all of its blocks, so evicting the least recently used would leave no hit at
  * all.
+ *
+ * <p>Blocks keep their entries only in memory that no block needs, and in half of the capacity at
+ * most.
  */
 public final class SharedVectorCache implements VectorCache {
     static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -43,9 +48,21 @@ public final class SharedVectorCache implements VectorCache {
         /** The blocks, with the least recently used first. */
         private final SequencedMap<VectorBlock, LastUse> uses = new LinkedHashMap<>();
 
+        /** The blocks that have their entries, with the oldest first. */
+        private final SequencedSet<VectorBlock> withEntries = new LinkedHashSet<>();
+
         private long bytes;
+        private long entryBytes;
+
+        void dropEntries(VectorBlock block) {
+            if (withEntries.remove(block)) {
+                entryBytes -= block.storedBytes();
+                block.dropStored();
+            }
+        }
 
         void remove(VectorBlock block) {
+            dropEntries(block);
             Object owner = Objects.requireNonNull(uses.remove(block)).owner();
             NavigableMap<byte[], VectorBlock> own = Objects.requireNonNull(byOwner.get(owner));
             own.remove(block.range().from());
@@ -139,6 +156,12 @@ public final class SharedVectorCache implements VectorCache {
                     .put(block.range().from(), block);
             content.uses.put(block, new LastUse(owner, clock.getAsLong()));
             content.bytes += block.memoryBytes();
+            content.withEntries.add(block);
+            content.entryBytes += block.storedBytes();
+            while (content.entryBytes
+                    > Math.min(capacityBytes / 2, capacityBytes - content.bytes)) {
+                content.dropEntries(content.withEntries.getFirst());
+            }
         }
     }
 

@@ -33,8 +33,7 @@ class SharedVectorCacheTest {
         return new StoreRange(new byte[] {(byte) from}, new byte[] {(byte) to});
     }
 
-    /** Returns a block of one entry, as a search builds it. */
-    private static VectorBlock block(int from, int to) {
+    private static PartitionRequest.Range request() {
         Bytes vector = Bytes.wrap(new byte[4]);
         var search =
                 new VectorSearch(
@@ -43,19 +42,23 @@ class SharedVectorCacheTest {
                         1,
                         2,
                         false);
-        var request =
-                new PartitionRequest.Range(
-                        KeyRange.ALL,
-                        true,
-                        false,
-                        Optional.empty(),
-                        Optional.empty(),
-                        PAGE,
-                        false,
-                        List.of(),
-                        Optional.empty(),
-                        Optional.of(search));
-        SearchPage page = new SearchPage(request, range(from, to), List.of(), 1);
+        return new PartitionRequest.Range(
+                KeyRange.ALL,
+                true,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                PAGE,
+                false,
+                List.of(),
+                Optional.empty(),
+                Optional.of(search));
+    }
+
+    /** Returns a block of one entry, as a search builds it. */
+    private static VectorBlock block(int from, int to) {
+        Bytes vector = Bytes.wrap(new byte[4]);
+        SearchPage page = new SearchPage(request(), range(from, to), List.of(), 1);
         page.nextScan();
         page.scanned(
                 page.range().from(),
@@ -83,6 +86,24 @@ class SharedVectorCacheTest {
         assertThat(starts("a", 1, 29)).containsExactly(10);
         assertThat(starts("b", 0, 30)).isEmpty();
         assertThat(cache.find("a", range(0, 30), new PageBounds(2, 100))).hasSize(2);
+    }
+
+    private static boolean hasEntries(VectorBlock block) {
+        SearchPage page = new SearchPage(request(), block.range(), List.of(block), 0);
+        page.nextScan();
+        return page.nextGet() == null;
+    }
+
+    @Test
+    void entriesStayOnlyWhileNoBlockNeedsTheirMemory() {
+        cache.drop("a", range(0, 30));
+        List<VectorBlock> blocks = List.of(block(0, 10), block(10, 20), block(20, 30));
+        cache.keep("a", blocks.get(0));
+        cache.keep("a", blocks.get(1));
+        assertThat(blocks).allMatch(SharedVectorCacheTest::hasEntries);
+        cache.keep("a", blocks.get(2));
+        assertThat(blocks).noneMatch(SharedVectorCacheTest::hasEntries);
+        assertThat(starts("a", 0, 30)).containsExactly(0, 10, 20);
     }
 
     @Test

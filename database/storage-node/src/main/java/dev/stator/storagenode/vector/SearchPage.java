@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the nearest entries of one page of a vector index. It scans the store where no block is
  * cached. Then it gets the blocks' entries in the order of their least distances, until none can be
- * nearer than those that it has. So each result and each score comes from the store.
+ * nearer than those that it has. So each result and each score comes from a stored entry, which the
+ * block may still have.
  *
  * <p>Used by a reader's thread, and after {@link #finish} by the partition's owner.
  */
@@ -57,11 +58,11 @@ public final class SearchPage implements ChainedReads {
             return leastDistances[best];
         }
 
-        byte[] takeBest() {
-            byte[] key = block.key(best);
+        int takeBest() {
+            int row = best;
             leastDistances[best] = Double.POSITIVE_INFINITY;
             findBest();
-            return key;
+            return row;
         }
 
         private void findBest() {
@@ -207,13 +208,19 @@ public final class SearchPage implements ChainedReads {
 
     @Override
     public byte @Nullable [] nextGet() {
-        Candidates best = candidates.poll();
-        if (failure != null || best == null || best.leastDistance() >= nearest.limit()) {
-            return null;
+        while (failure == null
+                && !candidates.isEmpty()
+                && candidates.element().leastDistance() < nearest.limit()) {
+            Candidates best = candidates.remove();
+            int row = best.takeBest();
+            candidates.add(best);
+            byte[] stored = best.block.stored(row);
+            if (stored == null) {
+                return best.block.key(row);
+            }
+            got(best.block.key(row), stored);
         }
-        byte[] key = best.takeBest();
-        candidates.add(best);
-        return key;
+        return null;
     }
 
     @Override
@@ -226,7 +233,7 @@ public final class SearchPage implements ChainedReads {
     }
 
     private VectorRow examine(byte[] key, byte[] value) {
-        VectorRow row = VectorRow.of(key, StoredItem.parse(value), search.index());
+        VectorRow row = VectorRow.of(key, value, search.index());
         if (filter.matches(row.filters(), 0)) {
             nearest.offer(new StoreRow(key, value), searched.distanceTo(row.vector()));
         }
@@ -237,7 +244,9 @@ public final class SearchPage implements ChainedReads {
     public long finish() {
         isFinished = true;
         candidates.clear();
-        long heldBytes = builder.memoryBytes();
+        long heldBytes =
+                builder.memoryBytes()
+                        + builder.blocks().stream().mapToLong(VectorBlock::storedBytes).sum();
         for (NearestNeighbors.Neighbor<StoreRow> neighbor : nearest.inOrder()) {
             StoreRow row = neighbor.value();
             heldBytes += 2L * row.value().length;

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All entries of a range of a vector index, rounded to one byte a dimension. It gives a lower bound
- * on each entry's distance, so that a search reads only a few from the store. Immutable.
+ * on each entry's distance, so that a search reads only a few entries. It also has the entries
+ * themselves, until the cache needs their memory. Any thread may use it.
  *
  * <p>What is rounded is the difference from the block's mean: the embeddings of one model often
  * share a few large components, which would make the steps coarse.
@@ -24,6 +25,7 @@ public final class VectorBlock {
     private static final int ROW_OVERHEAD_BYTES = 56;
 
     private static final int VALUE_OVERHEAD_BYTES = 64;
+    private static final int ARRAY_OVERHEAD_BYTES = 28;
 
     private final StoreRange range;
     private final byte[][] keys;
@@ -36,6 +38,8 @@ public final class VectorBlock {
     private final @Nullable Object[] filters;
     private final IntSummaryStatistics entrySizes;
     private final long memoryBytes;
+    private final long storedBytes;
+    private volatile byte @Nullable [][] stored;
 
     /**
      * @param rows at least one
@@ -43,6 +47,9 @@ public final class VectorBlock {
     VectorBlock(StoreRange range, List<VectorRow> rows) {
         this.range = range;
         keys = rows.stream().map(VectorRow::key).toArray(byte[][]::new);
+        stored = rows.stream().map(VectorRow::stored).toArray(byte[][]::new);
+        storedBytes =
+                rows.stream().mapToLong(row -> ARRAY_OVERHEAD_BYTES + row.stored().length).sum();
         entrySizes = rows.stream().mapToInt(VectorRow::sizeBytes).summaryStatistics();
         mean = meanOf(rows);
         words = new int[keys.length * Math.ceilDiv(mean.length, 4)];
@@ -135,6 +142,22 @@ public final class VectorBlock {
         return entrySizes.getMax();
     }
 
+    /** Returns an entry as the store has it, or null if the entries were dropped. */
+    byte @Nullable [] stored(int row) {
+        byte[][] all = stored;
+        return all == null ? null : all[row];
+    }
+
+    /** Returns the memory that the entries take until they are dropped. */
+    public long storedBytes() {
+        return storedBytes;
+    }
+
+    public void dropStored() {
+        stored = null;
+    }
+
+    /** Returns the memory without the entries. */
     public long memoryBytes() {
         return memoryBytes;
     }

@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
  * @param filters the {@linkplain SearchFilter#valueOf values} of the inline filters, by their
  *     positions in the search schema
  */
-record VectorRow(byte[] key, float[] vector, @Nullable Object[] filters, int sizeBytes) {
+record VectorRow(
+        byte[] key, byte[] stored, float[] vector, @Nullable Object[] filters, int sizeBytes) {
     /**
      * @throws MalformedEncodingException if it is no entry of this index
      */
-    static VectorRow of(byte[] key, StoredItem entry, VectorSchema index) {
+    static VectorRow of(byte[] key, byte[] stored, VectorSchema index) {
+        StoredItem entry = StoredItem.parse(stored);
         @Nullable Object[] filters = new Object[index.searchSchema().size()];
         Item first = entry.firstAttributes(1 + filters.length);
         if (!(first.get(index.attribute()) instanceof AttributeValue.B(Bytes encoded))
@@ -32,6 +34,6 @@ record VectorRow(byte[] key, float[] vector, @Nullable Object[] filters, int siz
             AttributeValue value = element.isHash() ? null : first.get(element.attribute().name());
             filters[i] = value == null ? null : SearchFilter.valueOf(value);
         }
-        return new VectorRow(key, Vectors.decode(encoded), filters, entry.sizeBytes());
+        return new VectorRow(key, stored, Vectors.decode(encoded), filters, entry.sizeBytes());
     }
 }

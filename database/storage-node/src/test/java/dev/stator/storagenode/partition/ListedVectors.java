@@ -13,6 +13,7 @@ import java.util.List;
 final class ListedVectors implements VectorCache {
     final List<VectorBlock> blocks = new ArrayList<>();
     long availableBytes = 1 << 20;
+    boolean keepsEntries;
 
     @Override
     public List<VectorBlock> find(
@@ -34,6 +35,9 @@ final class ListedVectors implements VectorCache {
     public void keep(Object owner, VectorBlock block) {
         drop(owner, block.range());
         blocks.add(block);
+        if (!keepsEntries) {
+            block.dropStored();
+        }
     }
 
     @Override

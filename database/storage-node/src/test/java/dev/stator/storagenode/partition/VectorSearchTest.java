@@ -161,6 +161,7 @@ class VectorSearchTest {
             if (step % 25 == 0) {
                 assertExact(random.nextInt(10_000), random.nextInt(1, 100), random.nextInt(5, 200));
                 host.vectors.availableBytes = random.nextInt(20_000);
+                host.vectors.keepsEntries = random.nextBoolean();
             } else if (action < 2) {
                 put("k" + random.nextInt(150), random.nextInt(10_000));
             } else if (action < 3) {
@@ -173,6 +174,17 @@ class VectorSearchTest {
                 host.searchSteps.remove(random.nextInt(host.searchSteps.size())).run();
             }
         }
+    }
+
+    @Test
+    void blocksThatHaveTheirEntriesSpareAllReads() {
+        host.vectors.keepsEntries = true;
+        assertExact(0, 3, 1_000);
+        host.rowsSearched = 0;
+        assertExact(5_000, 3, 1_000);
+        assertThat(host.rowsSearched).isZero();
+        put("k50", 1);
+        assertExact(5_000, 3, 1_000);
     }
 
     @Test

@@ -42,7 +42,8 @@ class VectorBlockTest {
     private static double[] boundsOf(List<float[]> vectors, SearchVector searched) {
         List<VectorRow> rows =
                 vectors.stream()
-                        .map(each -> new VectorRow(new byte[1], each, new Object[0], 1))
+                        .map(each ->
+                                new VectorRow(new byte[1], new byte[1], each, new Object[0], 1))
                         .toList();
         return new VectorBlock(StoreRange.of(new byte[1]), rows)
                 .leastDistances(searched, SearchFilter.ALL);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.model.error.ApiException;
+import dev.stator.server.network.inbound.Headers;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.time.Instant;
@@ -104,7 +105,8 @@ class PublishedVectorsTest {
                         + ", Signature="
                         + signature);
         byte[] body = vector.body().getBytes(UTF_8);
-        return new SignedMessage(vector.method(), vector.uri(), headers, body, 0, body.length);
+        return new SignedMessage(
+                vector.method(), vector.uri(), Headers.of(headers), body, 0, body.length);
     }
 
     @ParameterizedTest
