@@ -69,7 +69,8 @@ final class ArchivedHistory {
     /** Covers two skews, and the age that a transaction's timestamp may have. */
     private static final long SKEWED_CLOSE_LAG_MILLIS = 21_000;
 
-    private static final long SMALL_SPOOL_BYTES = 200_000;
+    /** Just holds a page of a full copy, without which no hole would ever be closed. */
+    private static final long SMALL_SPOOL_BYTES = 300_000;
 
     /** The smallest spool that a server takes. Unlike the one above, it holds a large item. */
     private static final long LEAST_SETTING_BYTES = 1 << 20;

@@ -148,11 +148,7 @@ final class OpenTransactions {
                                 .thenComparing(TransactionIntent::id));
         for (KnownGroup group : keySpans.stream().flatMap(it -> it.owner().stream()).toList()) {
             long lastLsn = group.log().lastLsn();
-            group.log()
-                    .read(
-                            lastLsn - RECENT_ENTRIES,
-                            lastLsn,
-                            it -> intentIn(it).ifPresent(recent::add));
+            group.log().read(lastLsn - RECENT_ENTRIES, lastLsn, it -> recent.addAll(intentsIn(it)));
             while (recent.size() > RECENT_MAX) {
                 recent.pollFirst();
             }
@@ -160,15 +156,25 @@ final class OpenTransactions {
         recent.forEach(this::of);
     }
 
-    private static Optional<TransactionIntent> intentIn(LogEntry entry) {
+    private static List<TransactionIntent> intentsIn(LogEntry entry) {
         try {
             return entry.kind() == LogEntry.Kind.COMMAND
-                            && CommandCodec.decode(entry.payload()) instanceof Command.Prepared it
-                    ? Optional.of(it.intent())
-                    : Optional.empty();
+                    ? intentsIn(CommandCodec.decode(entry.payload()))
+                    : List.of();
         } catch (MalformedEncodingException e) {
-            return Optional.empty(); // The key span reports this if its items need the entry.
+            return List.of(); // The key span reports this if its items need the entry.
         }
+    }
+
+    private static List<TransactionIntent> intentsIn(Command command) {
+        return switch (command) {
+            case Command.Prepared prepared -> List.of(prepared.intent());
+            case Command.Combined combined ->
+                    combined.parts().stream()
+                            .flatMap(part -> intentsIn(CommandCodec.decode(part)).stream())
+                            .toList();
+            default -> List.of();
+        };
     }
 
     private void addRecord(Item item) {

@@ -3,7 +3,6 @@ package dev.stator.storagenode.partition;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
 import dev.stator.protocol.clock.ClockJumps;
-import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.format.TimeRecord;
 import dev.stator.protocol.format.TimeRecord.UncertainInterval;
@@ -107,17 +106,17 @@ final class Timestamps {
     }
 
     /**
-     * Adds the time record to a prepare or a commit. All partitions must use the transaction's
+     * Returns the time record of a prepare or a commit. All partitions must use the transaction's
      * timestamp.
      */
-    byte[] withTimeRecord(byte[] command, long timestampMicros) {
+    TimeRecord timeRecordOfTransaction(long timestampMicros) {
         long nowMicros = nowMicros();
         long limitMicros = nowMicros + TimeRecord.TOLERANCE_MICROS;
         if (timestampMicros <= limitMicros
                 && (timestampMicros > transactionMicros || transactionMicros > limitMicros)) {
             transactionMicros = timestampMicros;
         }
-        return CommandCodec.withTimeRecord(command, timeRecord(timestampMicros, false, nowMicros));
+        return timeRecord(timestampMicros, false, nowMicros);
     }
 
     private TimeRecord timeRecord(long micros, boolean differs, long nowMicros) {

@@ -9,4 +9,5 @@ record WriteContext(
         CollectionSizes collections,
         PreparedItems prepared,
         KeyQueues queues,
-        ProposedWrites proposed) {}
+        ProposedWrites proposed,
+        SharedEntries shared) {}

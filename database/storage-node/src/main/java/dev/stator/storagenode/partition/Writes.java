@@ -2,6 +2,7 @@ package dev.stator.storagenode.partition;
 
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
@@ -35,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A blind write does not read an item that is not cached, while the clock is above the {@link
  * TimestampBound}. It thus gets the timestamp that it would get after a read.
  *
- * <p>The writes of batches are evaluated at the next {@link #flush}, and share an entry there.
- * Their keys count as being read until then.
+ * <p>The writes of batches and transactions are evaluated at the next {@link #flush}, and share
+ * entries there. Their keys count as being read until then.
  */
 final class Writes {
     private final PartitionHost host;
@@ -53,11 +54,12 @@ final class Writes {
 
     private final KeyQueues queues;
     private final ProposedWrites proposed;
+    private final SharedEntries shared;
     private final ItemWrites itemWrites;
     private final TransactionWrites transactionWrites;
     private final ExpiryWrites expiryWrites;
 
-    /** The next steps of batches' writes, for the next flush. */
+    /** The next steps of the writes that may share an entry, for the next flush. */
     private List<Runnable> batchedSteps = List.of();
 
     /** The state of the partition that writes are evaluated on. */
@@ -77,9 +79,18 @@ final class Writes {
         this.versions = new ItemVersions(host, items, rules, timestamps, tableId);
         this.queues = new KeyQueues(host, collections);
         this.proposed = new ProposedWrites(host, serving, timestamps, bound);
+        this.shared = new SharedEntries(host, rules, queues, proposed);
         WriteContext context =
                 new WriteContext(
-                        host, rules, timestamps, versions, collections, prepared, queues, proposed);
+                        host,
+                        rules,
+                        timestamps,
+                        versions,
+                        collections,
+                        prepared,
+                        queues,
+                        proposed,
+                        shared);
         this.itemWrites = new ItemWrites(context);
         this.transactionWrites = new TransactionWrites(context);
         this.expiryWrites = new ExpiryWrites(context, itemWrites);
@@ -137,12 +148,12 @@ final class Writes {
         }
     }
 
-    /** Runs the next step of a key at once, or with the other writes of its batch. */
+    /** Runs the next step of a key at once, or with the others that may share its entry. */
     private void runOrBatch(KeyQueue queue, Runnable step) {
         if (queue.abandoned()) {
             return;
         }
-        if (!queue.firstWaiting().caller().isOfBatch() || !rules.isPlain()) {
+        if (!mayShare(queue.firstWaiting()) || !rules.isPlain()) {
             step.run();
             return;
         }
@@ -153,11 +164,17 @@ final class Writes {
         batchedSteps.add(step);
     }
 
-    /** Evaluates the writes of batches that have come or were read, and proposes them together. */
+    private boolean mayShare(KeyQueue.WaitingWrite write) {
+        return (write.request() instanceof Prepare || write.request() instanceof Finish)
+                ? host.featureLevel() >= FeatureLevel.COMBINED_ENTRIES
+                : write.caller().isOfBatch();
+    }
+
+    /** Evaluates the writes that have waited for each other, and proposes them together. */
     void flush() {
         List<Runnable> steps = batchedSteps;
         batchedSteps = List.of();
-        itemWrites.proposeTogether(steps);
+        shared.proposeTogether(steps);
     }
 
     private void readItem(KeyQueue queue) {
@@ -219,7 +236,7 @@ final class Writes {
             evaluate(queue, next.caller(), next.request());
             next = queues.nextWaiting(queue);
         }
-        if (queue.newest() == null && !itemWrites.isShared(queue)) {
+        if (queue.newest() == null && !shared.holds(queue)) {
             queues.close(queue);
         }
     }
