@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.benchmarks.sample.SampleItem;
+import dev.stator.server.network.inbound.Headers;
 import dev.stator.server.security.signature.CallerIdentity;
 import dev.stator.server.security.signature.CredentialStore;
 import dev.stator.server.security.signature.SigV4Verifier;
@@ -43,8 +44,7 @@ public class SignatureBenchmark extends MicroBenchmark {
                             CREDENTIALS.service(),
                             Optional.of(CREDENTIALS.region()),
                             CLOCK));
-    private SignedMessage message =
-            new SignedMessage("POST", "/", new DefaultHttpHeaders(), new byte[0], 0, 0);
+    private SignedMessage message = new SignedMessage("POST", "/", Headers.NONE, new byte[0], 0, 0);
 
     @Setup
     public void sign() {
@@ -57,7 +57,7 @@ public class SignatureBenchmark extends MicroBenchmark {
         new RequestSigner(CREDENTIALS, "localhost:8000", CLOCK)
                 .write(operation, body, body.length, request);
         String head = request.toString(0, request.readableBytes() - body.length, ISO_8859_1);
-        message = new SignedMessage("POST", "/", headers(head), body, 0, body.length);
+        message = new SignedMessage("POST", "/", Headers.of(headers(head)), body, 0, body.length);
     }
 
     private static HttpHeaders headers(String head) {

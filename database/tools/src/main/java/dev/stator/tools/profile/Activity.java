@@ -28,7 +28,11 @@ public enum Activity {
             "dev.stator.server.endpoint.http.JsonFormat",
             "dev.stator.server.endpoint.http.RequestAccounting",
             "dev.stator.server.endpoint.http.Exchange"),
-    HTTP("HTTP", "dev.stator.server.endpoint.http.", "io.netty."),
+    HTTP(
+            "HTTP",
+            "dev.stator.server.endpoint.http.",
+            "dev.stator.server.network.inbound.",
+            "io.netty."),
     OPERATION(
             "operation and validation",
             "dev.stator.router.operations.",

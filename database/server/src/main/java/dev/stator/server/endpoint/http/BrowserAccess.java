@@ -4,8 +4,8 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.server.config.WebOrigins;
 import dev.stator.server.endpoint.console.ConsoleSite;
+import dev.stator.server.network.inbound.HttpHead;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpRequest;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public record BrowserAccess(WebOrigins origins, Predicate<String> hosts) {
     }
 
     /** Refuses a request that a browser sends for a page which this server has not served. */
-    void refuseOtherOrigins(HttpRequest request, RequestTarget target) {
+    void refuseOtherOrigins(HttpHead request, RequestTarget target) {
         String origin = request.headers().get(HttpHeaderNames.ORIGIN);
         String cause =
                 origin != null && allowed(origin) == null
@@ -38,7 +38,7 @@ public record BrowserAccess(WebOrigins origins, Predicate<String> hosts) {
     }
 
     /** Returns whether a browser has sent the request for this server's console. */
-    static boolean isOfConsole(HttpRequest request, RequestTarget target) {
+    static boolean isOfConsole(HttpHead request, RequestTarget target) {
         String origin = request.headers().get(HttpHeaderNames.ORIGIN);
         return origin != null
                 && isSameOrigin(request, target, origin)
@@ -47,7 +47,7 @@ public record BrowserAccess(WebOrigins origins, Predicate<String> hosts) {
                         .startsWith(origin + ConsoleSite.PATH);
     }
 
-    private static boolean isSameOrigin(HttpRequest request, RequestTarget target, String origin) {
+    private static boolean isSameOrigin(HttpHead request, RequestTarget target, String origin) {
         // Browsers send this header only to HTTPS and local addresses. It survives a proxy.
         String relation = request.headers().get("sec-fetch-site");
         if (relation != null) {

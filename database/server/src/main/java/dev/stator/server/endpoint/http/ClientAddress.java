@@ -2,7 +2,7 @@ package dev.stator.server.endpoint.http;
 
 import dev.stator.router.routing.Caller;
 import dev.stator.server.config.TrustedProxies;
-import io.netty.handler.codec.http.HttpHeaders;
+import dev.stator.server.network.inbound.Headers;
 import io.netty.util.AsciiString;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -42,11 +42,11 @@ final class ClientAddress {
                         isSecure);
     }
 
-    Caller.Connection of(HttpHeaders headers) {
+    Caller.Connection of(Headers headers) {
         return isProxied ? forwarded(headers) : peer;
     }
 
-    private Caller.Connection forwarded(HttpHeaders headers) {
+    private Caller.Connection forwarded(Headers headers) {
         boolean isSecure =
                 elements(headers, FORWARDED_PROTO).stream()
                         .allMatch(scheme -> scheme.strip().equalsIgnoreCase("https"));
@@ -66,7 +66,7 @@ final class ClientAddress {
      * Returns the comma-separated elements of all lines of a header. A missing header has one empty
      * element.
      */
-    private static List<String> elements(HttpHeaders headers, AsciiString name) {
+    private static List<String> elements(Headers headers, AsciiString name) {
         return List.of(String.join(",", headers.getAll(name)).split(",", -1));
     }
 

@@ -7,6 +7,9 @@ import dev.stator.router.metering.RequestOutcome;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.routing.Overload;
 import dev.stator.server.endpoint.http.Response.ConnectionHeader;
+import dev.stator.server.network.inbound.HttpHead;
+import dev.stator.server.network.inbound.HttpParser;
+import dev.stator.server.network.inbound.MalformedRequestException;
 import dev.stator.server.security.audit.AuditLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -15,12 +18,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpObject;
-import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -41,9 +39,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client connection. It assembles requests from the parts that Netty decodes, dispatches them,
- * and writes the responses in the order of the requests, whichever is ready first. Its event loop
- * owns it.
+ * One client connection. It assembles requests from the bytes that it reads, dispatches them, and
+ * writes the responses in the order of the requests, whichever is ready first. Its event loop owns
+ * it.
  *
  * <p>It passes through these states:
  *
@@ -58,11 +56,11 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>It holds the body of at most one request. While that request is queued or parsed on another
- * thread, later parts wait behind it, and reading stops as soon as one does. Reading also stops
+ * thread, later input waits behind it, and reading stops as soon as any does. Reading also stops
  * while too many requests are pending, or the client does not read its responses.
  */
 final class HttpConnection extends ChannelInboundHandlerAdapter
-        implements RequestScheduler.QueuedConnection {
+        implements HttpParser.Listener, RequestScheduler.QueuedConnection {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
     private static final byte[] CONTINUE = ResponseHead.ascii("HTTP/1.1 100 Continue\r\n\r\n");
@@ -85,18 +83,20 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     private final RequestAssembly assembly;
     private final Queue<Exchange> pending = new ArrayDeque<>();
 
-    /** Parts that were read from the socket, but cannot be processed yet. */
-    private final Queue<HttpObject> bufferedParts = new ArrayDeque<>();
+    private final HttpParser parser;
+
+    /** What was read from the socket, but cannot be processed yet. */
+    private final Queue<ByteBuf> input = new ArrayDeque<>(2);
 
     private State state = State.OPEN;
     private boolean reading = true;
 
-    /** Whether a part is being processed. It keeps a reentrant call from starting the next one. */
-    private boolean isProcessingPart;
+    /** Whether input is being processed. It keeps a reentrant call from starting on the rest. */
+    private boolean isProcessingInput;
 
     /**
-     * The request in the assembly, while it is queued or parsed on another thread. Later parts wait
-     * behind it.
+     * The request in the assembly, while it is queued or parsed on another thread. Later input
+     * waits behind it.
      */
     private @Nullable Exchange blocked;
 
@@ -119,11 +119,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     /** The client has sent a request before it had the last answer. */
     private boolean isPipelining;
 
-    /**
-     * When the current request's head was read, or that of an earlier request that was buffered
-     * with it.
-     */
+    /** When the oldest of the input that has waited with the current request's head was read. */
     private long headReadAtNanos;
+
+    private long inputReadAtNanos;
 
     /**
      * Whether the client has abandoned a waiting request. The requests behind it are then refused
@@ -150,8 +149,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
                         server.frontDoor()::accountOf,
                         server.budget(),
                         account -> server.openConnections().usedBy(this, account));
-        assembly =
-                new RequestAssembly(server.config().limits().bodyBytes(), sender, channel.alloc());
+        HttpServerConfig.Limits limits = server.config().limits();
+        assembly = new RequestAssembly(limits.bodyBytes(), sender, channel.alloc());
+        parser = new HttpParser(limits.requestLineBytes(), limits.headerBytes(), this);
     }
 
     RequestSender sender() {
@@ -188,7 +188,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     }
 
     /** Returns the ends of a request's body, until that request is begun or refused. */
-    BodyExcerpt excerptOf(HttpRequest request) {
+    BodyExcerpt excerptOf(HttpHead request) {
         return request.equals(assembly.head()) ? assembly.excerpt() : BodyExcerpt.NONE;
     }
 
@@ -216,7 +216,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         isClosed = true;
         onInputEnded();
         loop.remove(this);
-        dropParts();
+        dropInput();
         for (Exchange exchange : pending) {
             exchange.discard();
         }
@@ -229,12 +229,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (state == State.OPEN && message instanceof HttpObject part) {
-            if (part instanceof HttpRequest && bufferedParts.isEmpty()) {
-                headReadAtNanos = System.nanoTime();
+        if (state == State.OPEN && message instanceof ByteBuf bytes) {
+            if (input.isEmpty()) {
+                inputReadAtNanos = System.nanoTime();
             }
-            bufferedParts.add(part);
-            processParts();
+            input.add(bytes);
+            processInput();
             if (blocked != null) {
                 updateReading();
             }
@@ -243,50 +243,60 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Processes the buffered parts in order, until reading stops or a request blocks. */
-    private void processParts() {
-        while (reading && !isProcessingPart && blocked == null && !bufferedParts.isEmpty()) {
-            HttpObject part = bufferedParts.remove();
-            isProcessingPart = true;
+    /** Processes the input in order, until reading stops or a request blocks. */
+    private void processInput() {
+        while (reading && !isProcessingInput && blocked == null && !input.isEmpty()) {
+            ByteBuf bytes = input.element();
+            isProcessingInput = true;
             try {
-                if (state == State.OPEN) {
-                    onPart(part);
+                if (state == State.OPEN && bytes.isReadable()) {
+                    parser.step(bytes);
                 }
+            } catch (MalformedRequestException malformed) {
+                refuseMalformed(malformed);
             } finally {
-                isProcessingPart = false;
-                ReferenceCountUtil.release(part);
+                isProcessingInput = false;
+                if (isClosed) {
+                    dropInput();
+                } else if (state != State.OPEN || !bytes.isReadable()) {
+                    input.remove().release();
+                }
             }
         }
     }
 
-    private void dropParts() {
-        bufferedParts.forEach(ReferenceCountUtil::release);
-        bufferedParts.clear();
-    }
-
-    private void onPart(HttpObject part) {
-        if (part instanceof HttpRequest request) {
-            headSinceNanos = System.nanoTime();
-            isPipelining |= !pending.isEmpty() || flushScheduled;
-            assembly.begin(request)
-                    .ifPresentOrElse(this::refuse, () -> continueIfExpected(request));
-        }
-        if (part instanceof HttpContent content && state == State.OPEN) {
-            if (part.decoderResult().isFailure()) {
-                refuse(HttpResponseStatus.BAD_REQUEST);
-                return;
-            }
-            assembly.append(content.content(), loop.scheduler().hasBacklog())
-                    .ifPresent(this::refuse);
-            if (content instanceof LastHttpContent && state == State.OPEN) {
-                onComplete();
-            }
+    private void dropInput() {
+        if (!isProcessingInput) {
+            input.forEach(ByteBuf::release);
+            input.clear();
         }
     }
 
-    private void onComplete() {
-        HttpRequest request = assembly.head();
-        if (request == null) {
+    private void refuseMalformed(MalformedRequestException malformed) {
+        LOG.debug("A request is refused: {}", malformed.getMessage());
+        if (assembly.head() == null) {
+            var _ = assembly.begin(HttpHead.ofMalformedRequest());
+        }
+        refuse(HttpResponseStatus.BAD_REQUEST);
+    }
+
+    @Override
+    public void onHead(HttpHead request) {
+        headReadAtNanos = inputReadAtNanos;
+        headSinceNanos = System.nanoTime();
+        isPipelining |= !pending.isEmpty() || flushScheduled;
+        assembly.begin(request).ifPresentOrElse(this::refuse, () -> continueIfExpected(request));
+    }
+
+    @Override
+    public void onBody(ByteBuf part) {
+        assembly.append(part, loop.scheduler().hasBacklog()).ifPresent(this::refuse);
+    }
+
+    @Override
+    public void onEnd() {
+        HttpHead request = assembly.head();
+        if (request == null || state != State.OPEN) {
             return;
         }
         isContinuePending = false;
@@ -323,11 +333,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         onAdmitted();
     }
 
-    /** Begins the request that was queued, and continues with the parts behind it. */
+    /** Begins the request that was queued, and continues with the input behind it. */
     @Override
     public void onAdmitted() {
         Exchange exchange = Objects.requireNonNull(blocked);
-        HttpRequest request = assembly.head();
+        HttpHead request = assembly.head();
         try {
             if (request == null || exchange.isOver()) {
                 exchange.accounting().leaveWindow();
@@ -346,7 +356,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     private void resume() {
         blocked = null;
         updateReading();
-        processParts();
+        processInput();
         if (inputEnded) {
             endInput();
         }
@@ -404,7 +414,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         updateReading();
     }
 
-    private Exchange newExchange(HttpRequest request) {
+    private Exchange newExchange(HttpHead request) {
         long now = System.nanoTime();
         long answerNanos = server.config().timeouts().answer().toNanos();
         RequestHead head =
@@ -427,7 +437,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
      * unknown.
      */
     private void refuse(HttpResponseStatus status) {
-        HttpRequest request = assembly.head();
+        HttpHead request = assembly.head();
         state = State.DRAINING;
         if (request == null) {
             finishIfDone();
@@ -440,8 +450,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         exchange.respond(HttpResponses.bare(status, exchange.head()));
     }
 
-    private void continueIfExpected(HttpRequest request) {
-        if (HttpUtil.is100ContinueExpected(request)) {
+    private void continueIfExpected(HttpHead request) {
+        if (request.expectsContinue()) {
             isContinuePending = true;
             sendContinueIfWanted();
         }
@@ -462,14 +472,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     private void updateReading() {
         boolean hasCapacity =
                 pending.size() < server.config().limits().pipelined() && channel.isWritable();
-        boolean isBackedUp = blocked != null && !bufferedParts.isEmpty();
+        boolean isBackedUp = blocked != null && hasWaitingInput();
         boolean read = state != State.OPEN || (hasCapacity && !isBackedUp);
         if (!isClosed && reading != read) {
             reading = read;
-            processParts();
-            // The buffered parts may have stopped the reading again.
+            processInput();
+            // The waiting input may have stopped the reading again.
             channel.config().setAutoRead(reading);
         }
+    }
+
+    private boolean hasWaitingInput() {
+        return input.size() > 1 || (!input.isEmpty() && input.element().isReadable());
     }
 
     @Override

@@ -14,13 +14,13 @@ import dev.stator.router.operations.globaltables.RemoteRequest;
 import dev.stator.router.operations.globaltables.RemoteResponse;
 import dev.stator.router.routing.Overload;
 import dev.stator.server.endpoint.http.BodyDecompression.RequestBody;
+import dev.stator.server.network.inbound.HttpHead;
 import dev.stator.server.security.signature.CallerIdentity;
 import dev.stator.server.security.signature.LinkKey;
 import dev.stator.server.security.signature.SignedMessage;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -178,7 +178,7 @@ final class LinkProtocol implements ClientProtocol {
     }
 
     /** Throws an ApiException unless a remote region has signed the request. */
-    private VerifiedCall verify(HttpRequest request, RequestBody body) {
+    private VerifiedCall verify(HttpHead request, RequestBody body) {
         SignedMessage message =
                 new SignedMessage(
                         "POST",

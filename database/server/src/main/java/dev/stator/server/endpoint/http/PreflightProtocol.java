@@ -3,8 +3,8 @@ package dev.stator.server.endpoint.http;
 import static dev.stator.server.endpoint.http.ResponseHead.ascii;
 
 import dev.stator.server.endpoint.http.BodyDecompression.RequestBody;
+import dev.stator.server.network.inbound.Headers;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
@@ -33,7 +33,7 @@ record PreflightProtocol(ResponseFormat format) implements ClientProtocol {
         Response response =
                 HttpResponses.response(
                         HttpResponseStatus.OK, head, HttpResponses.text(new byte[0]));
-        HttpHeaders headers = head.headers();
+        Headers headers = head.headers();
         String names = headers.get(HttpHeaderNames.ACCESS_CONTROL_REQUEST_HEADERS);
         if (names != null) {
             response.with(ALLOW_HEADERS, ascii(names));

@@ -2,13 +2,12 @@ package dev.stator.server.endpoint.http;
 
 import dev.stator.router.routing.Overload;
 import dev.stator.server.endpoint.http.BodyDecompression.RequestBody;
+import dev.stator.server.network.inbound.HttpHead;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +22,7 @@ final class RequestAssembly {
     private final RequestSender sender;
     private BufferBudget.AccountShare budget;
     private final ByteBufAllocator allocator;
-    private @Nullable HttpRequest head;
+    private @Nullable HttpHead head;
     private ByteBuf body = Unpooled.EMPTY_BUFFER;
     private long budgetedBytes;
     private long receivedBytes;
@@ -38,23 +37,21 @@ final class RequestAssembly {
     }
 
     /** The request whose body is being read; null between requests. */
-    @Nullable HttpRequest head() {
+    @Nullable HttpHead head() {
         return head;
     }
 
     /** Begins a request. Returns a status if it must be refused. */
-    Optional<HttpResponseStatus> begin(HttpRequest request) {
+    Optional<HttpResponseStatus> begin(HttpHead request) {
         head = request;
         sender.begin(request);
         budget = sender.memory();
-        if (request.decoderResult().isFailure()) {
-            return Optional.of(HttpResponseStatus.BAD_REQUEST);
-        }
-        if (HttpUtil.getContentLength(request, 0L) > bodyBytesMax) {
+
+        if (request.contentLength() > bodyBytesMax) {
             return Optional.of(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE);
         }
         boolean expects = request.headers().contains(HttpHeaderNames.EXPECT);
-        return expects && !HttpUtil.is100ContinueExpected(request)
+        return expects && !request.expectsContinue()
                 ? Optional.of(HttpResponseStatus.EXPECTATION_FAILED)
                 : Optional.empty();
     }
@@ -65,7 +62,7 @@ final class RequestAssembly {
      * @param othersWait whether complete requests wait, which need memory to begin
      */
     Optional<HttpResponseStatus> append(ByteBuf part, boolean othersWait) {
-        HttpRequest request = head;
+        HttpHead request = head;
         int bytes = part.readableBytes();
         if (request == null || bytes == 0) {
             return Optional.empty();
@@ -85,8 +82,7 @@ final class RequestAssembly {
         }
         budgetedBytes += bytes;
         if (body.capacity() == 0) {
-            long announced =
-                    Math.min(HttpUtil.getContentLength(request, 0L), BODY_BYTES_INITIAL_MAX);
+            long announced = Math.min(request.contentLength(), BODY_BYTES_INITIAL_MAX);
             body = allocator.heapBuffer(Math.max(bytes, (int) announced));
         }
         body.writeBytes(part);

@@ -2,11 +2,10 @@ package dev.stator.server.endpoint.http;
 
 import dev.stator.api.catalogue.Operation;
 import dev.stator.router.routing.Caller;
+import dev.stator.server.network.inbound.Headers;
+import dev.stator.server.network.inbound.HttpHead;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.AsciiString;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestHead {
     private static final AsciiString AMZ_TARGET = AsciiString.cached("x-amz-target");
 
-    private final HttpRequest request;
+    private final HttpHead request;
     private final ClientAddress client;
     private final RequestTarget target;
     private final @Nullable String amzTarget;
@@ -30,15 +29,12 @@ final class RequestHead {
     private @Nullable Operation operation;
 
     RequestHead(
-            HttpRequest request,
-            ClientAddress client,
-            BrowserAccess browsers,
-            boolean acceptsAnyKey) {
+            HttpHead request, ClientAddress client, BrowserAccess browsers, boolean acceptsAnyKey) {
         this.request = request;
         this.client = client;
         RequestTarget sent = RequestTarget.of(request);
         target = acceptsAnyKey ? sent.withAccountApart() : sent;
-        HttpHeaders headers = request.headers();
+        Headers headers = request.headers();
         amzTarget = headers.get(AMZ_TARGET);
         origin = headers.get(HttpHeaderNames.ORIGIN);
         allowedOrigin = origin == null ? null : browsers.allowed(origin);
@@ -47,7 +43,7 @@ final class RequestHead {
         contentType = ContentTypes.ofResponse(headers.get(HttpHeaderNames.CONTENT_TYPE));
     }
 
-    HttpRequest request() {
+    HttpHead request() {
         return request;
     }
 
@@ -64,14 +60,14 @@ final class RequestHead {
     }
 
     boolean isHttp10() {
-        return request.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        return request.isHttp10();
     }
 
     RequestTarget target() {
         return target;
     }
 
-    HttpHeaders headers() {
+    Headers headers() {
         return request.headers();
     }
 

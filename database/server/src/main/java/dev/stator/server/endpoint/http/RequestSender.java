@@ -1,9 +1,9 @@
 package dev.stator.server.endpoint.http;
 
 import dev.stator.protocol.items.Tenant;
+import dev.stator.server.network.inbound.HttpHead;
 import dev.stator.server.security.sts.Sessions;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpRequest;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -52,7 +52,7 @@ final class RequestSender {
     }
 
     /** Reads the access key from the head of the next request. */
-    void begin(HttpRequest request) {
+    void begin(HttpHead request) {
         String header = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
         if (credentialPrefix != null && header.startsWith(credentialPrefix)) {
             return;
@@ -75,7 +75,7 @@ final class RequestSender {
      * Returns the access key that a request claims, if the server has or may have issued it. Any
      * thread may call.
      */
-    @Nullable String knownKeyOf(HttpRequest request) {
+    @Nullable String knownKeyOf(HttpHead request) {
         Matcher key = KEY.matcher(request.headers().get(HttpHeaderNames.AUTHORIZATION, ""));
         return key.find()
                         && (Sessions.isId(key.group(1))

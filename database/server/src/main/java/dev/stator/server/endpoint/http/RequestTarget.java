@@ -1,7 +1,7 @@
 package dev.stator.server.endpoint.http;
 
+import dev.stator.server.network.inbound.HttpHead;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpRequest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +18,11 @@ record RequestTarget(String pathAndQuery, @Nullable String host, @Nullable Strin
     private static final Pattern ACCOUNT = Pattern.compile("/([0-9]{12})(?:/|$|(?=\\?))");
     private static final String[] SCHEMES = {"http://", "https://"};
 
-    static RequestTarget of(HttpRequest request) {
-        String uri = request.uri();
-        String host = request.headers().get(HttpHeaderNames.HOST);
+    static RequestTarget of(HttpHead request) {
+        return of(request.uri(), request.headers().get(HttpHeaderNames.HOST));
+    }
+
+    static RequestTarget of(String uri, @Nullable String host) {
         for (String scheme : SCHEMES) {
             if (uri.regionMatches(true, 0, scheme, 0, scheme.length())) {
                 return absolute(uri, scheme.length(), host);

@@ -1,6 +1,6 @@
 package dev.stator.server.security.signature;
 
-import io.netty.handler.codec.http.HttpHeaders;
+import dev.stator.server.network.inbound.Headers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -10,32 +10,39 @@ final class CanonicalRequest {
     private CanonicalRequest() {}
 
     /**
-     * Builds the canonical form. Its characters are bytes (ISO 8859-1), as those of the request
-     * are.
+     * Appends the canonical form.
      *
      * @param signedHeaders sorted and in lower case, see {@link #signedHeaders}
-     * @param bodyHash SHA-256 of the body in hexadecimal
+     * @param bodyHash SHA-256 of the body
      */
-    static String of(
-            SignedMessage message, QueryString query, List<String> signedHeaders, String bodyHash) {
-        StringBuilder text = new StringBuilder(512);
+    static void append(
+            SignedMessage message,
+            QueryString query,
+            List<String> signedHeaders,
+            byte[] bodyHash,
+            CanonicalText text) {
         text.append(message.method()).append('\n');
-        appendPath(message.uri(), text);
+        if (message.uri().equals("/")) {
+            text.append("/\n");
+        } else {
+            StringBuilder target = new StringBuilder();
+            appendPath(message.uri(), target);
+            query.appendCanonical(target.append('\n'));
+            text.append(target.toString());
+        }
         text.append('\n');
-        query.appendCanonical(text);
-        text.append('\n');
+        Headers.ValueVisitor values = text::appendValue;
         for (String name : signedHeaders) {
             text.append(name).append(':');
-            appendValues(name, message.headers(), text);
+            message.headers().forEach(name, values);
             text.append('\n');
         }
-        text.append('\n');
-        String separator = "";
+        char separator = '\n';
         for (String name : signedHeaders) {
             text.append(separator).append(name);
-            separator = ";";
+            separator = ';';
         }
-        return text.append('\n').append(bodyHash).toString();
+        text.append('\n').appendHex(bodyHash);
     }
 
     /** Splits the list of signed headers, and returns the names sorted and in lower case. */
@@ -82,34 +89,6 @@ final class CanonicalRequest {
         boolean folder = path.endsWith("/") || path.endsWith("/.") || path.endsWith("/..");
         if (segments.isEmpty() || folder) {
             target.append('/');
-        }
-    }
-
-    private static void appendValues(String name, HttpHeaders headers, StringBuilder target) {
-        String separator = "";
-        for (String value : headers.getAll(name)) {
-            target.append(separator);
-            appendCollapsed(value, target);
-            separator = ",";
-        }
-    }
-
-    /**
-     * Appends a value, trimmed and with each sequence of spaces and tabs collapsed into one space.
-     */
-    private static void appendCollapsed(String value, StringBuilder target) {
-        boolean blankBefore = false;
-        int start = target.length();
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            boolean blank = c == ' ' || c == '\t';
-            if (!blank) {
-                if (blankBefore && target.length() > start) {
-                    target.append(' ');
-                }
-                target.append(c);
-            }
-            blankBefore = blank;
         }
     }
 }

@@ -3,8 +3,6 @@ package dev.stator.server.security.signature;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.policy.Principal;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -27,7 +25,7 @@ public final class SigV4Verifier {
 
     private final @Nullable StrictConfig config;
     private final @Nullable SigV4Verifier canaryVerifier;
-    private final ThreadLocal<SigningCrypto> crypto = ThreadLocal.withInitial(SigningCrypto::new);
+    private final ThreadLocal<SignatureCheck> checks = ThreadLocal.withInitial(SignatureCheck::new);
 
     private SigV4Verifier(@Nullable StrictConfig config, @Nullable SigV4Verifier canaryVerifier) {
         this.config = config;
@@ -98,27 +96,23 @@ public final class SigV4Verifier {
         }
         if (config == null) {
             checkAlgorithm(signature);
-            CredentialScope scope = CredentialScope.parse(signature.credential());
+            CredentialScope scope = checks.get().scope(signature);
             return CallerIdentity.ofAnyKey(scope.accessKeyId(), scope.region());
         }
         Instant now = at == null ? config.clock.instant() : at;
         SigningTime.check(signature.date(), signature.expiresSeconds(), now);
-        List<String> signedHeaders = CanonicalRequest.signedHeaders(signature.signedHeaders());
-        if (!signedHeaders.contains("host")) {
+        SignatureCheck check = checks.get();
+        if (!check.signedHeaders(signature).contains("host")) {
             throw invalid("'Host' must be a 'SignedHeader' in the AWS Authorization.");
         }
         checkAlgorithm(signature);
-        CredentialScope scope = CredentialScope.parse(signature.credential());
+        CredentialScope scope = check.scope(signature);
         checkScope(scope, signature.date(), config, service == null ? config.service : service);
         CredentialStore.AccessKey key = config.store.find(scope.accessKeyId()).orElse(null);
         if (key == null) {
             key = SessionToken.keyOf(message, query, scope.accessKeyId(), config.store);
         }
-        checkSignature(
-                message,
-                query,
-                signedHeaders,
-                new ClaimedSignature(signature, scope, key.secret()));
+        check.verify(message, query, signature, key.secret());
         SessionToken.check(message, query, key.session(), now);
         Principal declared = key.declared();
         return new CallerIdentity(
@@ -187,54 +181,7 @@ public final class SigV4Verifier {
         }
     }
 
-    /** A request's signature and scope, with the secret to verify them. */
-    private record ClaimedSignature(Signature signature, CredentialScope scope, String secret) {}
-
-    private void checkSignature(
-            SignedMessage message,
-            QueryString query,
-            List<String> signedHeaders,
-            ClaimedSignature claim) {
-        SigningCrypto ownCrypto = crypto.get();
-        String bodyHash =
-                ownCrypto.hexSha256(message.body(), message.bodyOffset(), message.bodyLength());
-        String canonical = CanonicalRequest.of(message, query, signedHeaders, bodyHash);
-        byte[] canonicalBytes = canonical.getBytes(StandardCharsets.ISO_8859_1);
-        String stringToSign =
-                ALGORITHM
-                        + "\n"
-                        + claim.signature.date()
-                        + "\n"
-                        + claim.scope
-                        + "\n"
-                        + ownCrypto.hexSha256(canonicalBytes, 0, canonicalBytes.length);
-        SigningCrypto.Scope keyScope =
-                new SigningCrypto.Scope(
-                        claim.scope.accessKeyId(),
-                        claim.scope.date(),
-                        claim.scope.region(),
-                        claim.scope.service());
-        String expected = ownCrypto.sign(stringToSign, claim.secret, keyScope);
-        if (!constantTimeEquals(expected, claim.signature.hexSignature())) {
-            throw invalid(
-                    "The request signature we calculated does not match the signature you"
-                            + " provided. Check your AWS Secret Access Key and signing method."
-                            + " Consult the service documentation for details.\n\n"
-                            + "The Canonical String for this request should have been\n'"
-                            + canonical
-                            + "'\n\nThe String-to-Sign should have been\n'"
-                            + stringToSign
-                            + "'\n");
-        }
-    }
-
-    private static boolean constantTimeEquals(String expected, String given) {
-        return MessageDigest.isEqual(
-                expected.getBytes(StandardCharsets.ISO_8859_1),
-                given.getBytes(StandardCharsets.ISO_8859_1));
-    }
-
-    private static ApiException invalid(String message) {
+    static ApiException invalid(String message) {
         return new ApiException(new ApiError.InvalidSignature(message));
     }
 }

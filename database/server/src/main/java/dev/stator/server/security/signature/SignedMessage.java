@@ -1,6 +1,6 @@
 package dev.stator.server.security.signature;
 
-import io.netty.handler.codec.http.HttpHeaders;
+import dev.stator.server.network.inbound.Headers;
 
 /**
  * A request as it was sent, which is what was signed.
@@ -11,9 +11,4 @@ import io.netty.handler.codec.http.HttpHeaders;
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared; the body is not copied.
 public record SignedMessage(
-        String method,
-        String uri,
-        HttpHeaders headers,
-        byte[] body,
-        int bodyOffset,
-        int bodyLength) {}
+        String method, String uri, Headers headers, byte[] body, int bodyOffset, int bodyLength) {}

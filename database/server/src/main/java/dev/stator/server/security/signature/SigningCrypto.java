@@ -15,7 +15,6 @@ final class SigningCrypto {
     private static final int CACHED_KEYS_MAX = 512;
 
     private final MessageDigest sha256;
-    private final Mac hmac;
 
     /** The cache of signing keys, which evicts the least recently used. */
     private final Map<Scope, DerivedKey> keys =
@@ -31,9 +30,9 @@ final class SigningCrypto {
     SigningCrypto() {
         try {
             sha256 = MessageDigest.getInstance("SHA-256");
-            hmac = Mac.getInstance(HMAC);
+
         } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java has SHA-256 and HmacSHA256", missing);
+            throw new IllegalStateException("every Java has SHA-256", missing);
         }
     }
 
@@ -48,24 +47,39 @@ final class SigningCrypto {
      * A signing key with the secret that it was derived from, so that a replaced secret is
      * detected.
      */
-    private record DerivedKey(String secret, byte[] key) {}
+    private record DerivedKey(String secret, Mac mac) {}
+
+    byte[] sha256(byte[] data, int offset, int length) {
+        sha256.update(data, offset, length);
+        return sha256.digest();
+    }
 
     String hexSha256(byte[] data, int offset, int length) {
-        sha256.update(data, offset, length);
-        return HexFormat.of().formatHex(sha256.digest());
+        return HexFormat.of().formatHex(sha256(data, offset, length));
     }
 
     /** The signature of a text whose characters are bytes, in hexadecimal. */
     String sign(String text, String secret, Scope scope) {
-        DerivedKey derived = keys.get(scope);
-        if (derived == null || !derived.secret.equals(secret)) {
-            derived = new DerivedKey(secret, derive(secret, scope));
-            keys.put(scope, derived);
-        }
-        return HexFormat.of().formatHex(hmac(derived.key, text));
+        byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
+        return HexFormat.of().formatHex(macOf(secret, scope).doFinal(bytes));
     }
 
-    private byte[] derive(String secret, Scope scope) {
+    byte[] sign(CanonicalText text, String secret, Scope scope) {
+        Mac mac = macOf(secret, scope);
+        mac.update(text.bytes(), 0, text.length());
+        return mac.doFinal();
+    }
+
+    private Mac macOf(String secret, Scope scope) {
+        DerivedKey derived = keys.get(scope);
+        if (derived == null || !derived.secret.equals(secret)) {
+            derived = new DerivedKey(secret, mac(derive(secret, scope)));
+            keys.put(scope, derived);
+        }
+        return derived.mac;
+    }
+
+    private static byte[] derive(String secret, Scope scope) {
         byte[] key = ("AWS4" + secret).getBytes(StandardCharsets.UTF_8);
         key = hmac(key, scope.date);
         key = hmac(key, scope.region);
@@ -73,12 +87,17 @@ final class SigningCrypto {
         return hmac(key, SigV4Verifier.TERMINATOR);
     }
 
-    private byte[] hmac(byte[] key, String text) {
+    private static byte[] hmac(byte[] key, String text) {
+        return mac(key).doFinal(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    private static Mac mac(byte[] key) {
         try {
-            hmac.init(new SecretKeySpec(key, HMAC));
-        } catch (GeneralSecurityException unusable) {
-            throw new IllegalStateException("any bytes are a key", unusable);
+            Mac mac = Mac.getInstance(HMAC);
+            mac.init(new SecretKeySpec(key, HMAC));
+            return mac;
+        } catch (GeneralSecurityException missing) {
+            throw new IllegalStateException("every Java has HmacSHA256", missing);
         }
-        return hmac.doFinal(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 }

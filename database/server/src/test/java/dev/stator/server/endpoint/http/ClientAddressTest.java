@@ -10,6 +10,7 @@ import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.Setting;
 import dev.stator.server.config.Settings;
 import dev.stator.server.config.TrustedProxies;
+import dev.stator.server.network.inbound.Headers;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.net.InetAddress;
@@ -37,7 +38,7 @@ class ClientAddressTest {
                         new InetSocketAddress(InetAddress.ofLiteral(peer), 1),
                         true,
                         proxies("10.0.1.0/24, 192.168.0.9, fd00:1::/32, ::1"))
-                .of(headers);
+                .of(Headers.of(headers));
     }
 
     @ParameterizedTest

@@ -1,7 +1,5 @@
 package dev.stator.server.endpoint.http;
 
-import static io.netty.handler.codec.http.HttpMethod.POST;
-import static io.netty.handler.codec.http.HttpVersion.HTTP_1_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +8,6 @@ import dev.stator.model.error.ApiError;
 import dev.stator.router.operations.tables.DescribeEndpointsRequest;
 import dev.stator.router.operations.tables.ListTablesRequest;
 import dev.stator.server.endpoint.http.RawClient.Response;
-import io.netty.handler.codec.http.DefaultHttpRequest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -212,7 +209,7 @@ class WireTest {
         Response response = client.exchange(ask.replace("POST / ", "POST " + url + " "));
         assertThat(response.status()).isEqualTo(400); // The handler of this test refuses it.
         assertThat(CALLS.remove().request()).isEqualTo(new DescribeEndpointsRequest(host));
-        assertThat(RequestTarget.of(new DefaultHttpRequest(HTTP_1_1, POST, url)).pathAndQuery())
+        assertThat(RequestTarget.of(url, null).pathAndQuery())
                 .as("what is signed")
                 .isEqualTo(signed);
         Response elsewhere = client.exchange("GET http://db.example/other HTTP/1.1\r\n\r\n");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
+import dev.stator.server.network.inbound.Headers;
 import dev.stator.server.security.signature.TestSigner.Signing;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -50,14 +51,22 @@ class SigV4VerifierTest {
     }
 
     private static SignedMessage message(String uri, HttpHeaders headers) {
+        return message(uri, Headers.of(headers));
+    }
+
+    private static SignedMessage message(String uri, Headers headers) {
         return new SignedMessage("POST", uri, headers, BODY, 0, BODY.length);
     }
 
     private static SignedMessage signed(Signing signing) {
+        return message("/", signedHeaders(signing));
+    }
+
+    private static HttpHeaders signedHeaders(Signing signing) {
         String authorization = TestSigner.authorization("localhost", TARGET, BODY, signing);
         HttpHeaders headers = headers(authorization);
         headers.set("X-Amz-Date", signing.date());
-        return message("/", headers);
+        return headers;
     }
 
     private static ApiError refusal(SigV4Verifier verifier, SignedMessage message) {
@@ -75,10 +84,24 @@ class SigV4VerifierTest {
     }
 
     @Test
+    void theSignedHeadersAreBounded() {
+        HttpHeaders headers = signedHeaders(SIGNING);
+        headers.set(
+                "Authorization",
+                headers.get("Authorization")
+                        .replace("SignedHeaders=", "SignedHeaders=" + "a;".repeat(100)));
+        assertThat(refusal(strict(), message("/", headers)).message())
+                .isEqualTo("SignedHeaders names more than 100 headers.");
+    }
+
+    @Test
     void commasWithoutBlanksAreLegal() {
-        SignedMessage message = signed(SIGNING);
-        message.headers()
-                .set("Authorization", message.headers().get("Authorization").replace(", ", ","));
+        HttpHeaders headers = signedHeaders(SIGNING);
+        SignedMessage message =
+                message(
+                        "/",
+                        headers.set(
+                                "Authorization", headers.get("Authorization").replace(", ", ",")));
         assertThat(strict().verify(message).accessKeyId()).isEqualTo("AKID");
     }
 
@@ -91,9 +114,7 @@ class SigV4VerifierTest {
     }
 
     private static SignedMessage signedWithToken(String token) {
-        SignedMessage message = signed(SIGNING);
-        message.headers().set("X-Amz-Security-Token", token);
-        return message;
+        return message("/", signedHeaders(SIGNING).set("X-Amz-Security-Token", token));
     }
 
     @Test
@@ -143,8 +164,9 @@ class SigV4VerifierTest {
         assertThat(refusal(strict(), message("/?a", good.headers())).message())
                 .startsWith(mismatch);
         assertThat(refusal(strict(), message("/a", good.headers())).message()).startsWith(mismatch);
-        good.headers().set("X-Amz-Target", "DynamoDB_20120810.DeleteTable");
-        assertThat(refusal(strict(), good))
+        HttpHeaders other =
+                signedHeaders(SIGNING).set("X-Amz-Target", "DynamoDB_20120810.DeleteTable");
+        assertThat(refusal(strict(), message("/", other)))
                 .isInstanceOf(ApiError.InvalidSignature.class)
                 .extracting(ApiError::message)
                 .asString()
@@ -220,7 +242,7 @@ class SigV4VerifierTest {
     @ParameterizedTest
     @MethodSource("wrongTimes")
     void aWrongTimeIsRefused(String date, ApiError error) {
-        HttpHeaders headers = signed(SIGNING).headers();
+        HttpHeaders headers = signedHeaders(SIGNING);
         headers.set("X-Amz-Date", date);
         assertThat(refusal(strict(), message("/", headers))).isEqualTo(error);
     }

@@ -31,6 +31,7 @@ import dev.stator.model.policy.Principal;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.CredentialsFile;
 import dev.stator.server.config.Identities;
+import dev.stator.server.network.inbound.Headers;
 import dev.stator.server.security.signature.CallerIdentity;
 import dev.stator.server.security.signature.CredentialStore;
 import dev.stator.server.security.signature.CredentialStore.AccessKey;
@@ -327,7 +328,7 @@ class TokenServiceTest {
         return SigV4Verifier.strict(
                         new SigV4Verifier.StrictConfig(
                                 store, "dynamodb", Optional.empty(), () -> time))
-                .verify(new SignedMessage("POST", "/", headers, new byte[0], 0, 0));
+                .verify(new SignedMessage("POST", "/", Headers.of(headers), new byte[0], 0, 0));
     }
 
     @Test

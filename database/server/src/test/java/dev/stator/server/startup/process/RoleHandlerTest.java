@@ -46,7 +46,7 @@ class RoleHandlerTest {
                         RouterCaches.ELSEWHERE,
                         new MemoryBudget(4L << 30, 2L << 30, 1));
         NodeRoles roles = NodeRoles.of(NodeRole.STORAGE, NodeRole.MEMDS);
-        NodeEntry self = new NodeEntry("a", "a", UNUSED, UNUSED, Path.of("unused"), roles, "");
+        NodeEntry self = new NodeEntry("a", "a", UNUSED, UNUSED, Path.of("unused"), roles, "", "");
         try (NodeRuntime node = new NodeRuntime(plan, files, _ -> {}, LoopThread::new, _ -> {});
                 HttpServer server = serve(new RoleHandler(self, null, node, () -> false));
                 HttpClient client = HttpClient.newHttpClient()) {
