@@ -35,6 +35,7 @@
     <module>packaging</module>
     <module>client-libraries/testing</module>
     <module>client-libraries/reporter</module>
+    <module>client-libraries/routing</module>
     <module>simulator</module>
     <module>benchmarks</module>
     <module>spec</module>
@@ -82,6 +83,7 @@
     <grpc.version>1.82.0</grpc.version>
     <mongodb.version>5.15.0</mongodb.version>
     <postgresql.version>42.7.15</postgresql.version>
+    <valkey.version>5.5.0</valkey.version>
 
     <!-- Where the program of a module begins, for the modules that are one. -->
     <main.class/>
@@ -264,7 +266,7 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version>
-          <!-- Only what other projects use is installed: the modules testing and reporter, and this file as their parent. -->
+          <!-- Only what other projects use is installed: the modules testing, reporter and routing, and this file as their parent. -->
           <configuration><skip>true</skip></configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>

@@ -21,6 +21,7 @@
     <dependency><groupId>dev.stator</groupId><artifactId>stator-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-reporter</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-routing</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- Built before: the tests run its archive, and the example that uses its jar. -->
     <dependency>
       <groupId>dev.stator</groupId>

@@ -16,6 +16,7 @@
     <dependency><groupId>dev.stator</groupId><artifactId>stator-simulator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.stator</groupId><artifactId>stator-reporter</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>dev.stator</groupId><artifactId>stator-routing</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- It does not run here, so it needs none of its libraries. -->
     <dependency>
       <groupId>dev.stator</groupId>

@@ -70,6 +70,7 @@ final class BillOfMaterials {
         }
         addJar(OWN, "stator-testing", build.version(), "");
         addJar(OWN, "stator-reporter", build.version(), "");
+        addJar(OWN, "stator-routing", build.version(), "");
     }
 
     private ObjectNode addJar(

@@ -59,6 +59,7 @@ class ArchitectureTest {
                     archive       | model replication protocol api interchange controlplane storagenode storageengine
                     tools         | model interchange
                     reporter      | ''
+                    routing       | ''
                     """)
     void aModuleUsesOnlyThoseThatItMay(String module, String allowed) {
         String[] packages =

@@ -79,6 +79,15 @@ final class ThreeProcesses {
         settings = "";
     }
 
+    /** Gives these nodes a clientUrl. Earlier releases do not know that key. */
+    void publish(List<String> names) throws IOException {
+        for (String name : names) {
+            String url = ", clientUrl: \"" + endpoint(name) + "\", dataDir";
+            entries.computeIfPresent(name, (_, entry) -> entry.replace(", dataDir", url));
+        }
+        Files.writeString(config, "nodes:\n" + String.join("", entries.values()));
+    }
+
     private void add(String name) throws IOException {
         String host = Loopback.host(entries.size() + 1);
         String http = host + ":" + Loopback.freePort(host);

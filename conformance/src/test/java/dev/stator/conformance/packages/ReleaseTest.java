@@ -98,7 +98,7 @@ class ReleaseTest {
     @Test
     void theJavaLibrariesNeedNoCheckout() throws Exception {
         String repository = "-Dmaven.repo.local=" + user.home().resolve("repository");
-        for (String library : List.of("testing", "reporter")) {
+        for (String library : List.of("testing", "reporter", "routing")) {
             String stem = release + "/stator-" + library + "-" + Checkout.version();
             assertThat(Path.of(stem + ".pom"))
                     .content()

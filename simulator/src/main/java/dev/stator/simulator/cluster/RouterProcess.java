@@ -24,6 +24,7 @@ import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
 import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
+import dev.stator.router.routing.UsedRoute;
 import dev.stator.router.transactions.Transactions;
 import dev.stator.simulator.engine.Latency;
 import dev.stator.simulator.plant.PlantedBug;
@@ -253,6 +254,12 @@ final class RouterProcess {
         @Override
         @NotSimulated
         public void awaitsLeader() {}
+
+        @Override
+        @NotSimulated
+        public @Nullable Consumer<UsedRoute> routeListener() {
+            return null;
+        }
 
         @Override
         public void decided(AccessRequest asked, Decision decision, boolean isEnforced) {

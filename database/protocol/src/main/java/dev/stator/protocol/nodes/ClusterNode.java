@@ -10,6 +10,7 @@ import dev.stator.replication.NodeId;
  * @param rpc its address for other nodes, as HOST:PORT; empty if they need none
  * @param isDraining whether its replicas move to other nodes, and it gets no new ones
  * @param rack its rack within the zone; empty if none is declared
+ * @param clientUrl the address that the operator has published for clients; empty if none
  */
 public record ClusterNode(
         NodeId node,
@@ -18,7 +19,19 @@ public record ClusterNode(
         String rpc,
         boolean isDraining,
         NodeRoles roles,
-        String rack) {
+        String rack,
+        String clientUrl) {
+    /** Creates a node without a published address. */
+    public ClusterNode(
+            NodeId node,
+            String zone,
+            String name,
+            String rpc,
+            boolean isDraining,
+            NodeRoles roles,
+            String rack) {
+        this(node, zone, name, rpc, isDraining, roles, rack, "");
+    }
 
     /** Creates a node without a rack. */
     public ClusterNode(
@@ -47,20 +60,24 @@ public record ClusterNode(
 
     /** Returns this node with another address. */
     public ClusterNode at(String address) {
-        return new ClusterNode(node, zone, name, address, isDraining, roles, rack);
+        return new ClusterNode(node, zone, name, address, isDraining, roles, rack, clientUrl);
     }
 
     public ClusterNode withDraining(boolean wanted) {
-        return new ClusterNode(node, zone, name, rpc, wanted, roles, rack);
+        return new ClusterNode(node, zone, name, rpc, wanted, roles, rack, clientUrl);
     }
 
     /** Returns this node with other roles. */
     public ClusterNode as(NodeRoles others) {
-        return new ClusterNode(node, zone, name, rpc, isDraining, others, rack);
+        return new ClusterNode(node, zone, name, rpc, isDraining, others, rack, clientUrl);
     }
 
     public ClusterNode inRack(String other) {
-        return new ClusterNode(node, zone, name, rpc, isDraining, roles, other);
+        return new ClusterNode(node, zone, name, rpc, isDraining, roles, other, clientUrl);
+    }
+
+    public ClusterNode withClientUrl(String url) {
+        return new ClusterNode(node, zone, name, rpc, isDraining, roles, rack, url);
     }
 
     /** Whether both are declared to be in one rack. Racks of two zones may have the same name. */

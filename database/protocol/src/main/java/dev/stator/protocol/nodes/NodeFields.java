@@ -18,6 +18,9 @@ public final class NodeFields {
     /** The bit above the roles: the name of a rack follows. */
     private static final int HAS_RACK = 1 << 5;
 
+    /** The next bit: the address for clients follows, after any rack. */
+    private static final int HAS_CLIENT_URL = 1 << 6;
+
     private NodeFields() {}
 
     public static void write(BinaryWriter writer, ClusterNode node) {
@@ -26,12 +29,17 @@ public final class NodeFields {
         writer.writeString(node.name());
         writer.writeString(node.rpc());
         boolean hasRack = !node.rack().isEmpty();
+        boolean hasClientUrl = !node.clientUrl().isEmpty();
         writer.writeByte(
                 (node.isDraining() ? DRAINING : 0)
                         | node.roles().code() << ROLES_SHIFT
-                        | (hasRack ? HAS_RACK : 0));
+                        | (hasRack ? HAS_RACK : 0)
+                        | (hasClientUrl ? HAS_CLIENT_URL : 0));
         if (hasRack) {
             writer.writeString(node.rack());
+        }
+        if (hasClientUrl) {
+            writer.writeString(node.clientUrl());
         }
     }
 
@@ -46,8 +54,9 @@ public final class NodeFields {
                         false);
         int rest = reader.readByte();
         return node.withDraining((rest & DRAINING) != 0)
-                .as(NodeRoles.ofCode((rest & ~HAS_RACK) >> ROLES_SHIFT))
-                .inRack((rest & HAS_RACK) == 0 ? "" : reader.readString());
+                .as(NodeRoles.ofCode((rest & ~(HAS_RACK | HAS_CLIENT_URL)) >> ROLES_SHIFT))
+                .inRack((rest & HAS_RACK) == 0 ? "" : reader.readString())
+                .withClientUrl((rest & HAS_CLIENT_URL) == 0 ? "" : reader.readString());
     }
 
     public static void write(BinaryWriter writer, NodeList nodes) {

@@ -247,6 +247,7 @@ public final class Described {
                 || (List.of("recovery", "restore", "restored", "global").contains(name)
                         && value == null)
                 || (name.equals("rack") && "".equals(value))
+                || (name.equals("clientUrl") && "".equals(value))
                 || (List.of("blind", "isStrict", "ofWrites").contains(name)
                         && Objects.equals(value, false))
                 || (List.of("waitMillis", "withheldBytes", "vectorBytes").contains(name)

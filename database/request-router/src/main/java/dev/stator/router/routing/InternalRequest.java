@@ -86,6 +86,11 @@ final class InternalRequest implements ApiRequest, Router.Requester, PendingCall
     }
 
     @Override
+    public @Nullable Consumer<UsedRoute> routeListener() {
+        return null;
+    }
+
+    @Override
     public boolean meetsOverload() {
         return client.meetsOverload();
     }

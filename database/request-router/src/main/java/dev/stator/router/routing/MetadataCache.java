@@ -205,10 +205,13 @@ final class MetadataCache {
         }
     }
 
-    /** Returns the group that holds a key, if it is cached. It does not query MemDS. */
     Optional<GroupId> cachedGroup(TableId table, PlacementKey key) {
-        return Optional.ofNullable(partitions.find(table, new PartitionSelector.At(key)))
-                .map(PartitionRoute::group);
+        return cachedRoute(table, key).map(PartitionRoute::group);
+    }
+
+    /** Returns the route to a key, if it is cached. It does not query MemDS. */
+    Optional<PartitionRoute> cachedRoute(TableId table, PlacementKey key) {
+        return Optional.ofNullable(partitions.find(table, new PartitionSelector.At(key)));
     }
 
     /**

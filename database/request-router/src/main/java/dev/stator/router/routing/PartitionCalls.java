@@ -1,7 +1,9 @@
 package dev.stator.router.routing;
 
+import dev.stator.api.catalogue.Operation;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.PartitionDescriptor;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -16,7 +18,10 @@ import dev.stator.router.operations.context.OperationContext.RangeOutcome;
 import dev.stator.router.operations.context.ShardReadRules;
 import dev.stator.router.routing.RequestRun.Completion;
 import dev.stator.router.transactions.Transactions;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +30,14 @@ import org.jspecify.annotations.Nullable;
  * is reserved for its result before the operation gets that.
  */
 final class PartitionCalls {
+    private static final Set<Operation> ON_ONE_KEY =
+            Set.of(
+                    Operation.GET_ITEM,
+                    Operation.PUT_ITEM,
+                    Operation.UPDATE_ITEM,
+                    Operation.DELETE_ITEM,
+                    Operation.QUERY);
+
     private final RouterCore core;
     private final RequestRun run;
     private final RequestCapacity capacity;
@@ -76,7 +89,7 @@ final class PartitionCalls {
                         ? new PartitionSelector.At(request.range().from())
                         : new PartitionSelector.Below(Optional.ofNullable(request.range().to()));
 
-        RangeReceiver receiver = new RangeReceiver(table, request, callCapacity, answer);
+        RangeReceiver receiver = new RangeReceiver(table, read, request, callCapacity, answer);
         RoutedCall<ToRange> call = new RoutedCall<>(core, read, selector, request, receiver);
         if (answer.register(call)) {
             admit(call, callCapacity, receiver);
@@ -148,11 +161,35 @@ final class PartitionCalls {
         }
     }
 
+    /**
+     * Tells the requester of the route as it is now, since the call may have found a new leader.
+     */
+    private void reportRoute(
+            TableDescriptor table, TableId read, PlacementKey key, PartitionRequest<?> request) {
+        Consumer<UsedRoute> listener = run.arrival().requester().routeListener();
+        if (listener == null || !ON_ONE_KEY.contains(run.operation())) {
+            return;
+        }
+        List<KeyAttribute> partitionKey =
+                table.schema().globalSecondaryIndexes().stream()
+                        .filter(index -> index.placement().id().equals(read))
+                        .findFirst()
+                        .map(index -> index.keySchema().partitionKey())
+                        .orElse(List.of(table.key().partitionKey()));
+        if (partitionKey.size() == 1) {
+            String name = partitionKey.getFirst().name();
+            core.metadataCache()
+                    .cachedRoute(read, key)
+                    .ifPresent(route ->
+                            listener.accept(new UsedRoute(name, route, request.needsLeader())));
+        }
+    }
+
     private final class ItemReceiver<R extends PartitionResponse.Served>
             implements RoutedCall.Receiver<R> {
         private final TableDescriptor table;
         private final PlacementKey key;
-        private final boolean write;
+        private final PartitionRequest<R> request;
         private final RequestCapacity.CallCapacity callCapacity;
         private final Completion<Outcome<R>> answer;
 
@@ -165,7 +202,7 @@ final class PartitionCalls {
             this.callCapacity = callCapacity;
             this.table = table;
             this.key = key;
-            this.write = request instanceof PartitionRequest.Write;
+            this.request = request;
             this.answer = answer;
         }
 
@@ -181,7 +218,8 @@ final class PartitionCalls {
                 failed(Overload.MEMORY.error(), true);
                 return;
             }
-            if (write) {
+            reportRoute(table, table.id(), key, request);
+            if (request instanceof PartitionRequest.Write) {
                 run.notePossibleWrite();
             }
 
@@ -215,17 +253,20 @@ final class PartitionCalls {
 
     private final class RangeReceiver implements RoutedCall.Receiver<ToRange> {
         private final TableDescriptor table;
+        private final TableId read;
         private final PartitionRequest.Range request;
         private final RequestCapacity.CallCapacity callCapacity;
         private final Completion<RangeOutcome> answer;
 
         RangeReceiver(
                 TableDescriptor table,
+                TableId read,
                 PartitionRequest.Range request,
                 RequestCapacity.CallCapacity callCapacity,
                 Completion<RangeOutcome> answer) {
             this.callCapacity = callCapacity;
             this.table = table;
+            this.read = read;
             this.request = request;
             this.answer = answer;
         }
@@ -238,6 +279,7 @@ final class PartitionCalls {
                 return;
             }
 
+            reportRoute(table, read, request.range().from(), request);
             answer.accept(
                     switch (response) {
                         case PartitionResponse.Page page ->

@@ -92,6 +92,9 @@ public final class Router {
          * first denial, with an error of its own, or with {@link Router#DRY_RUN_ENDED}.
          */
         boolean isDryRun();
+
+        /** Returns who learns the route of a request for one partition key, before its answer. */
+        @Nullable Consumer<UsedRoute> routeListener();
     }
 
     public static final ApiError DRY_RUN_ENDED = RouterErrors.DRY_RUN_ENDED;

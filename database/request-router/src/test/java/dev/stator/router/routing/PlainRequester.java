@@ -4,6 +4,7 @@ import dev.stator.model.policy.AccessRequest;
 import dev.stator.model.policy.Decision;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.capacity.ConsumedUnits;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A client that waits, and has memory for every answer. */
@@ -28,6 +29,11 @@ public interface PlainRequester extends Router.Requester {
 
     @Override
     default void awaitsLeader() {}
+
+    @Override
+    default @Nullable Consumer<UsedRoute> routeListener() {
+        return null;
+    }
 
     @Override
     default void decided(AccessRequest request, Decision decision, boolean isEnforced) {}

@@ -47,7 +47,15 @@ final class NodeEntries {
                             Parsers::name,
                             "A name that is shared by the nodes of one zone that fail together.")
                     .orElse("", "");
-    static final List<NestedKey<?>> KEYS = List.of(NAME, ZONE, RPC, HTTP, DATA_DIR, ROLES, RACK);
+    private static final NestedKey<String> CLIENT_URL =
+            NestedKey.text(
+                            "clientUrl",
+                            Parsers::clientUrl,
+                            "The URL at which clients reach this node, such as https://db1.example.com:8000. It is told to the clients that go straight to the leader.")
+                    .orElse("", "");
+
+    static final List<NestedKey<?>> KEYS =
+            List.of(NAME, ZONE, RPC, HTTP, CLIENT_URL, DATA_DIR, ROLES, RACK);
 
     private NodeEntries() {}
 
@@ -80,6 +88,7 @@ final class NodeEntries {
                         .orElseGet(() -> DATA_DIR.in(section));
         NodeRoles roles = ROLES.in(section);
         String rack = RACK.in(section);
+        String clientUrl = CLIENT_URL.in(section);
         NestedKey.refuseOthers(section, KEYS);
         if (rpc.port() == 0) {
             throw section.refuse(
@@ -93,7 +102,8 @@ final class NodeEntries {
                 http,
                 own.get(Setting.NODE_DATA_DIR).orElse(dataDir),
                 own.get(Setting.ROLES).orElse(roles),
-                rack);
+                rack,
+                clientUrl);
     }
 
     private static void refuseClash(ConfigSection section, NodeEntry node, List<NodeEntry> before) {
@@ -105,6 +115,14 @@ final class NodeEntries {
             if (other.rpc().equals(node.rpc())) {
                 throw section.refuse(
                         RPC.key(), node.rpc() + " is the address of node " + other.name());
+            }
+            if (!node.clientUrl().isEmpty() && other.clientUrl().equals(node.clientUrl())) {
+                throw section.refuse(
+                        CLIENT_URL.key(),
+                        node.clientUrl()
+                                + " is the address of node "
+                                + other.name()
+                                + ": each node needs its own, not that of a load balancer");
             }
             if (other.rpc().equals(node.http()) || other.http().equals(node.rpc())) {
                 throw section.refuse(

@@ -12,6 +12,7 @@ import java.nio.file.Path;
  * @param http where it answers clients if it is a router, and else probes only
  * @param dataDir its data directory, on its own host
  * @param rack its rack within the zone; empty if none is declared
+ * @param clientUrl where clients that route their requests reach it; empty if they are not told
  */
 public record NodeEntry(
         String name,
@@ -20,9 +21,10 @@ public record NodeEntry(
         Endpoint http,
         Path dataDir,
         NodeRoles roles,
-        String rack) {
+        String rack,
+        String clientUrl) {
     /** Creates an entry with all roles and no rack. */
     public NodeEntry(String name, String zone, Endpoint rpc, Endpoint http, Path dataDir) {
-        this(name, zone, rpc, http, dataDir, NodeRoles.ALL, "");
+        this(name, zone, rpc, http, dataDir, NodeRoles.ALL, "", "");
     }
 }

@@ -21,6 +21,7 @@ import org.slf4j.event.Level;
 /** The parsers for the values of settings. */
 public final class Parsers {
     private static final int NAME_LENGTH_MAX = 40;
+    private static final int CLIENT_URL_LENGTH_MAX = 200;
     private static final int WEBHOOKS_MAX = 8;
     private static final int TABLES_MAX = 1_000;
     private static final String ALERTMANAGER_PATH = "/api/v2/alerts";
@@ -185,6 +186,33 @@ public final class Parsers {
         }
         throw new ConfigException(
                 "'" + text + "' is not a period from 1s to 365d, such as 90m, 12h or 7d");
+    }
+
+    /** Reads a node's address for clients, and returns it as SCHEME://HOST:PORT. */
+    static String clientUrl(String text) {
+        if (text.length() > CLIENT_URL_LENGTH_MAX) {
+            throw new ConfigException(
+                    "the URL has more than " + CLIENT_URL_LENGTH_MAX + " characters");
+        }
+        try {
+            URI uri = new URI(text);
+            boolean isSecure = "https".equalsIgnoreCase(uri.getScheme());
+            int port = uri.getPort() >= 0 ? uri.getPort() : isSecure ? 443 : 80;
+            if ((isSecure || "http".equalsIgnoreCase(uri.getScheme()))
+                    && uri.getHost() != null
+                    && !uri.getHost().matches("0\\.0\\.0\\.0|\\[[0:]+]|.*%.*")
+                    && port > 0
+                    && port <= Endpoint.PORT_MAX
+                    && text.matches("[^/]*//[^/?#@]*/?")) {
+                return (uri.getScheme() + "://" + uri.getHost() + ":" + port)
+                        .toLowerCase(Locale.ROOT);
+            }
+        } catch (URISyntaxException _) {
+            // The error below names the expected form.
+        }
+        throw new ConfigException(
+                ConfigException.quotedUrl(text)
+                        + " is not an address that clients can call, such as https://db1.example.com:8000, without a user or a path");
     }
 
     /** Reads the address of a server that speaks the API of S3. */

@@ -709,13 +709,14 @@ public final class Setting<T> {
     private static String describeNodes(List<NodeEntry> nodes) {
         return nodes.stream()
                 .map(node ->
-                        "\n  %s: zone %s, rack '%s', rpc %s, http %s, dataDir %s, roles %s"
+                        "\n  %s: zone %s, rack '%s', rpc %s, http %s, clientUrl '%s', dataDir %s, roles %s"
                                 .formatted(
                                         node.name(),
                                         node.zone(),
                                         node.rack(),
                                         node.rpc(),
                                         node.http(),
+                                        node.clientUrl(),
                                         node.dataDir(),
                                         node.roles()))
                 .collect(Collectors.joining());

@@ -33,6 +33,7 @@ import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.endpoint.heap.HeapGuard;
 import dev.stator.server.endpoint.http.ApiCall;
 import dev.stator.server.endpoint.http.ApiHandler;
+import dev.stator.server.endpoint.http.PublishedNodes;
 import dev.stator.server.endpoint.json.PolicyReader;
 import dev.stator.server.endpoint.json.PolicyWarnings;
 import dev.stator.server.network.transport.Transport;
@@ -61,6 +62,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +87,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
 
     private final NodeId node;
     private volatile List<ClusterNode> cluster;
+    private volatile Predicate<NodeId> isUnresponsive = _ -> false;
+    private volatile PublishedNodes published;
     private final ClientAccess access;
     private final boolean inOneProcess;
     private final Transport transport;
@@ -123,6 +127,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
             MemoryBudget memory) {
         this.node = node;
         this.cluster = cluster;
+        this.published = published(node, cluster);
         this.access = access;
         this.identities = access::identities;
         this.policies = new StoredPolicies(() -> identities.get());
@@ -214,9 +219,19 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
         return meter;
     }
 
+    private PublishedNodes published(NodeId self, List<ClusterNode> nodes) {
+        return new PublishedNodes(self, nodes, other -> isUnresponsive.test(other));
+    }
+
+    /** Keeps the nodes that do not answer out of the routes that clients get. */
+    public void hideFromClients(Predicate<NodeId> unresponsive) {
+        isUnresponsive = unresponsive;
+    }
+
     /** Passes a new list of nodes to all routers. Any thread may call it. */
     public synchronized void setNodes(List<ClusterNode> nodes) {
         cluster = nodes;
+        published = published(node, nodes);
         byInstance.values().forEach(router -> router.setNodes(nodes));
     }
 
@@ -293,6 +308,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
             call.fail(refusal.get());
             return;
         }
+        call.offerRoutes(published);
         RouterRunner router = router(call.eventLoopIndex(), call.eventLoop());
         router.run(call.requestToRun(), callerOf(call, access), requesterOf(call));
     }

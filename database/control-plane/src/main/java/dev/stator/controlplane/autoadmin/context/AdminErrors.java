@@ -32,6 +32,10 @@ public final class AdminErrors {
             new ApiError.Validation(
                     "Nodes cannot join or be removed before all nodes of the cluster run a version of"
                             + " Stator that can");
+    public static final ApiError NO_CLIENT_URLS_YET =
+            new ApiError.Validation(
+                    "A clientUrl cannot be published before all nodes of the cluster run a version of Stator that knows it");
+
     public static final ApiError NO_RACKS_YET =
             new ApiError.Validation(
                     "Racks cannot be declared before all nodes of the cluster run a version of Stator"

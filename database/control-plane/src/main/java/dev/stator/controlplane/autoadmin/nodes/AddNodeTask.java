@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Adds a node to the cluster, or updates the address, roles or rack of a node that is in it. */
+/** Adds a node to the cluster, or updates the addresses, roles or rack of a node that is in it. */
 final class AddNodeTask extends NodesTask {
     private final ClusterNode added;
 
@@ -34,6 +34,8 @@ final class AddNodeTask extends NodesTask {
             fail(AdminErrors.NO_NODE_CHANGES_YET);
         } else if (!added.rack().isEmpty() && records().level() < FeatureLevel.PLACEMENT) {
             fail(AdminErrors.NO_RACKS_YET);
+        } else if (!added.clientUrl().isEmpty() && records().level() < FeatureLevel.CLIENT_URLS) {
+            fail(AdminErrors.NO_CLIENT_URLS_YET);
         } else if (listed.isPresent() && mayBeReplaced(listed.get())) {
             write(
                     before,
@@ -110,6 +112,12 @@ final class AddNodeTask extends NodesTask {
         }
         if (!known.rack().equals(added.rack())) {
             changes.add(added.rack().isEmpty() ? "is in no rack" : "is in rack " + added.rack());
+        }
+        if (!known.clientUrl().equals(added.clientUrl())) {
+            changes.add(
+                    added.clientUrl().isEmpty()
+                            ? "has no address for clients"
+                            : "has the address " + added.clientUrl() + " for clients");
         }
         return String.join(", and ", changes);
     }

@@ -20,6 +20,7 @@ import java.util.Optional;
  * Leaves            true; only if the node is drained
  * Roles             their names; only if the node lacks a role
  * Rack              only if one is declared
+ * ClientUrl         only if one is published
  * </pre>
  */
 final class NodeItems {
@@ -29,6 +30,7 @@ final class NodeItems {
     private static final String DRAINING = "Leaves";
     private static final String ROLES = "Roles";
     private static final String RACK = "Rack";
+    private static final String CLIENT_URL = "ClientUrl";
 
     private NodeItems() {}
 
@@ -48,6 +50,9 @@ final class NodeItems {
             }
             if (!node.rack().isEmpty()) {
                 entry.put(RACK, new AttributeValue.S(node.rack()));
+            }
+            if (!node.clientUrl().isEmpty()) {
+                entry.put(CLIENT_URL, new AttributeValue.S(node.clientUrl()));
             }
             encoded.add(entry.toMap());
         }
@@ -69,7 +74,10 @@ final class NodeItems {
                             SystemItems.string(entry, RPC),
                             entry.get(DRAINING) != null,
                             roles(SystemItems.list(entry, ROLES)),
-                            entry.get(RACK) == null ? "" : SystemItems.string(entry, RACK)));
+                            entry.get(RACK) == null ? "" : SystemItems.string(entry, RACK),
+                            entry.get(CLIENT_URL) == null
+                                    ? ""
+                                    : SystemItems.string(entry, CLIENT_URL)));
         }
         return nodes;
     }

@@ -90,6 +90,8 @@ class LevelsTest {
         assertThat(isTooEarly(new AddNode(fifth))).isEqualTo(level < 4);
         assertThat(isTooEarly(new ForwardedWrite(new RemoveNode("delta")))).isEqualTo(level < 4);
         assertThat(isTooEarly(new AddNode(fifth.inRack("r1")))).isEqualTo(level < 5);
+        assertThat(isTooEarly(new AddNode(fifth.withClientUrl("http://a:1"))))
+                .isEqualTo(level < 11);
         assertThat(isTooEarly(new ForwardedWrite(new ReplaceNode("delta")))).isEqualTo(level < 5);
     }
 

@@ -10,9 +10,11 @@ import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
+import dev.stator.router.routing.UsedRoute;
 import dev.stator.server.endpoint.json.ParseMemory;
 import dev.stator.server.security.signature.CallerIdentity;
 import io.netty.channel.EventLoop;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -174,6 +176,17 @@ public class ApiCall implements Router.Requester {
     /** The event loop of the connection. */
     public EventLoop eventLoop() {
         return loop().eventLoop();
+    }
+
+    /** Has the response name nodes and routes, if the client asks for them. */
+    public void offerRoutes(PublishedNodes nodes) {
+        exchange.offerRoutes(nodes);
+    }
+
+    @Override
+    public @Nullable Consumer<UsedRoute> routeListener() {
+        RoutingHeaders routing = exchange.routing();
+        return routing == null ? null : routing::setRoute;
     }
 
     @Override

@@ -13,7 +13,6 @@ import dev.stator.server.endpoint.http.BodyDecompression.RequestBody;
 import dev.stator.server.endpoint.requests.RequestLog;
 import dev.stator.server.security.signature.CallerIdentity;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpUtil;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -56,6 +55,9 @@ final class Exchange {
     /** Null unless the request is logged. */
     private @Nullable RequestLogging logging;
 
+    /** Null unless the client routes its requests. */
+    private @Nullable RoutingHeaders routing;
+
     Exchange(
             HttpConnection connection,
             RequestHead head,
@@ -70,7 +72,7 @@ final class Exchange {
                         connection.auditLog(), head, connection.sender(), accounting.measured());
         memory = connection.sender().memory();
         reservation = new Reservation(memory);
-        keepAlive = HttpUtil.isKeepAlive(head.request());
+        keepAlive = head.request().isKeepAlive();
         format = protocol.format();
     }
 
@@ -97,6 +99,14 @@ final class Exchange {
             ByteBuffer bytes = ByteBuffer.wrap(body.bytes(), body.offset(), body.length());
             logging = RequestLogging.begin(log, head, caller, bytes);
         }
+    }
+
+    void offerRoutes(PublishedNodes nodes) {
+        routing = RoutingHeaders.of(head.headers(), nodes);
+    }
+
+    @Nullable RoutingHeaders routing() {
+        return routing;
     }
 
     void consumed(ConsumedUnits units) {
@@ -320,6 +330,9 @@ final class Exchange {
     }
 
     void setResponse(Response response) {
+        if (routing != null) {
+            routing.addTo(response);
+        }
         this.response = head.method().equals(HttpMethod.HEAD) ? response.withoutBody() : response;
     }
 }

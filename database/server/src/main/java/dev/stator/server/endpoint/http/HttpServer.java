@@ -16,8 +16,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
@@ -34,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final int BACKLOG = 1024;
-    private static final int CHUNK_BYTES_MAX = 64 * 1024;
+
     private static final long SHUTDOWN_SECONDS = 5;
 
     private final ServerContext context;
@@ -162,15 +160,9 @@ public final class HttpServer implements AutoCloseable {
             return;
         }
         var _ = channel.closeFuture().addListener(closed -> connections.close(connection));
-        HttpServerConfig.Limits limits = context.config().limits();
-        HttpDecoderConfig decoding =
-                new HttpDecoderConfig()
-                        .setMaxInitialLineLength(limits.requestLineBytes())
-                        .setMaxHeaderSize(limits.headerBytes())
-                        .setMaxChunkSize(CHUNK_BYTES_MAX);
         context.tls()
                 .ifPresent(identity -> channel.pipeline().addLast(tls(context, identity, channel)));
-        channel.pipeline().addLast(new HttpRequestDecoder(decoding)).addLast(connection);
+        channel.pipeline().addLast(connection);
     }
 
     /** Returns a connection's TLS handler. The handshake has the same timeout as a body. */

@@ -7,6 +7,7 @@ import dev.stator.model.policy.Decision;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.router.routing.Router;
+import dev.stator.router.routing.UsedRoute;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,11 @@ public record LocalRequester(Consumer<ApiResponse> answered, Consumer<ApiError> 
     @Override
     public boolean hasLeft() {
         return false;
+    }
+
+    @Override
+    public @Nullable Consumer<UsedRoute> routeListener() {
+        return null;
     }
 
     @Override

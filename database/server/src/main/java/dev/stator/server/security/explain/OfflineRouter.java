@@ -30,6 +30,7 @@ import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
 import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
+import dev.stator.router.routing.UsedRoute;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.endpoint.json.ApiJson;
 import dev.stator.server.endpoint.json.PolicyReader;
@@ -44,6 +45,7 @@ import java.util.Queue;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -221,6 +223,11 @@ public final class OfflineRouter {
         @Override
         public boolean hasLeft() {
             return false;
+        }
+
+        @Override
+        public @Nullable Consumer<UsedRoute> routeListener() {
+            return null;
         }
 
         @Override

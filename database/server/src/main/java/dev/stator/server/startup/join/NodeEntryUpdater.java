@@ -15,7 +15,7 @@ import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps this node's address, roles and rack up to date in the cluster's list of nodes. */
+/** Keeps this node's addresses, roles and rack up to date in the cluster's list of nodes. */
 public record NodeEntryUpdater(
         ClusterNode self,
         KnownNodes nodes,
@@ -37,7 +37,9 @@ public record NodeEntryUpdater(
 
     private void check() {
         int level = featureLevel.getAsInt();
-        ClusterNode wanted = level >= FeatureLevel.PLACEMENT ? self : self.inRack("");
+        ClusterNode wanted =
+                self.inRack(level >= FeatureLevel.PLACEMENT ? self.rack() : "")
+                        .withClientUrl(level >= FeatureLevel.CLIENT_URLS ? self.clientUrl() : "");
         boolean isOutdated =
                 nodes.current()
                         .find(self.node())

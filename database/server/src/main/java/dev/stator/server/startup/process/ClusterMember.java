@@ -195,7 +195,10 @@ final class ClusterMember {
      */
     AutoCloseable start(NodeRuntime runtime, NodeStart entry) {
         ClusterNode ownEntry =
-                entry.config().entryOf(self).inRack(resources.config().self().rack());
+                entry.config()
+                        .entryOf(self)
+                        .inRack(resources.config().self().rack())
+                        .withClientUrl(resources.config().self().clientUrl());
         var host =
                 new Canaries.CanaryContext(
                         ownEntry,
@@ -208,6 +211,9 @@ final class ClusterMember {
         var roles = new StartedRoles(runtime, canaries);
         started = Optional.of(roles);
         runtime.raise(levels.inForce()); // The level may have risen before the runtime existed.
+        FailureDetector failures = network.failureDetector;
+        routers.hideFromClients(
+                other -> failures.isUnresponsive(other) || !failures.isReachable(other));
         nodes.subscribe(present -> setNodes(present, roles, entry));
         network.rpc.setShards(ShardCount.ofNode(initialCluster));
         network.rpc.onMessage(

@@ -44,6 +44,7 @@ import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
 import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
+import dev.stator.router.routing.UsedRoute;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
@@ -56,6 +57,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -426,6 +428,11 @@ class OperationAuthorizationTest {
 
         @Override
         public void awaitsLeader() {}
+
+        @Override
+        public @Nullable Consumer<UsedRoute> routeListener() {
+            return null;
+        }
 
         @Override
         public boolean isDryRun() {

@@ -1,0 +1,277 @@
+package dev.stator.routing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.stator.routing.Routes.Route;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one client knows of a cluster. It chooses the node of each attempt. Any thread may use it.
+ */
+final class Cluster {
+    static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** While a node has failed, the list of nodes is asked for this often. */
+    static final long LISTING_NANOS_AFTER_FAILURE = TimeUnit.MILLISECONDS.toNanos(250);
+
+    static final long ROUTE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** A node that no response has named for this long is the last resort, until the next list. */
+    static final long UNNAMED_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    private static final int NODES_MAX = 1_000;
+    private static final int SERVER_ERROR = 500;
+
+    private final String zone;
+    private final List<URI> endpoints;
+    private final LongSupplier clock;
+    private final Map<URI, Node> nodes = new HashMap<>();
+    private final Routes routes = new Routes();
+    private @Nullable URI home;
+    private long listingDueNanos;
+
+    /**
+     * @param home the client's endpoint; null to take that of its first request
+     * @param endpoints those that the application has given beside it
+     */
+    Cluster(String zone, @Nullable URI home, List<URI> endpoints, LongSupplier clock) {
+        this.zone = zone;
+        this.home = home;
+        this.endpoints = endpoints;
+        this.clock = clock;
+        listingDueNanos = clock.getAsLong();
+    }
+
+    /**
+     * Begins an attempt.
+     *
+     * @param endpoint where the SDK would send the request
+     * @param before the attempt of the same call that has failed, if any
+     */
+    synchronized Attempt begin(URI endpoint, @Nullable Target target, @Nullable Attempt before) {
+        if (before != null) {
+            before.end();
+        }
+        home = home == null ? endpoint : home;
+        if (!home.equals(endpoint)) {
+            // The request has an endpoint of its own, which may be another cluster's.
+            return new Attempt(new Node(endpoint), null, "changes", false);
+        }
+        long nowNanos = clock.getAsLong();
+        Node failed = before == null ? null : before.node;
+        Route route = target == null ? null : routes.find(target);
+        Node best = route == null ? null : best(route, target, usable(failed, nowNanos));
+        Node node = best != null ? best : any(endpoint, failed, nowNanos);
+        node.onAttempt(nowNanos);
+        String wanted = "changes";
+        if (target != null && (route == null || nowNanos - route.learntAtNanos() >= ROUTE_NANOS)) {
+            wanted += " route";
+        }
+        if (nowNanos - listingDueNanos >= 0) {
+            wanted += " nodes";
+        }
+        Attempt attempt = new Attempt(node, target, wanted, true);
+        attempt.refuser =
+                before != null && before.isServerError && !node.equals(failed) ? failed : null;
+        return attempt;
+    }
+
+    /** A retry leaves the zone of the node that has failed it, since a zone may fail as a whole. */
+    private static Predicate<Node> usable(@Nullable Node failed, long nowNanos) {
+        return node ->
+                node.wasNamed(UNNAMED_NANOS_MAX, nowNanos)
+                        && (failed == null || !node.sharesZoneWith(failed))
+                        && node.isUsable(nowNanos);
+    }
+
+    private @Nullable Node best(Route route, @Nullable Target target, Predicate<Node> usable) {
+        if (target != null && !target.needsLeader()) {
+            return nearest(route.replicas(), usable);
+        }
+        return route.leader() != null && usable.test(route.leader()) ? route.leader() : null;
+    }
+
+    /** Returns a random one of the usable nodes, from the own zone if that has any. */
+    private @Nullable Node nearest(Collection<Node> candidates, Predicate<Node> usable) {
+        List<Node> near = new ArrayList<>();
+        List<Node> far = new ArrayList<>();
+        for (Node node : candidates) {
+            if (usable.test(node)) {
+                (node.isIn(zone) ? near : far).add(node);
+            }
+        }
+        List<Node> chosen = near.isEmpty() ? far : near;
+        return chosen.isEmpty()
+                ? null
+                : chosen.get(ThreadLocalRandom.current().nextInt(chosen.size()));
+    }
+
+    /**
+     * Returns a usable node, or else an endpoint or another that has not failed, or else the one
+     * that has failed longest ago.
+     */
+    private Node any(URI endpoint, @Nullable Node avoided, long nowNanos) {
+        Node published = nearest(nodes.values(), usable(avoided, nowNanos));
+        if (published != null) {
+            return published;
+        }
+        List<Node> known = new ArrayList<>(List.of(nodes.computeIfAbsent(endpoint, Node::new)));
+        endpoints.stream()
+                .filter(this::mayCall)
+                .forEach(address -> known.add(nodes.computeIfAbsent(address, Node::new)));
+        nodes.values().stream()
+                .filter(node -> node.wasNamed(Long.MAX_VALUE, nowNanos))
+                .forEach(known::add);
+        return known.stream()
+                .filter(node -> !node.hasFailed(nowNanos))
+                .min(Comparator.comparing(node -> node.equals(avoided)))
+                .or(() ->
+                        known.stream()
+                                .max(Comparator.comparingLong(node -> node.restedNanos(nowNanos))))
+                .orElseThrow();
+    }
+
+    /** Returns the nodes that the words of a header with this name give. */
+    private List<Node> named(String header, String name, long nowNanos) {
+        List<Node> named = new ArrayList<>();
+        for (String value : values(header, name)) {
+            int at = value.indexOf('@');
+            URI address = Node.address(value.substring(at + 1)).filter(this::mayCall).orElse(null);
+            if (at > 0
+                    && address != null
+                    && (nodes.size() < NODES_MAX || nodes.containsKey(address))) {
+                Node node = nodes.computeIfAbsent(address, Node::new);
+                node.onNamed(value.substring(0, at), nowNanos);
+                named.add(node);
+            }
+        }
+        return named;
+    }
+
+    /** A client that was given TLS never goes without. */
+    private boolean mayCall(URI address) {
+        return address.getScheme().equals("https")
+                || (home != null && home.getScheme().equals("http"));
+    }
+
+    private static List<String> values(String header, String name) {
+        List<String> values = new ArrayList<>();
+        for (String word : header.split(" ", -1)) {
+            if (word.startsWith(name + "=")) {
+                values.add(word.substring(name.length() + 1));
+            }
+        }
+        return values;
+    }
+
+    private void learnRoute(String source, String header, long nowNanos) {
+        String key = String.join(" ", values(header, "key"));
+        String first = String.join(" ", values(header, "first"));
+        String last = String.join(" ", values(header, "last"));
+        if (!key.matches("([^ %]|%\\p{XDigit}{2})++")
+                || !(first + "-" + last).matches("[0-9a-f]{8}-[0-9a-f]{8}")
+                || first.compareTo(last) > 0) {
+            return; // Without the route, requests only take longer.
+        }
+        List<Node> replicas = named(header, "leader", nowNanos);
+        Node leader = replicas.isEmpty() ? null : replicas.get(0);
+        replicas.addAll(named(header, "follower", nowNanos));
+        Route route =
+                new Route(
+                        Long.parseLong(first, 16),
+                        Long.parseLong(last, 16),
+                        leader,
+                        List.copyOf(replicas),
+                        nowNanos);
+        routes.add(source, URLDecoder.decode(key, UTF_8), route);
+    }
+
+    private void learnNodes(String header, long nowNanos) {
+        named(header, "node", nowNanos);
+
+        nodes.values()
+                .removeIf(node ->
+                        !node.wasNamed(UNNAMED_NANOS_MAX, nowNanos)
+                                && !node.address().equals(home)
+                                && !endpoints.contains(node.address()));
+        boolean hasFailure =
+                nodes.values().stream()
+                        .anyMatch(node ->
+                                node.wasNamed(UNNAMED_NANOS_MAX, nowNanos)
+                                        && node.hasFailed(nowNanos));
+        listingDueNanos = nowNanos + (hasFailure ? LISTING_NANOS_AFTER_FAILURE : LISTING_NANOS);
+    }
+
+    /** One try of a call at one node. */
+    final class Attempt {
+        private final Node node;
+        private final @Nullable Target target;
+        private final String wanted;
+        private final boolean isOfCluster;
+        private boolean hasEnded;
+        private boolean isServerError;
+
+        /** The other node that has answered the attempt before with a server error. */
+        private @Nullable Node refuser;
+
+        private Attempt(Node node, @Nullable Target target, String wanted, boolean isOfCluster) {
+            this.node = node;
+            this.target = target;
+            this.wanted = wanted;
+            this.isOfCluster = isOfCluster;
+        }
+
+        URI address() {
+            return node.address();
+        }
+
+        /** Returns the value of the header X-Stator-Routing. */
+        String wanted() {
+            return wanted;
+        }
+
+        /** Takes the headers X-Stator-Route and X-Stator-Nodes, or empty texts in their place. */
+        void onResponse(int status, String route, String listing) {
+            synchronized (Cluster.this) {
+                long nowNanos = clock.getAsLong();
+                hasEnded = true;
+                isServerError = status >= SERVER_ERROR;
+                node.onResponse(isServerError);
+                if (refuser != null && !isServerError) {
+                    refuser.onFailure(nowNanos);
+                    listingDueNanos = nowNanos;
+                }
+                if (target != null && !route.isEmpty()) {
+                    learnRoute(target.source(), route, nowNanos);
+                }
+                if (isOfCluster && status == 200 && wanted.contains("nodes")) {
+                    learnNodes(listing, nowNanos);
+                }
+            }
+        }
+
+        /** Ends the attempt. If it has had no response, its node has failed. */
+        void end() {
+            synchronized (Cluster.this) {
+                if (!hasEnded) {
+                    hasEnded = true;
+                    long nowNanos = clock.getAsLong();
+                    node.onFailure(nowNanos);
+                    listingDueNanos = nowNanos;
+                }
+            }
+        }
+    }
+}
