@@ -33,6 +33,14 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>${grpc.version}</version></dependency>
     <dependency><groupId>org.mongodb</groupId><artifactId>mongodb-driver-sync</artifactId><version>${mongodb.version}</version></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version><scope>runtime</scope></dependency>
+    <!-- Its libraries are for JSON and Unix sockets, which are not used. -->
+    <dependency>
+      <groupId>io.valkey</groupId><artifactId>valkey-java</artifactId><version>${valkey.version}</version>
+      <exclusions>
+        <exclusion><groupId>org.json</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>com.kohlschutter.junixsocket</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>

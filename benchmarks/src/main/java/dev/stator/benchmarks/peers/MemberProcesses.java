@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.LongStream;
 
 /** The processes of one cluster, with their directory and their ports on the loopback address. */
 final class MemberProcesses {
@@ -183,9 +184,21 @@ final class MemberProcesses {
         }
     }
 
-    /** The processor time of all members so far. */
+    /** The processor time of all members so far, with that of the processes which they started. */
     long processorNanos() {
-        return clocks.stream().mapToLong(clock -> clock.nanos().orElse(0L)).sum();
+        return withChildren().map(pid -> ProcessClock.of(pid).nanosWithEndedChildren()).sum();
+    }
+
+    /** Returns the members and their children. PostgreSQL has one for each connection. */
+    private LongStream withChildren() {
+        List<Long> members = processes.stream().map(Process::pid).toList();
+        return ProcessHandle.allProcesses()
+                .filter(each ->
+                        members.contains(each.pid())
+                                || each.parent()
+                                        .filter(parent -> members.contains(parent.pid()))
+                                        .isPresent())
+                .mapToLong(ProcessHandle::pid);
     }
 
     /** Returns the processor time of the members' JIT compilers; empty if they have none. */
@@ -205,9 +218,9 @@ final class MemberProcesses {
 
     private long sumOf(String file, String field) {
         List<String> lines = new ArrayList<>();
-        for (Process process : processes) {
+        for (long pid : withChildren().toArray()) {
             try {
-                lines.addAll(Files.readAllLines(Path.of("/proc/" + process.pid() + "/" + file)));
+                lines.addAll(Files.readAllLines(Path.of("/proc/" + pid + "/" + file)));
             } catch (IOException ended) {
                 // The report names a member that has ended.
             }
@@ -221,6 +234,7 @@ final class MemberProcesses {
     /** Asks all members to end, and kills those that take longer. None starts afterwards. */
     synchronized void stop(Duration timeout) {
         isStopped = true;
+        List<ProcessHandle> children = processes.stream().flatMap(Process::children).toList();
         processes.forEach(Process::destroy);
         Instant deadline = Instant.now().plus(timeout);
         boolean isInterrupted = false;
@@ -232,6 +246,7 @@ final class MemberProcesses {
             }
             process.destroyForcibly().onExit().join();
         }
+        children.forEach(ProcessHandle::destroyForcibly);
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }

@@ -19,11 +19,8 @@ import dev.stator.tools.load.Workload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -59,7 +56,7 @@ final class MongoCluster implements Database {
     private final int[] fieldBytes;
     private final int batchItems;
 
-    private final List<ExecutorService> threads = new ArrayList<>();
+    private final BlockingCallers threads;
     private final Callers callers;
     private final MongoClient client;
     private final MongoCollection<BsonDocument> written;
@@ -96,15 +93,8 @@ final class MongoCluster implements Database {
                 written.withDocumentClass(RawBsonDocument.class)
                         .withReadConcern(ReadConcern.MAJORITY);
         this.eventual = consistent.withReadConcern(ReadConcern.LOCAL);
-        for (int i = 0; i < size.connections(); i++) {
-            threads.add(Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory()));
-        }
-        this.callers =
-                new Callers(
-                        (caller, request, callback) ->
-                                threads.get(caller)
-                                        .execute(() -> callback.complete(errorOf(request))),
-                        size.connections());
+        this.threads = new BlockingCallers(size.connections(), (_, request) -> errorOf(request));
+        this.callers = new Callers(threads, size.connections());
     }
 
     @Override
@@ -266,7 +256,7 @@ final class MongoCluster implements Database {
 
     @Override
     public void close() {
-        threads.forEach(ExecutorService::shutdown);
+        threads.close();
         client.close();
     }
 }

@@ -99,7 +99,10 @@ final class PeerComparison {
                         + " connections");
         try {
             for (SystemKind kind : plan.kinds()) {
-                MemberProcesses members = workspace.members(kind, size);
+                MemberProcesses members =
+                        kind == SystemKind.STATOR_ROUTED
+                                ? systems.getFirst().members()
+                                : workspace.members(kind, size);
                 start(new SystemUnderTest(kind, members, databases.of(kind, members, size)));
             }
             for (long keys : plan.keys()) {
@@ -128,8 +131,12 @@ final class PeerComparison {
         }
     }
 
+    private static boolean isSecondClient(SystemUnderTest system) {
+        return system.kind() == SystemKind.STATOR_ROUTED;
+    }
+
     private void stop(SystemUnderTest system) throws IOException {
-        systems.remove(system);
+        systems.removeIf(each -> each.members().equals(system.members()));
         system.database().close();
         workspace.release(system.members());
     }
@@ -147,7 +154,7 @@ final class PeerComparison {
     private void load(long keys) throws IOException, InterruptedException {
         Map<SystemUnderTest, ResultRow> all = new LinkedHashMap<>();
         systems.stream()
-                .filter(system -> system.loadedItems() < keys)
+                .filter(system -> system.loadedItems() < keys && !isSecondClient(system))
                 .forEach(system -> all.put(system, newRow(system, Workload.WRITE, keys)));
         long from =
                 all.keySet().stream().mapToLong(SystemUnderTest::loadedItems).min().orElse(keys);
@@ -191,6 +198,9 @@ final class PeerComparison {
                 }
             }
         }
+        systems.stream()
+                .filter(PeerComparison::isSecondClient)
+                .forEach(routed -> routed.markLoaded(systems.getFirst().loadedItems()));
         report.accept("\n" + ResultRow.LOAD_HEADER);
         all.values()
                 .forEach(each ->
@@ -370,7 +380,7 @@ final class PeerComparison {
 
     private long othersNanos(SystemUnderTest system) {
         return systems.stream()
-                .filter(each -> !each.equals(system))
+                .filter(each -> !each.members().equals(system.members()) && !isSecondClient(each))
                 .mapToLong(each -> each.members().processorNanos())
                 .sum();
     }

@@ -13,6 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
@@ -28,12 +29,14 @@ public final class PeersCommand {
     private final PeersOptions options = new PeersOptions();
     private final Map<SystemKind, Programs.Program> programs = new EnumMap<>(SystemKind.class);
 
+    private @Nullable StatorCluster stator;
+
     /** Set by Ctrl-C. What fails afterwards fails for that reason, and is not reported. */
     private volatile boolean isStopped;
 
     /**
-     * @param environment BENCH_ROOT is the checkout of Stator; PATH, ETCD and MONGOD lead to the
-     *     peers
+     * @param environment BENCH_ROOT is the checkout of Stator; PATH and their own variables lead to
+     *     the peers
      */
     public PeersCommand(PrintStream out, PrintStream errors, Map<String, String> environment) {
         this.out = out;
@@ -116,7 +119,14 @@ public final class PeersCommand {
     private Database database(SystemKind kind, MemberProcesses members, PeersPlan.Size size) {
         Programs.Program program = Objects.requireNonNull(programs.get(kind));
         return switch (kind) {
-            case STATOR, BASELINE -> new StatorCluster(program, members, size);
+            case STATOR -> {
+                stator = new StatorCluster(program, members, size, true);
+                yield stator;
+            }
+            case STATOR_ROUTED -> Objects.requireNonNull(stator).routed();
+            case BASELINE -> new StatorCluster(program, members, size, false);
+            case POSTGRESQL -> new PostgresCluster(program, members, size);
+            case VALKEY -> new ValkeyCluster(program, members, size);
             case ETCD -> new EtcdCluster(program, members, size);
             case MONGODB -> new MongoCluster(program, members, size);
         };

@@ -28,8 +28,8 @@ final class PeersOptions {
             option(
                     "--systems",
                     "LIST",
-                    "Which take part, of stator, baseline, etcd and mongodb.",
-                    "stator,etcd,mongodb");
+                    "Which take part, of stator, stator-routed (its cluster, with a client that asks the leaders), baseline, postgresql, valkey, etcd and mongodb.",
+                    "stator,stator-routed,postgresql,valkey,etcd,mongodb");
     private final OptionSpec keys =
             option(
                     "--keys",
@@ -55,7 +55,7 @@ final class PeersOptions {
             option(
                     "--memory",
                     "MIB",
-                    "Memory of each process of Stator, and cache of each of MongoDB. etcd uses the page cache.",
+                    "Memory of each process of Stator and Valkey, and cache of each of MongoDB. PostgreSQL gets half as shared buffers. etcd uses the page cache.",
                     "2048");
     private final OptionSpec warmUp =
             option(
@@ -99,11 +99,11 @@ final class PeersOptions {
         spec.usageMessage()
                 .sortOptions(false)
                 .description(
-                        "Three processes of Stator beside three members each of etcd and MongoDB, all durable on a majority.")
+                        "Three processes of Stator beside three members each of PostgreSQL, Valkey, etcd and MongoDB, all durable on a majority.")
                 .footer(
                         "",
-                        "The variables ETCD and MONGOD name the programs. Without them they are taken",
-                        "from the PATH, or fetched from conda-forge by micromamba.",
+                        "The variables POSTGRES, VALKEY_SERVER, ETCD and MONGOD name the programs. Without",
+                        "them they are taken from the PATH, or fetched from conda-forge by micromamba.",
                         "",
                         "With PEERS=\"dynoxide dynalite bare\", or some of these, it compares stator start",
                         "with them instead, and takes the options of stator bench.",
@@ -141,6 +141,9 @@ final class PeersOptions {
         if (kinds.contains(SystemKind.BASELINE) != baseline().isPresent()) {
             throw new IllegalArgumentException(
                     "--baseline and the system baseline need each other");
+        }
+        if (kinds.contains(SystemKind.STATOR_ROUTED) && !kinds.contains(SystemKind.STATOR)) {
+            throw new IllegalArgumentException("the system stator-routed needs stator");
         }
         return new PeersPlan(
                 kinds,

@@ -29,8 +29,10 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
             throws IOException, InterruptedException, BenchException {
         Path path =
                 switch (kind) {
-                    case STATOR -> root.resolve("stator");
+                    case STATOR, STATOR_ROUTED -> root.resolve("stator");
                     case BASELINE -> baseline.orElseThrow().toAbsolutePath();
+                    case POSTGRESQL -> peer("postgres", "postgres", List.of("postgresql=18"));
+                    case VALKEY -> peer("valkey-server", "valkey-server", List.of("valkey-server"));
                     case ETCD -> peer("etcd", "etcd", List.of("etcd"));
                     case MONGODB -> peer("mongod", "mongod", List.of("mongodb"));
                 };
@@ -80,7 +82,9 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
         if (installed.isPresent()) {
             return installed.get();
         }
-        Path prefix = root.resolve("benchmarks/peers/target").resolve(condaPackages.getFirst());
+        Path prefix =
+                root.resolve("benchmarks/peers/target")
+                        .resolve(condaPackages.getFirst().replace('=', '-'));
         Path fetched = prefix.resolve("bin").resolve(file);
         if (!Files.isExecutable(fetched)) {
             Path micromamba =
@@ -114,7 +118,7 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
     }
 
     private static String variable(String name) {
-        return name.toUpperCase(Locale.ROOT);
+        return name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
     private Optional<Path> installed(String name) throws BenchException {

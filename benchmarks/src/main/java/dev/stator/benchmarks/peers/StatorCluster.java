@@ -15,6 +15,7 @@ import dev.stator.tools.load.Driver;
 import dev.stator.tools.load.Pacing;
 import dev.stator.tools.load.RequestSource;
 import dev.stator.tools.load.RequestStats;
+import dev.stator.tools.load.RoutedDriver;
 import dev.stator.tools.load.TableLoader;
 import dev.stator.tools.load.TableSpec;
 import dev.stator.tools.load.Workload;
@@ -52,8 +53,17 @@ final class StatorCluster implements Database {
     private final SplittableRandom random = new SplittableRandom(1);
     private final BenchClient client;
     private final TableLoader loader;
+    private final boolean publishesAddresses;
 
-    StatorCluster(Programs.Program program, MemberProcesses members, PeersPlan.Size size) {
+    /**
+     * @param publishesAddresses false for a build that may not know the key clientUrl
+     */
+    StatorCluster(
+            Programs.Program program,
+            MemberProcesses members,
+            PeersPlan.Size size,
+            boolean publishesAddresses) {
+        this.publishesAddresses = publishesAddresses;
         this.program = program;
         this.members = members;
         this.size = size;
@@ -164,13 +174,16 @@ final class StatorCluster implements Database {
         for (int member = 0; member < MemberProcesses.COUNT; member++) {
             String name = MemberProcesses.name(member);
             text.append(
-                    "  - {name: %s, zone: %s, rpc: \"%s\", http: \"%s\", dataDir: %s}\n"
+                    "  - {name: %s, zone: %s, rpc: \"%s\", http: \"%s\", dataDir: %s%s}\n"
                             .formatted(
                                     name,
                                     name,
                                     members.peerAddress(member),
                                     members.clientAddress(member),
-                                    name));
+                                    name,
+                                    publishesAddresses
+                                            ? ", clientUrl: \"" + endpoints.get(member).uri() + "\""
+                                            : ""));
         }
         return text.toString();
     }
@@ -198,6 +211,57 @@ final class StatorCluster implements Database {
             sources.add(RequestSource.of(workload, tables, space, random.split()));
         }
         return client.drive(workload.label(), sources, new Pacing.ClosedLoop(), nanos);
+    }
+
+    /** Returns a second client of this cluster, which sends each request to its leader. */
+    Database routed() {
+        return new Database() {
+            @Override
+            public void start() {}
+
+            @Override
+            public String description() {
+                return "the same cluster; the client follows the routes, as the plug-in does";
+            }
+
+            @Override
+            public void load(long from, long to) {
+                throw new IllegalStateException("the first client loads the table");
+            }
+
+            @Override
+            public boolean prepare(Workload workload, long keys) {
+                return workload.form() == TableSpec.Form.ITEMS;
+            }
+
+            @Override
+            public String leaders() {
+                return "the client asks the leader of each key";
+            }
+
+            @Override
+            public RequestStats run(Workload workload, long keys, long nanos)
+                    throws InterruptedException, BenchException {
+                return runRouted(workload, keys, nanos);
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    /** It connects for each run, since a node closes a connection that waits through a load. */
+    private RequestStats runRouted(Workload workload, long keys, long nanos)
+            throws InterruptedException, BenchException {
+        Driver.Settings settings = new Driver.Settings(size.connections(), TIMEOUT_MILLIS);
+        try (RoutedDriver driver = new RoutedDriver(loop, endpoints, credentials, settings)) {
+            driver.connect();
+            RequestSource.KeySpace space =
+                    new RequestSource.KeySpace(keys, PeersPlan.distribution(workload));
+            return driver.run(RequestSource.of(workload, tables, space, random.split()), nanos);
+        } catch (IOException e) {
+            throw new BenchException("cannot connect: " + e.getMessage());
+        }
     }
 
     @Override

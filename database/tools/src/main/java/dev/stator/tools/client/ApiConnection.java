@@ -54,13 +54,23 @@ public final class ApiConnection extends ChannelInboundHandlerAdapter {
 
     /** Sends a request; none may be in flight. */
     public void send(RequestSigner signer, String operation, byte[] body, int bodyLength) {
+        send(signer, operation, "", body, bodyLength);
+    }
+
+    /**
+     * Sends a request with further headers, which are not signed.
+     *
+     * @param headers each begins with CR LF
+     */
+    public void send(
+            RequestSigner signer, String operation, String headers, byte[] body, int bodyLength) {
         if (waiting) {
             throw new IllegalStateException("a request is under way");
         }
         ChannelHandlerContext channel = Objects.requireNonNull(context, "not connected");
         waiting = true;
         ByteBuf request = channel.alloc().directBuffer(RequestSigner.sizeBytesMax(bodyLength));
-        signer.write(operation, body, bodyLength, request);
+        signer.write(operation, headers, body, bodyLength, request);
         channel.writeAndFlush(request, channel.voidPromise());
     }
 

@@ -70,6 +70,13 @@ public final class RequestSigner {
      *     DynamoDBStreams_20120810.GetRecords
      */
     public void write(String operation, byte[] body, int bodyLength, ByteBuf target) {
+        write(operation, "", body, bodyLength, target);
+    }
+
+    /**
+     * @param headers further ones, which are not signed; each begins with CR LF
+     */
+    void write(String operation, String headers, byte[] body, int bodyLength, ByteBuf target) {
         refresh();
         Head head = heads.computeIfAbsent(operation, this::head);
         byte[] signature =
@@ -77,6 +84,7 @@ public final class RequestSigner {
                         .sign(head.canonical, head.stringToSign, body, bodyLength);
         target.writeBytes(head.wire).writeBytes(signature).writeBytes(CONTENT_LENGTH);
         target.writeCharSequence(Integer.toString(bodyLength), ISO_8859_1);
+        target.writeCharSequence(headers, ISO_8859_1);
         target.writeBytes(END_OF_HEAD).writeBytes(body, 0, bodyLength);
     }
 

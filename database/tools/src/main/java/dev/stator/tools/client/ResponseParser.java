@@ -7,6 +7,7 @@ import dev.stator.interchange.json.ErrorAnswer;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses a connection's HTTP/1.1 responses, one at a time, with a Content-Length or in chunks (RFC
@@ -35,6 +36,7 @@ public final class ResponseParser {
     private boolean chunked;
     private boolean lastOfConnection;
     private int chunkCursor;
+    private @Nullable String route;
 
     ResponseParser() {
         clear();
@@ -51,6 +53,7 @@ public final class ResponseParser {
         chunked = false;
         lastOfConnection = false;
         chunkCursor = 0;
+        route = null;
     }
 
     /** Returns the buffer, with that much free space from {@link #writeIndex} on. */
@@ -136,6 +139,8 @@ public final class ResponseParser {
             sentCrc = number(value(from), to);
         } else if (isNamed("transfer-encoding", from, to)) {
             chunked = true;
+        } else if (isNamed("x-stator-route", from, to)) {
+            route = new String(bytes, value(from), to - value(from), US_ASCII);
         } else if (isNamed("connection", from, to)) {
             lastOfConnection = (bytes[value(from)] | 0x20) == 'c';
         }
@@ -222,6 +227,11 @@ public final class ResponseParser {
             throw new MalformedAnswerException("no size of a chunk");
         }
         return number;
+    }
+
+    /** Returns the header X-Stator-Route. */
+    public @Nullable String route() {
+        return route;
     }
 
     /** The HTTP status. */

@@ -32,6 +32,8 @@ public final class ProcessClock {
     private static final int USER_TICKS = 11;
 
     private static final int SYSTEM_TICKS = 12;
+    private static final int CHILDREN_USER_TICKS = 13;
+    private static final int CHILDREN_SYSTEM_TICKS = 14;
     private static final int INODE = 9;
 
     /** Linux cuts the names of HotSpot's compiler threads to 15 characters. */
@@ -117,9 +119,20 @@ public final class ProcessClock {
                 .map(Duration::toNanos);
     }
 
-    private static long nanosOf(String line) {
+    /** Returns the processor time with that of the children that have ended; zero if unknown. */
+    public long nanosWithEndedChildren() {
+        long own = nanos().orElse(0L);
+        try {
+            String line = Files.readString(Path.of("/proc/" + pid + "/stat"), ISO_8859_1);
+            return own + nanosOf(line, CHILDREN_USER_TICKS, CHILDREN_SYSTEM_TICKS);
+        } catch (IOException endedOrNoLinux) {
+            return own;
+        }
+    }
+
+    private static long nanosOf(String line, int userField, int systemField) {
         String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
-        return (Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[SYSTEM_TICKS]))
+        return (Long.parseLong(fields[userField]) + Long.parseLong(fields[systemField]))
                 * NANOS_PER_TICK;
     }
 
@@ -134,7 +147,7 @@ public final class ProcessClock {
             try {
                 String line = Files.readString(thread.toPath().resolve("stat"), ISO_8859_1);
                 if (COMPILER.matcher(line).find()) {
-                    nanosByCompiler.put(thread.toPath(), nanosOf(line));
+                    nanosByCompiler.put(thread.toPath(), nanosOf(line, USER_TICKS, SYSTEM_TICKS));
                 }
             } catch (IOException ended) {
                 // The thread has ended since it was listed.
