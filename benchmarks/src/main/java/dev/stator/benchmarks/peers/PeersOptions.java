@@ -102,8 +102,9 @@ final class PeersOptions {
                         "Three processes of Stator beside three members each of PostgreSQL, Valkey, etcd and MongoDB, all durable on a majority.")
                 .footer(
                         "",
-                        "The variables POSTGRES, VALKEY_SERVER, ETCD and MONGOD name the programs. Without",
-                        "them they are taken from the PATH, or fetched from conda-forge by micromamba.",
+                        "The variables POSTGRESQL, VALKEY_SERVER, ETCD and MONGOD name the servers' programs.",
+                        "Without them they are fetched from conda-forge by micromamba, unless the PATH has",
+                        "valkey-server, etcd or mongod.",
                         "",
                         "With PEERS=\"dynoxide dynalite bare\", or some of these, it compares stator start",
                         "with them instead, and takes the options of stator bench.",

@@ -26,7 +26,7 @@ final class PostgresPrograms {
 
     PostgresPrograms(Path postgres, MemberProcesses members)
             throws IOException, InterruptedException, BenchException {
-        this.postgres = postgres;
+        this.postgres = postgres.toRealPath(); // The other programs are beside it.
         this.members = members;
         Path home = members.directory();
         Programs.output(List.of("chmod", "700", home.toString()));

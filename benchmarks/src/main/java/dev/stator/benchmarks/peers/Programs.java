@@ -31,7 +31,8 @@ record Programs(Path root, Map<String, String> environment, Consumer<String> not
                 switch (kind) {
                     case STATOR, STATOR_ROUTED -> root.resolve("stator");
                     case BASELINE -> baseline.orElseThrow().toAbsolutePath();
-                    case POSTGRESQL -> peer("postgres", "postgres", List.of("postgresql=18"));
+                    // A postgres on the PATH is seldom of this version.
+                    case POSTGRESQL -> peer("postgresql", "postgres", List.of("postgresql=18"));
                     case VALKEY -> peer("valkey-server", "valkey-server", List.of("valkey-server"));
                     case ETCD -> peer("etcd", "etcd", List.of("etcd"));
                     case MONGODB -> peer("mongod", "mongod", List.of("mongodb"));
