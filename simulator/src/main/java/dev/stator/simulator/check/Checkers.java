@@ -94,9 +94,6 @@ public final class Checkers implements ClusterObserver {
                             if (isShared(batch)) {
                                 simulation.happened(RareEvent.SHARED_ENTRY);
                             }
-                            if (preparesSeveral(batch)) {
-                                simulation.happened(RareEvent.SHARED_PREPARES);
-                            }
                         });
         this.serving = new ServingLeaderChecker(simulation, guarantees, violations);
         this.roles = new RoleChecker(simulation, violations);
@@ -405,15 +402,6 @@ public final class Checkers implements ClusterObserver {
             text.append("\n      at ").append(trace[i]);
         }
         return text.toString();
-    }
-
-    private static boolean preparesSeveral(StoreBatch batch) {
-        return batch.writes().stream()
-                        .filter(write ->
-                                write instanceof StoreWrite.Put && StoreKey.isRow(write.key()))
-                        .filter(write -> StoreKey.isPrepared(write.key()))
-                        .count()
-                > 1;
     }
 
     private static boolean isShared(StoreBatch batch) {

@@ -92,12 +92,6 @@ final class ItemVersions implements ShardMonitor {
                         .filter(write ->
                                 write instanceof StoreWrite.Delete && StoreKey.isItem(write.key()))
                         .count();
-        // Another transaction of the entry may have raised it, by its check of a missing item.
-        long finishes =
-                batch.writes().stream()
-                        .filter(write ->
-                                StoreKey.isRow(write.key()) && StoreKey.isPrepared(write.key()))
-                        .count();
         for (StoreWrite write : batch.writes()) {
             if (StoreKey.isItem(write.key())) {
                 StoreValue value = write instanceof StoreWrite.Put put ? put.value() : null;
@@ -105,10 +99,7 @@ final class ItemVersions implements ShardMonitor {
                         .computeIfAbsent(StoreKey.placementKey(write.key()), _ -> new ArrayList<>())
                         .add(
                                 new TimedVersion(
-                                        value,
-                                        highest,
-                                        isRaised && deletes == 1 && finishes <= 1,
-                                        timeRecord));
+                                        value, highest, isRaised && deletes == 1, timeRecord));
             }
         }
     }

@@ -83,7 +83,6 @@ final class StoredLevels {
             case Command.SplitOff _, Command.SplitDeclined _ -> 6;
             case Command.RecordsInLog _ -> 8;
             case Command.Scrubbed _ -> 9;
-            case Command.Combined _ -> 11;
             case Command.TimestampsBounded _, Command.TombstonePurged _ -> 10;
         };
     }

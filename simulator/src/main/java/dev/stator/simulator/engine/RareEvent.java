@@ -154,7 +154,6 @@ public enum RareEvent {
     // Requests
     BLIND_DELETE("a leader logs the delete of an item that is not there, since it has not read it"),
     SHARED_ENTRY("several writes of a batch share an entry of the log"),
-    SHARED_PREPARES("the prepares of several items share an entry of the log"),
     WRITES_TO_ONE_KEY("a write comes to an item while another write to it is in flight"),
     CONDITION_FAILED("a condition does not hold"),
     OUTCOME_UNKNOWN("the outcome of a write is unknown"),

@@ -74,10 +74,6 @@ final class AnswersUncommitted implements ShardInterceptor {
                     finished.change()
                             .map(encoded -> changes(CommandCodec.decode(encoded)))
                             .orElse(List.of());
-            case Command.Combined combined ->
-                    combined.parts().stream()
-                            .flatMap(part -> changes(CommandCodec.decode(part)).stream())
-                            .toList();
             case Command.Prepared _,
                     Command.IndexChanges _,
                     Command.ExpiriesChanged _,

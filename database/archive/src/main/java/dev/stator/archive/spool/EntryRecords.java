@@ -50,10 +50,6 @@ public final class EntryRecords {
                     finished.change()
                             .map(change -> changesOf(CommandCodec.decode(change)))
                             .orElse(List.of());
-            case Command.Combined combined ->
-                    combined.parts().stream()
-                            .flatMap(part -> changesOf(CommandCodec.decode(part)).stream())
-                            .toList();
             case Command.Prepared _,
                     Command.ExpiriesChanged _,
                     Command.TableDefined _,

@@ -71,32 +71,6 @@ class EntryRecordsTest {
     }
 
     @Test
-    void anEntryThatEndsSeveralItemsGivesTheVersionOfEachThatChanged() {
-        PlacementKey deleted = new PlacementKey(Bytes.wrap(new byte[] {8}));
-        PlacementKey checked = new PlacementKey(Bytes.wrap(new byte[] {9}));
-        Command delete = new Command.Changes(List.of(new Change.Delete(deleted, 70)));
-        List<EncodedCommand> parts =
-                List.of(
-                        encoded(
-                                new Command.TransactionFinished(
-                                        KEY,
-                                        TRANSACTION,
-                                        Optional.of(encoded(new Command.Changes(PUT))),
-                                        0)),
-                        encoded(
-                                new Command.TransactionFinished(
-                                        checked, TRANSACTION, Optional.empty(), 70)),
-                        encoded(
-                                new Command.TransactionFinished(
-                                        deleted, TRANSACTION, Optional.of(encoded(delete)), 0)));
-
-        assertThat(versionsOf(new Command.Combined(parts)))
-                .containsExactly(
-                        new ItemVersion(KEY, 70, Bytes.wrap(ITEM.bytes())),
-                        new ItemVersion(deleted, 70, null));
-    }
-
-    @Test
     void aReplicatedItemIsArchivedAtItsLocalTimeAndAPurgeNotAtAll() {
         StoredItem theirs =
                 ITEM.with(new dev.stator.protocol.items.Version(1, "there", false), "here");

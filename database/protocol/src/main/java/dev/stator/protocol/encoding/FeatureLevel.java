@@ -260,9 +260,6 @@ public final class FeatureLevel {
     /** Auto-admin removes all that an account has. */
     public static final int CLEARED_ACCOUNTS = 11;
 
-    /** The prepares of several items share a log entry, and so do their finishes. */
-    public static final int COMBINED_ENTRIES = 11;
-
     /** The list of nodes has the addresses that the operator has published for clients. */
     public static final int CLIENT_URLS = 11;
 

@@ -62,7 +62,6 @@ public record ChangeRecord(long lsn, long recordedBytes, Command.RecordedChanges
                     finished.change().flatMap(change -> in(lsn, change, recordedBefore));
             case Command.TrackedChange tracked -> in(lsn, tracked.change(), recordedBefore);
             case Command.Changes _,
-                    Command.Combined _,
                     Command.ExpiriesChanged _,
                     Command.Prepared _,
                     Command.TableDefined _,

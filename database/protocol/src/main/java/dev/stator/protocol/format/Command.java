@@ -158,18 +158,6 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * Transactions prepare several items, or end for several items.
-     *
-     * @param parts all {@link Prepared}, or all {@link TransactionFinished} with no other change
-     *     than {@link Changes}. They have different keys, and no time records
-     */
-    record Combined(List<EncodedCommand> parts) implements Command {
-        public Combined {
-            parts = List.copyOf(parts);
-        }
-    }
-
-    /**
      * Updates the stored expiry times, and changes no item.
      *
      * @param added the times of items that were written before time to live was enabled

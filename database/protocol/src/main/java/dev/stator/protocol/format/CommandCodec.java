@@ -55,8 +55,6 @@ import java.util.SequencedMap;
  * stamped-change := tracked-change version round(varint) local(1)     kind 17; see VersionFields
  * tombstone-purged := key timestamp(8)                                kind 18
  * tombstones-dropped := streamed(1) metadata                          kind 19; as kinds 3 and 11
- * prepares := count(varint) (length(varint) command)*                 kind 20; each of kind 7
- * finishes := count(varint) (length(varint) command)*                 kind 21; each of kind 8
  * </pre>
  *
  * A replica that meets a version or kind that it does not know cannot apply the entry; so a new one
@@ -94,8 +92,6 @@ public final class CommandCodec {
     private static final int KIND_STAMPED_CHANGE = 17;
     private static final int KIND_TOMBSTONE_PURGED = 18;
     private static final int KIND_TOMBSTONES_DROPPED = 19;
-    private static final int KIND_PREPARES = 20;
-    private static final int KIND_FINISHES = 21;
 
     private static final int CHANGE_PUT = 1;
     private static final int CHANGE_DELETE = 2;
@@ -132,7 +128,6 @@ public final class CommandCodec {
             }
             case Command.Prepared prepared -> encode(prepared);
             case Command.TransactionFinished finished -> encode(finished);
-            case Command.Combined combined -> encode(combined);
             case Command.TableDefined defined -> encode(defined);
             case Command.TombstonePurged(PlacementKey key, long micros) -> {
                 BinaryWriter writer = start(KIND_TOMBSTONE_PURGED, INTENT_BYTES);
@@ -193,8 +188,7 @@ public final class CommandCodec {
                     KIND_RECORDS_TRUNCATED,
                     KIND_RECORDS_IN_LOG,
                     KIND_SPLIT_DECLINED,
-                    KIND_TRANSACTION_FINISHED,
-                    KIND_FINISHES ->
+                    KIND_TRANSACTION_FINISHED ->
                     false;
             default -> true;
         };
@@ -303,37 +297,6 @@ public final class CommandCodec {
         finished.change().ifPresent(change -> write(writer, change));
         writer.writeVarint(finished.unchangedAtMicros());
         return writer.toByteArray();
-    }
-
-    private static byte[] encode(Command.Combined combined) {
-        List<EncodedCommand> parts = combined.parts();
-        int bytes = parts.stream().mapToInt(part -> HEADER_BYTES + part.sizeBytes()).sum();
-        int kind = parts.getFirst().at(1) == KIND_PREPARED ? KIND_PREPARES : KIND_FINISHES;
-        BinaryWriter writer = start(kind, HEADER_BYTES + bytes);
-        writer.writeVarint(parts.size());
-        parts.forEach(part -> write(writer, part));
-        return writer.toByteArray();
-    }
-
-    private static Command.Combined readCombined(BinaryReader reader, int partKind) {
-        List<EncodedCommand> parts = new ArrayList<>();
-        for (int left = reader.readCount(MIN_CHANGE_BYTES); left > 0; left--) {
-            EncodedCommand part = EncodedCommand.read(reader);
-            if (part.at(1) != partKind || (partKind != KIND_PREPARED && !finishesPlainly(part))) {
-                throw new MalformedEncodingException("a part of a command has the wrong kind");
-            }
-            parts.add(part);
-        }
-        if (parts.isEmpty()) {
-            throw new MalformedEncodingException("a command without parts");
-        }
-        return new Command.Combined(parts);
-    }
-
-    /** Streams and indexes number their records by entries, so no part may have such a record. */
-    private static boolean finishesPlainly(EncodedCommand part) {
-        return decode(part) instanceof Command.TransactionFinished finished
-                && finished.change().map(CommandCodec::changesItemsOnly).orElse(true);
     }
 
     private static void write(BinaryWriter writer, EncodedCommand command) {
@@ -509,8 +472,6 @@ public final class CommandCodec {
             case KIND_EXPIRIES_CHANGED -> ExpiryFields.read(reader);
             case KIND_PREPARED -> readPrepared(reader);
             case KIND_TRANSACTION_FINISHED -> readFinished(reader);
-            case KIND_PREPARES -> readCombined(reader, KIND_PREPARED);
-            case KIND_FINISHES -> readCombined(reader, KIND_TRANSACTION_FINISHED);
             case KIND_SPLIT_OFF -> SplitFields.read(reader);
             case KIND_SPLIT_DECLINED -> new Command.SplitDeclined(new GroupId(reader.readVarint()));
             default -> throw new MalformedEncodingException("unknown kind of command: " + kind);

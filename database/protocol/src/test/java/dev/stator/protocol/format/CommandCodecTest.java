@@ -115,56 +115,6 @@ class CommandCodecTest {
                 "01" + "08" + "02cafe" + ids + "00" + "07");
     }
 
-    private static Command combined(Command... parts) {
-        return new Command.Combined(Arrays.stream(parts).map(CommandCodecTest::encoded).toList());
-    }
-
-    private static EncodedCommand encoded(Command command) {
-        return EncodedCommand.of(CommandCodec.encode(command));
-    }
-
-    @Test
-    void sharedPreparesWaitForSpaceOnTheDiskAndSharedFinishesDoNot() {
-        TransactionId id = new TransactionId(1, 2);
-        String ids = "0000000000000001" + "0000000000000002";
-        var intent = new TransactionIntent(id, "", 7);
-        Command prepares =
-                combined(
-                        new Command.Prepared(KEY, intent, Optional.empty()),
-                        new Command.Prepared(OTHER_KEY, intent, Optional.empty()));
-        String prepared = ids + "00" + "0000000000000007" + "00";
-        assertForm(prepares, "011402" + ("1f010702cafe" + prepared) + ("1f010702caff" + prepared));
-        Command finishes = combined(new Command.TransactionFinished(KEY, id, Optional.empty(), 7));
-        assertForm(finishes, "011501" + "17010802cafe" + ids + "0007");
-
-        assertThat(CommandCodec.needsFreeSpace(CommandCodec.encode(prepares))).isTrue();
-        assertThat(CommandCodec.needsFreeSpace(CommandCodec.encode(finishes))).isFalse();
-    }
-
-    @Test
-    void partsThatMayNotShareAnEntryAreRefused() {
-        TransactionId id = new TransactionId(1, 2);
-        Command prepared =
-                new Command.Prepared(KEY, new TransactionIntent(id, "", 7), Optional.empty());
-        Command finished = new Command.TransactionFinished(KEY, id, Optional.empty(), 7);
-        Command streamed =
-                new Command.RecordedChanges(
-                        List.of(new Change.Delete(KEY, 7)), List.of(Optional.empty()));
-        for (Command wrong :
-                List.of(
-                        combined(prepared, finished),
-                        combined(finished, prepared),
-                        combined(combined(finished)),
-                        combined(
-                                new Command.TransactionFinished(
-                                        KEY, id, Optional.of(encoded(streamed)), 0)))) {
-            assertThatThrownBy(() -> CommandCodec.decode(CommandCodec.encode(wrong)))
-                    .hasMessage("a part of a command has the wrong kind");
-        }
-        assertThatThrownBy(() -> CommandCodec.decode(new byte[] {1, 20, 0}))
-                .hasMessage("a command without parts");
-    }
-
     @Test
     void timesAtWhichItemsExpireWaitForSpaceOnTheDisk() {
         Command.Expiry expiry = new Command.Expiry(7, KEY);

@@ -148,7 +148,11 @@ final class OpenTransactions {
                                 .thenComparing(TransactionIntent::id));
         for (KnownGroup group : keySpans.stream().flatMap(it -> it.owner().stream()).toList()) {
             long lastLsn = group.log().lastLsn();
-            group.log().read(lastLsn - RECENT_ENTRIES, lastLsn, it -> recent.addAll(intentsIn(it)));
+            group.log()
+                    .read(
+                            lastLsn - RECENT_ENTRIES,
+                            lastLsn,
+                            it -> intentIn(it).ifPresent(recent::add));
             while (recent.size() > RECENT_MAX) {
                 recent.pollFirst();
             }
@@ -156,25 +160,15 @@ final class OpenTransactions {
         recent.forEach(this::of);
     }
 
-    private static List<TransactionIntent> intentsIn(LogEntry entry) {
+    private static Optional<TransactionIntent> intentIn(LogEntry entry) {
         try {
             return entry.kind() == LogEntry.Kind.COMMAND
-                    ? intentsIn(CommandCodec.decode(entry.payload()))
-                    : List.of();
+                            && CommandCodec.decode(entry.payload()) instanceof Command.Prepared it
+                    ? Optional.of(it.intent())
+                    : Optional.empty();
         } catch (MalformedEncodingException e) {
-            return List.of(); // The key span reports this if its items need the entry.
+            return Optional.empty(); // The key span reports this if its items need the entry.
         }
-    }
-
-    private static List<TransactionIntent> intentsIn(Command command) {
-        return switch (command) {
-            case Command.Prepared prepared -> List.of(prepared.intent());
-            case Command.Combined combined ->
-                    combined.parts().stream()
-                            .flatMap(part -> intentsIn(CommandCodec.decode(part)).stream())
-                            .toList();
-            default -> List.of();
-        };
     }
 
     private void addRecord(Item item) {

@@ -21,12 +21,10 @@ import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.router.transactions.LedgerRecord;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,38 +54,9 @@ class OpenTransactionsTest {
     })
     void aTransactionIsCompleteOrListed(
             String state, int first, int second, String values, String listed) throws Exception {
-        check(
-                root.resolve("own"),
-                logOfItem(command -> command),
-                state,
-                first,
-                second,
-                values,
-                listed);
-        check(
-                root.resolve("shared"),
-                logOfItem(command ->
-                        new Command.Combined(
-                                List.of(EncodedCommand.of(CommandCodec.encode(command))))),
-                state,
-                first,
-                second,
-                values,
-                listed);
-    }
-
-    private static void check(
-            Path root,
-            List<LogEntry> log,
-            String state,
-            int first,
-            int second,
-            String values,
-            String listed)
-            throws Exception {
-        try (WrittenDirectory node = new WrittenDirectory(Files.createDirectory(root), 0)) {
-            node.host(replica(1), 0, log.subList(0, first), Math.min(first, 2), 0);
-            node.host(replica(2), 0, log.subList(0, second), 1, 0);
+        try (WrittenDirectory node = new WrittenDirectory(root, 0)) {
+            node.host(replica(1), 0, logOfItem().subList(0, first), Math.min(first, 2), 0);
+            node.host(replica(2), 0, logOfItem().subList(0, second), 1, 0);
             node.host(replica(LEDGER), 0, logOfLedger(state), 0, 0);
         }
         List<String> found = new ArrayList<>();
@@ -123,18 +92,14 @@ class OpenTransactionsTest {
         return new ReplicaDescriptor(new GroupId(10 + table), table, KeyRange.ALL, MEMBERS);
     }
 
-    private static List<LogEntry> logOfItem(UnaryOperator<Command> form) {
+    private static List<LogEntry> logOfItem() {
         Command.Change change = put(KEY, item("x", "new"), INTENT.timestampMicros());
         EncodedCommand made =
                 EncodedCommand.of(CommandCodec.encode(new Command.Changes(List.of(change))));
         return List.of(
                 entry(1, 1, new Command.Changes(List.of(put(KEY, item("x", "old"), 1)))),
-                entry(2, 1, form.apply(new Command.Prepared(KEY, INTENT, Optional.of(change)))),
-                entry(
-                        3,
-                        1,
-                        form.apply(
-                                new Command.TransactionFinished(KEY, ID, Optional.of(made), 0))));
+                entry(2, 1, new Command.Prepared(KEY, INTENT, Optional.of(change))),
+                entry(3, 1, new Command.TransactionFinished(KEY, ID, Optional.of(made), 0)));
     }
 
     private static List<LogEntry> logOfLedger(String state) {

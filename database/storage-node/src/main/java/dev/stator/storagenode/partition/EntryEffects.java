@@ -204,8 +204,6 @@ record EntryEffects(
                                         before);
                 yield change.and(row, finished.unchangedAtMicros());
             }
-            case Command.Combined(List<EncodedCommand> parts) ->
-                    combined(entry.lsn(), parts, partition, local, before);
             case Command.TableDefined defined -> defined(partition, defined, encoded, before);
             case Command.TombstonePurged purged -> purged(partition, purged, before);
             case Command.ExpiriesChanged changed ->
@@ -225,28 +223,6 @@ record EntryEffects(
                 yield ofRow(writes(partition, changes), row, before);
             }
         };
-    }
-
-    private static EntryEffects combined(
-            long lsn,
-            List<EncodedCommand> parts,
-            ReplicaDescriptor partition,
-            LocalIndexes local,
-            ChangeRecords before) {
-        List<StoreWrite> items = new ArrayList<>();
-        List<StoreWrite> rows = new ArrayList<>();
-        long maxPut = 0;
-        long maxDelete = 0;
-        ChangeRecords after = before;
-        for (EncodedCommand part : parts) {
-            EntryEffects effects = of(new LoggedCommand(lsn, part), partition, local, after);
-            items.addAll(effects.items);
-            rows.addAll(effects.rows);
-            maxPut = Math.max(maxPut, effects.maxPutMicros);
-            maxDelete = Math.max(maxDelete, effects.maxDeleteMicros);
-            after = effects.records;
-        }
-        return new EntryEffects(items, rows, List.of(), maxPut, maxDelete, after, null, null);
     }
 
     private static EntryEffects withoutWrites(ChangeRecords after) {

@@ -16,9 +16,8 @@ import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.Version;
 import dev.stator.storagenode.partition.PartitionHost.Caller;
 import dev.stator.storagenode.partition.TableRules.IndexEffects;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates the puts, updates and deletes outside transactions, and the purges of tombstones. It
@@ -28,12 +27,11 @@ import org.jspecify.annotations.Nullable;
  * collection as well, see {@link CollectionSizes}. In a global table it is evaluated on the key's
  * version, see {@link ItemVersions}.
  *
- * <p>A write has an entry of its own, unless {@link SharedEntries} accepts it.
+ * <p>A write has an entry of its own, except within {@link #proposeTogether}. There, writes that
+ * need nothing but their change in the log join a {@link SharedEntry}. That entry is empty again
+ * when the call returns.
  */
 final class ItemWrites {
-    /** What a change takes beside its key and its item. */
-    private static final int CHANGE_BYTES = 64;
-
     private final PartitionHost host;
     private final TableRules rules;
     private final Timestamps timestamps;
@@ -43,7 +41,8 @@ final class ItemWrites {
     private final KeyQueues queues;
     private final ProposedWrites proposed;
 
-    private final SharedEntries shared;
+    private final SharedEntry shared = new SharedEntry();
+    private boolean isFlushing;
 
     ItemWrites(WriteContext context) {
         this.host = context.host();
@@ -54,7 +53,6 @@ final class ItemWrites {
         this.prepared = context.prepared();
         this.queues = context.queues();
         this.proposed = context.proposed();
-        this.shared = context.shared();
     }
 
     void write(KeyQueue queue, Caller caller, Write write) {
@@ -102,12 +100,16 @@ final class ItemWrites {
         VersionStamp stamp = versions.stampOf(queue, cause, timestamp, changed.after() == null);
         StoredItem image = versions.stamped(changed.image(timestamp), stamp);
         TimeRecord timeRecord = timestamps.timeRecordOfWrite(timestamp);
-        if (shared.accepts(queue) && !timeRecord.isPresent()) {
-            share(queue, caller, image, timestamp, changed.answer());
+        boolean isAlone = queue.newest() == null && queue.waitingCount() == 0;
+        if (isFlushing && isAlone && rules.isPlain() && !timeRecord.isPresent()) {
+            share(
+                    new SharedEntry.BatchedWrite(
+                            queue,
+                            caller,
+                            queue.changeTo(image, timestamp),
+                            timestamp,
+                            changed.answer()));
             return;
-        }
-        if (image == null) {
-            shared.beforeDelete();
         }
         Optional<CollectionEffect> effect = collections.effect(queue, image);
         if (effect.isPresent()
@@ -139,20 +141,46 @@ final class ItemWrites {
         }
     }
 
-    private void share(
-            KeyQueue queue,
-            Caller caller,
-            @Nullable StoredItem image,
-            long timestamp,
-            Written answer) {
-        Consumer<PendingWrite> onProposed =
-                write -> {
-                    write.changesAt(timestamp);
-                    proposed.changed(write, image, timestamp, Optional.empty(), null);
-                };
-        shared.addChange(
-                new SharedEntries.Write(queue, caller, answer, onProposed),
-                queue.changeTo(image, timestamp),
-                CHANGE_BYTES + queue.key().bytes().size() + answer.afterSizeBytes());
+    /** Runs steps that evaluate writes, and proposes these in as few entries as possible. */
+    void proposeTogether(List<Runnable> steps) {
+        isFlushing = true;
+        steps.forEach(Runnable::run);
+        isFlushing = false;
+        proposeShared();
+    }
+
+    /** Returns whether the key's write, which was just evaluated, waits in the shared entry. */
+    boolean isShared(KeyQueue queue) {
+        return shared.endsWith(queue);
+    }
+
+    private void share(SharedEntry.BatchedWrite batched) {
+        if (!shared.fits(batched)) {
+            proposeShared();
+        }
+        shared.add(batched);
+    }
+
+    private void proposeShared() {
+        List<SharedEntry.BatchedWrite> batch = shared.take();
+        if (batch.isEmpty()) {
+            return;
+        }
+        byte[] command = SharedEntry.commandOf(batch);
+        boolean isFull = proposed.isFull();
+        boolean isProposed = !isFull && proposed.propose(command);
+        for (SharedEntry.BatchedWrite batched : batch) {
+            if (!isProposed) {
+                queues.close(batched.queue());
+                host.answer(
+                        batched.caller(), isFull ? Refusals.TOO_MANY_PENDING : host.notProposed());
+            } else {
+                PendingWrite write =
+                        proposed.add(batched.queue(), command, batched.caller(), batched.answer());
+                write.changesAt(batched.timestampMicros());
+                StoredItem image = batched.change() instanceof Change.Put put ? put.item() : null;
+                proposed.changed(write, image, batched.timestampMicros(), Optional.empty(), null);
+            }
+        }
     }
 }

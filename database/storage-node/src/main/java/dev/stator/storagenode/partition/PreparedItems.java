@@ -126,9 +126,8 @@ final class PreparedItems {
                 .orElse(0);
     }
 
-    /** Returns whether there is no room, once so many more are proposed. */
-    boolean isFull(int more) {
-        return items.size() + more >= PartitionLimits.PREPARED_ITEMS_MAX;
+    boolean full() {
+        return items.size() >= PartitionLimits.PREPARED_ITEMS_MAX;
     }
 
     /** Returns the conflict that refuses a write of the key, or null if there is none. */

@@ -3,7 +3,6 @@ package dev.stator.storagenode.partition;
 import dev.stator.protocol.format.Command.CollectionEffect;
 import dev.stator.protocol.format.Command.VersionStamp;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.PartitionResponse.Finished;
 import dev.stator.protocol.items.PartitionResponse.Served;
 import dev.stator.replication.Invariants;
@@ -57,19 +56,12 @@ final class ProposedWrites {
     }
 
     /**
-     * Returns the refusal, or null if the log takes the command. The caller then {@linkplain #add
-     * adds} its writes.
-     *
-     * @param answer that of the command's writes, or of one of them
+     * Returns whether the log takes the command. The caller then {@linkplain #add adds} its writes.
      */
-    @Nullable PartitionResponse tryPropose(byte[] command, Served answer) {
-        if (isFull()) {
-            return Refusals.TOO_MANY_PENDING;
-        }
+    boolean propose(byte[] command) {
         OptionalLong lsn = host.propose(command);
         if (lsn.isEmpty()) {
-            // A coordinator would take the refusal for a full disk to mean that the intent is gone.
-            return answer instanceof Finished ? Refusals.NOT_PROPOSED : host.notProposed();
+            return false;
         }
         Invariants.check(
                 lsn.getAsLong() > lastLsn && lsn.getAsLong() > serving.ballotStartLsn(),
@@ -78,7 +70,7 @@ final class ProposedWrites {
                 lastLsn);
         lastLsn = lsn.getAsLong();
         bytes += command.length;
-        return null;
+        return true;
     }
 
     /**
@@ -88,9 +80,15 @@ final class ProposedWrites {
      * @return null if the command is refused, in which case the caller has been answered
      */
     @Nullable PendingWrite propose(KeyQueue queue, Caller caller, byte[] command, Served answer) {
-        PartitionResponse refusal = tryPropose(command, answer);
-        if (refusal != null) {
-            host.answer(caller, refusal);
+        if (isFull()) {
+            host.answer(caller, Refusals.TOO_MANY_PENDING);
+            return null;
+        }
+        if (!propose(command)) {
+            // A coordinator would take the refusal for a full disk to mean that the intent is gone.
+            host.answer(
+                    caller,
+                    answer instanceof Finished ? Refusals.NOT_PROPOSED : host.notProposed());
             return null;
         }
         return add(queue, command, caller, answer);

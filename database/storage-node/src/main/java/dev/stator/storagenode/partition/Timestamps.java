@@ -3,6 +3,7 @@ package dev.stator.storagenode.partition;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.error.Messages;
 import dev.stator.protocol.clock.ClockJumps;
+import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.StoredItem;
 import dev.stator.protocol.format.TimeRecord;
 import dev.stator.protocol.format.TimeRecord.UncertainInterval;
@@ -106,17 +107,17 @@ final class Timestamps {
     }
 
     /**
-     * Returns the time record of a prepare or a commit. All partitions must use the transaction's
+     * Adds the time record to a prepare or a commit. All partitions must use the transaction's
      * timestamp.
      */
-    TimeRecord timeRecordOfTransaction(long timestampMicros) {
+    byte[] withTimeRecord(byte[] command, long timestampMicros) {
         long nowMicros = nowMicros();
         long limitMicros = nowMicros + TimeRecord.TOLERANCE_MICROS;
         if (timestampMicros <= limitMicros
                 && (timestampMicros > transactionMicros || transactionMicros > limitMicros)) {
             transactionMicros = timestampMicros;
         }
-        return timeRecord(timestampMicros, false, nowMicros);
+        return CommandCodec.withTimeRecord(command, timeRecord(timestampMicros, false, nowMicros));
     }
 
     private TimeRecord timeRecord(long micros, boolean differs, long nowMicros) {

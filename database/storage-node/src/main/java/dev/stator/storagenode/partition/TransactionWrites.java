@@ -1,6 +1,5 @@
 package dev.stator.storagenode.partition;
 
-import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.Command.Change;
 import dev.stator.protocol.format.Command.CollectionEffect;
@@ -8,7 +7,6 @@ import dev.stator.protocol.format.Command.VersionStamp;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.EncodedCommand;
 import dev.stator.protocol.format.StoredItem;
-import dev.stator.protocol.format.TimeRecord;
 import dev.stator.protocol.items.PartitionRequest.Finish;
 import dev.stator.protocol.items.PartitionRequest.Prepare;
 import dev.stator.protocol.items.PartitionResponse.Finished;
@@ -18,7 +16,6 @@ import dev.stator.replication.Invariants;
 import dev.stator.storagenode.partition.PartitionHost.Caller;
 import dev.stator.storagenode.partition.TableRules.IndexEffects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +41,6 @@ final class TransactionWrites {
     private final PreparedItems prepared;
     private final KeyQueues queues;
     private final ProposedWrites proposed;
-    private final SharedEntries shared;
 
     TransactionWrites(WriteContext context) {
         this.host = context.host();
@@ -55,7 +51,6 @@ final class TransactionWrites {
         this.prepared = context.prepared();
         this.queues = context.queues();
         this.proposed = context.proposed();
-        this.shared = context.shared();
     }
 
     void prepare(KeyQueue queue, Caller caller, Prepare prepare) {
@@ -91,7 +86,7 @@ final class TransactionWrites {
             Prepare prepare,
             WriteOutcome.@Nullable Changed changed,
             Written answer) {
-        if (prepared.isFull(shared.waitingPrepares())) {
+        if (prepared.full()) {
             host.answer(caller, Refusals.TOO_MANY_PREPARED);
             return;
         }
@@ -117,32 +112,9 @@ final class TransactionWrites {
             queues.answerUnchanged(queue, caller, WriteOutcome.tooLargeToStore(queue.image()));
             return;
         }
-        Optional<Change> preparedChange = change;
-        Consumer<PendingWrite> onProposed =
-                _ -> prepared.proposed(prepare, preparedChange, host.wallClockMillis());
-        propose(
-                new SharedEntries.Write(queue, caller, response, onProposed),
-                command,
-                timestamps.timeRecordOfTransaction(prepare.intent().timestampMicros()));
-    }
-
-    private void propose(SharedEntries.Write write, byte[] command, TimeRecord timeRecord) {
-        if (timeRecord.isPresent()
-                || !shared.accepts(write.queue())
-                || host.featureLevel() < FeatureLevel.COMBINED_ENTRIES) {
-            if (write.answer() instanceof Finished) {
-                shared.beforeDelete();
-            }
-            byte[] whole = CommandCodec.withTimeRecord(command, timeRecord);
-            PendingWrite pending =
-                    proposed.propose(write.queue(), write.caller(), whole, write.answer());
-            if (pending != null) {
-                write.onProposed().accept(pending);
-            }
-        } else if (write.answer() instanceof Finished) {
-            shared.addFinish(write, command);
-        } else {
-            shared.addPrepare(write, command);
+        command = timestamps.withTimeRecord(command, prepare.intent().timestampMicros());
+        if (proposed.propose(queue, caller, command, response) != null) {
+            prepared.proposed(prepare, change, host.wallClockMillis());
         }
     }
 
@@ -157,11 +129,10 @@ final class TransactionWrites {
                     CommandCodec.encode(
                             new Command.TransactionFinished(
                                     queue.key(), finish.transaction(), Optional.empty(), 0));
-            Consumer<PendingWrite> onProposed = write -> prepared.finishProposed(item, write.lsn());
-            propose(
-                    new SharedEntries.Write(queue, caller, FINISHED, onProposed),
-                    command,
-                    TimeRecord.NONE);
+            PendingWrite write = proposed.propose(queue, caller, command, FINISHED);
+            if (write != null) {
+                prepared.finishProposed(item, write.lsn());
+            }
         }
     }
 
@@ -192,15 +163,12 @@ final class TransactionWrites {
                 CommandCodec.encode(
                         new Command.TransactionFinished(
                                 queue.key(), item.intent().id(), change, isAbsent ? timestamp : 0));
-        Consumer<PendingWrite> onProposed =
-                write -> {
-                    prepared.finishProposed(item, write.lsn());
-                    write.changesAt(timestamp);
-                    proposed.changed(write, image, timestamp, effect, stamp);
-                };
-        propose(
-                new SharedEntries.Write(queue, caller, FINISHED, onProposed),
-                command,
-                timestamps.timeRecordOfTransaction(timestamp));
+        command = timestamps.withTimeRecord(command, timestamp);
+        PendingWrite write = proposed.propose(queue, caller, command, FINISHED);
+        if (write != null) {
+            prepared.finishProposed(item, write.lsn());
+            write.changesAt(timestamp);
+            proposed.changed(write, image, timestamp, effect, stamp);
+        }
     }
 }

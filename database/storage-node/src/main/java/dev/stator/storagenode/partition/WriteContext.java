@@ -9,5 +9,4 @@ record WriteContext(
         CollectionSizes collections,
         PreparedItems prepared,
         KeyQueues queues,
-        ProposedWrites proposed,
-        SharedEntries shared) {}
+        ProposedWrites proposed) {}

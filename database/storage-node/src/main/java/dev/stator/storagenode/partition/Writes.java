@@ -2,7 +2,6 @@ package dev.stator.storagenode.partition;
 
 import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
-import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.Command;
 import dev.stator.protocol.format.StoreKey;
 import dev.stator.protocol.format.StoredItem;
@@ -36,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A blind write does not read an item that is not cached, while the clock is above the {@link
  * TimestampBound}. It thus gets the timestamp that it would get after a read.
  *
- * <p>The writes of batches and transactions are evaluated at the next {@link #flush}, and share
- * entries there. Their keys count as being read until then.
+ * <p>The writes of batches are evaluated at the next {@link #flush}, and share an entry there.
+ * Their keys count as being read until then.
  */
 final class Writes {
     private final PartitionHost host;
@@ -54,12 +53,11 @@ final class Writes {
 
     private final KeyQueues queues;
     private final ProposedWrites proposed;
-    private final SharedEntries shared;
     private final ItemWrites itemWrites;
     private final TransactionWrites transactionWrites;
     private final ExpiryWrites expiryWrites;
 
-    /** The next steps of the writes that may share an entry, for the next flush. */
+    /** The next steps of batches' writes, for the next flush. */
     private List<Runnable> batchedSteps = List.of();
 
     /** The state of the partition that writes are evaluated on. */
@@ -79,18 +77,9 @@ final class Writes {
         this.versions = new ItemVersions(host, items, rules, timestamps, tableId);
         this.queues = new KeyQueues(host, collections);
         this.proposed = new ProposedWrites(host, serving, timestamps, bound);
-        this.shared = new SharedEntries(host, rules, queues, proposed);
         WriteContext context =
                 new WriteContext(
-                        host,
-                        rules,
-                        timestamps,
-                        versions,
-                        collections,
-                        prepared,
-                        queues,
-                        proposed,
-                        shared);
+                        host, rules, timestamps, versions, collections, prepared, queues, proposed);
         this.itemWrites = new ItemWrites(context);
         this.transactionWrites = new TransactionWrites(context);
         this.expiryWrites = new ExpiryWrites(context, itemWrites);
@@ -148,12 +137,12 @@ final class Writes {
         }
     }
 
-    /** Runs the next step of a key at once, or with the others that may share its entry. */
+    /** Runs the next step of a key at once, or with the other writes of its batch. */
     private void runOrBatch(KeyQueue queue, Runnable step) {
         if (queue.abandoned()) {
             return;
         }
-        if (!mayShare(queue.firstWaiting()) || !rules.isPlain()) {
+        if (!queue.firstWaiting().caller().isOfBatch() || !rules.isPlain()) {
             step.run();
             return;
         }
@@ -164,17 +153,11 @@ final class Writes {
         batchedSteps.add(step);
     }
 
-    private boolean mayShare(KeyQueue.WaitingWrite write) {
-        return (write.request() instanceof Prepare || write.request() instanceof Finish)
-                ? host.featureLevel() >= FeatureLevel.COMBINED_ENTRIES
-                : write.caller().isOfBatch();
-    }
-
-    /** Evaluates the writes that have waited for each other, and proposes them together. */
+    /** Evaluates the writes of batches that have come or were read, and proposes them together. */
     void flush() {
         List<Runnable> steps = batchedSteps;
         batchedSteps = List.of();
-        shared.proposeTogether(steps);
+        itemWrites.proposeTogether(steps);
     }
 
     private void readItem(KeyQueue queue) {
@@ -236,7 +219,7 @@ final class Writes {
             evaluate(queue, next.caller(), next.request());
             next = queues.nextWaiting(queue);
         }
-        if (queue.newest() == null && !shared.holds(queue)) {
+        if (queue.newest() == null && !itemWrites.isShared(queue)) {
             queues.close(queue);
         }
     }

@@ -215,7 +215,6 @@ final class HistoryChecker implements ClusterListener {
         PlainTable table = table();
         if (entry.kind() == LogEntry.Kind.COMMAND) {
             Command command = CommandCodec.decode(entry.payload());
-            count(command instanceof Command.Combined, "shared entry of transactions");
             if (!keysOf(command).isEmpty()) {
                 appendWrites(entry, keysOf(command), host);
                 return;
@@ -237,10 +236,6 @@ final class HistoryChecker implements ClusterListener {
             case Command.TrackedChange it -> keysOf(CommandCodec.decode(it.change()));
             case Command.Prepared it -> List.of(it.key());
             case Command.TransactionFinished it -> List.of(it.key());
-            case Command.Combined it ->
-                    it.parts().stream()
-                            .flatMap(part -> keysOf(CommandCodec.decode(part)).stream())
-                            .toList();
             case Command.TombstonePurged it -> List.of(it.key());
             default -> List.of();
         };

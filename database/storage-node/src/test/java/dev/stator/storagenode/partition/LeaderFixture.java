@@ -86,21 +86,7 @@ final class LeaderFixture {
     TestCaller send(PartitionRequest<?> request) {
         TestCaller caller = new TestCaller(callers++);
         partition.handle(caller, request);
-        if (request instanceof PartitionRequest.Prepare
-                || request instanceof PartitionRequest.Finish) {
-            flush();
-        }
         return caller;
-    }
-
-    /** Sends requests in one turn, without a flush. */
-    List<TestCaller> sendTogether(PartitionRequest<?>... requests) {
-        List<TestCaller> all = new ArrayList<>();
-        for (PartitionRequest<?> request : requests) {
-            all.add(new TestCaller(callers++));
-            partition.handle(all.getLast(), request);
-        }
-        return all;
     }
 
     /** Submits the writes of a batch, and lets nothing happen. */
@@ -125,7 +111,6 @@ final class LeaderFixture {
     PartitionResponse call(PartitionRequest<?> request) {
         TestCaller caller = send(request);
         host.completeReads();
-        flush();
         host.completeScans();
         host.completeReads(); // Of items that a scan has found.
         applyAll();

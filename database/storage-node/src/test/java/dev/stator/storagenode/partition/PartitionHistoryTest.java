@@ -45,7 +45,6 @@ class PartitionHistoryTest {
                     "blind write over an item",
                     "blind delete",
                     "shared entry",
-                    "shared entry of transactions",
                     "cached item",
                     "unstored item",
                     "evicted item",

@@ -22,7 +22,6 @@ import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.PartitionState;
 import dev.stator.protocol.format.PartitionState.ChangeRecords;
 import dev.stator.protocol.format.SplitHistory;
-import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionRequest.Change;
 import dev.stator.protocol.items.PartitionRequest.Finish;
 import dev.stator.protocol.items.PartitionRequest.Prepare;
@@ -44,7 +43,6 @@ import dev.stator.replication.LogEntry;
 import dev.stator.storagenode.partition.ScriptedHost.TestCaller;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** What transactions prepare of single items, and how it ends. */
@@ -106,87 +104,6 @@ class PreparedItemsTest {
                         GotVersion.class, got -> assertThat(got.versionMicros()).isEqualTo(MICROS));
     }
 
-    /** Returns the entries that the requests of one turn cause. They are not committed yet. */
-    private List<byte[]> entriesOf(PartitionRequest<?>... requests) {
-        leader.sendTogether(requests);
-        leader.flush();
-        host.completeReads();
-        leader.flush();
-        return leader.log.stream().skip(host.storedLsn).map(entry -> entry.payload()).toList();
-    }
-
-    @Test
-    void theItemsOfOneTurnShareTheEntryOfEachPhase() {
-        leader.call(put("c", 1));
-        leader.call(put("d", 1));
-        assertThat(
-                        entriesOf(
-                                preparePut("a", 2),
-                                preparePut("b", 2),
-                                prepare(ONE, MICROS, "c", new Change.Delete()),
-                                preparePut("d", 2)))
-                .hasSize(1);
-        assertThat(leader.call(put("b", 1))).isInstanceOf(Conflict.class);
-        leader.partition.stopLeading();
-        leader.lead();
-        host.completeScans();
-        assertThat(leader.call(put("d", 1))).isInstanceOf(Conflict.class);
-
-        assertThat(entriesOf(commit("a"), commit("b"), commit("c"), cancel("d"))).hasSize(1);
-        assertThat(leader.partition.closeTimestamp(Long.MAX_VALUE)).hasValue(MICROS - 1);
-        leader.applyAll();
-        assertThat(List.of(valueOf("a"), valueOf("b"), valueOf("c"), valueOf("d")))
-                .containsExactly(
-                        Optional.of(2L), Optional.of(2L), Optional.empty(), Optional.of(1L));
-        assertThat(leader.partition.committed().state().maxDeleteMicros()).isEqualTo(MICROS);
-        assertThat(version("d")).isInstanceOf(GotVersion.class);
-    }
-
-    @Test
-    void finishesShareNoEntryWithWhatAFullDiskRefuses() {
-        leader.call(preparePut("a", 2));
-        leader.call(preparePut("b", 2));
-        assertThat(entriesOf(commit("a"), preparePut("c", 2), commit("b"), preparePut("d", 2)))
-                .extracting(CommandCodec::needsFreeSpace)
-                .containsExactly(true, false);
-    }
-
-    @Test
-    void aSharedEntryThatTheLogRefusesPreparesAndFinishesNothing() {
-        leader.call(preparePut("a", 2));
-        leader.call(preparePut("b", 2));
-        var log = host.log;
-        host.log = _ -> OptionalLong.empty();
-        assertThat(entriesOf(commit("a"), commit("b"), preparePut("c", 2), preparePut("d", 2)))
-                .isEmpty();
-        host.log = log;
-        assertThat(leader.call(put("b", 1))).isInstanceOf(Conflict.class);
-        assertThat(leader.call(put("d", 1))).isInstanceOf(Written.class);
-    }
-
-    @Test
-    void aPutOfABatchIsLoggedBeforeALaterDeleteOfItsTurn() {
-        leader.call(put("a", 1));
-        leader.call(prepare(ONE, MICROS, "a", new Change.Delete()));
-        leader.sendBatch(put("b", 1));
-        leader.sendTogether(commit("a"), commit("a")); // Neither can share an entry.
-        leader.flush();
-        host.completeReads();
-        assertThat(entriesOf())
-                .extracting(entry -> CommandCodec.decode(entry))
-                .first()
-                .isInstanceOf(Command.Changes.class);
-    }
-
-    @Test
-    void belowItsFeatureLevelEachItemHasItsOwnEntry() {
-        host.featureLevel = 10;
-        assertThat(entriesOf(preparePut("a", 2), preparePut("b", 2)))
-                .extracting(entry -> CommandCodec.decode(entry))
-                .hasSize(2)
-                .hasOnlyElementsOfType(Command.Prepared.class);
-    }
-
     @Test
     void whatIsCanceledLeavesNoTrace() {
         leader.call(put("a", 1));
@@ -233,7 +150,6 @@ class PreparedItemsTest {
         leader.send(commit("a"));
         var reader = leader.send(new ReadVersion(key("a"), Optional.empty()));
         host.completeReads();
-        leader.flush();
         assertThat(leader.answer(reader)).isEqualTo(new Conflict(intent(ONE, MICROS), false));
     }
 
@@ -244,7 +160,6 @@ class PreparedItemsTest {
         leader.send(preparePut("a", 2));
         leader.send(commit("a"));
         host.completeReads();
-        leader.flush();
         leader.applyNext();
         var reader = leader.send(new ReadVersion(key("a"), Optional.empty()));
         assertThat(leader.answer(reader)).isEqualTo(new Conflict(intent(ONE, MICROS), false));
@@ -299,7 +214,6 @@ class PreparedItemsTest {
         leader.send(commit("a"));
         leader.send(put("a", 2));
         host.completeReads();
-        leader.flush();
         leader.applyAll();
         assertThat(version("a"))
                 .isInstanceOfSatisfying(
@@ -361,7 +275,6 @@ class PreparedItemsTest {
         TestCaller write = leader.send(put("a", 1));
         TestCaller check = leader.send(check(ONE, MICROS + 1_000, "a", NOT_EXISTS));
         host.completeReads();
-        leader.flush();
         assertThat(host.answers).doesNotContainKeys(write, check);
         leader.applyAll();
         assertThat(leader.answer(check)).isInstanceOf(ConditionFailed.class);
@@ -548,7 +461,6 @@ class PreparedItemsTest {
         TestCaller end = leader.send(commit("a"));
         TestCaller again = leader.send(commit("a"));
         host.completeReads();
-        leader.flush();
         assertThat(host.answers).doesNotContainKeys(first, conflicting, end, again);
         leader.applyNext();
         assertThat(leader.answer(first)).isInstanceOf(Written.class);
@@ -567,7 +479,6 @@ class PreparedItemsTest {
         TestCaller write = leader.send(putIf("a", 3, vIs(2)));
         TestCaller read = leader.send(new ReadVersion(key("a"), Optional.empty()));
         host.completeReads();
-        leader.flush();
         assertThat(leader.answer(read)).isInstanceOf(Conflict.class);
         assertThat(leader.answer(write)).isNull();
         leader.applyAll();
@@ -578,7 +489,6 @@ class PreparedItemsTest {
     void whatIsPreparedByALeaderThatIsReplacedIsUnknown() {
         TestCaller prepared = leader.send(preparePut("a", 1));
         host.completeReads();
-        leader.flush();
         leader.partition.stopLeading();
         assertThat(leader.answer(prepared)).isEqualTo(new Indeterminate());
     }

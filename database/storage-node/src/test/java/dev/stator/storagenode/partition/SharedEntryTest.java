@@ -83,7 +83,7 @@ class SharedEntryTest {
                                 write(
                                         pk,
                                         new PartitionRequest.Change.Put(
-                                                itemWithText(pk, SharedEntries.BYTES_MAX / 3)),
+                                                itemWithText(pk, SharedEntry.BYTES_MAX / 3)),
                                         Optional.empty()))
                         .toArray(PartitionRequest.Write[]::new));
         evaluate();
