@@ -13,6 +13,7 @@ interface ListedNode extends Partial<Disk>, Partial<CountedReplicas> {
   Leads: number;
   Roles: Array<string>;
   Rack?: string;
+  ClientUrl?: string;
   LoadPercent?: number;
   Answers?: boolean;
 }

@@ -10,6 +10,7 @@ import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttribute;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.http.HttpStatusCode;
 import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.SdkHttpResponse;
 
@@ -19,6 +20,8 @@ import software.amazon.awssdk.http.SdkHttpResponse;
  */
 final class Calls implements ExecutionInterceptor {
     private static final String NUMBER_HEADER = "X-Stator-Call";
+    private static final String CLUSTER_HEADER = "X-Stator-Cluster";
+    private static final System.Logger LOG = System.getLogger(LeaderRouting.class.getName());
     private static final ExecutionAttribute<String> NUMBER =
             new ExecutionAttribute<>(Calls.class.getName());
 
@@ -65,26 +68,43 @@ final class Calls implements ExecutionInterceptor {
                         call.attempt);
         call.attempt = attempt;
         URI address = attempt.address();
-        return request.toBuilder()
-                .protocol(address.getScheme())
-                .host(address.getHost())
-                .port(address.getPort())
-                .removeHeader(NUMBER_HEADER)
-                .putHeader("X-Stator-Routing", attempt.wanted())
-                .build();
+        SdkHttpRequest.Builder routed =
+                request.toBuilder()
+                        .protocol(address.getScheme())
+                        .host(address.getHost())
+                        .port(address.getPort())
+                        .removeHeader(NUMBER_HEADER)
+                        .putHeader("X-Stator-Routing", attempt.wanted());
+        if (!attempt.expected().isEmpty()) {
+            routed.putHeader(CLUSTER_HEADER, attempt.expected());
+        }
+        return routed.build();
     }
 
+    /** Turns the response of a stranger into an error that the SDK retries. */
     @Override
-    public void afterTransmission(
-            Context.AfterTransmission context, ExecutionAttributes attributes) {
+    public SdkHttpResponse modifyHttpResponse(
+            Context.ModifyHttpResponse context, ExecutionAttributes attributes) {
+        SdkHttpResponse response = context.httpResponse();
         Cluster.Attempt attempt = attemptOf(running.get(attributes.getAttribute(NUMBER)));
-        if (attempt != null) {
-            SdkHttpResponse response = context.httpResponse();
-            attempt.onResponse(
-                    response.statusCode(),
-                    response.firstMatchingHeader("X-Stator-Route").orElse(""),
-                    response.firstMatchingHeader("X-Stator-Nodes").orElse(""));
+        if (attempt == null
+                || attempt.onResponse(
+                        response.statusCode(),
+                        response.firstMatchingHeader(CLUSTER_HEADER).orElse(""),
+                        response.firstMatchingHeader("X-Stator-Route").orElse(""),
+                        response.firstMatchingHeader("X-Stator-Nodes").orElse(""))) {
+            return response;
         }
+
+        String problem =
+                "What answers at %s with HTTP %s is no node of cluster %s. Check the clientUrl of the nodes"
+                        .formatted(attempt.address(), response.statusCode(), attempt.expected());
+        LOG.log(System.Logger.Level.WARNING, problem);
+        return response.toBuilder()
+                .statusCode(HttpStatusCode.SERVICE_UNAVAILABLE)
+                .putHeader("x-amzn-ErrorType", "ServiceUnavailable")
+                .putHeader("x-amzn-error-message", problem)
+                .build();
     }
 
     @Override

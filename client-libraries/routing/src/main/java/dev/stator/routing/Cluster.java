@@ -19,6 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What one client knows of a cluster. It chooses the node of each attempt. Any thread may use it.
+ *
+ * <p>A published address may lead to another cluster, or to any other server. So requests name the
+ * cluster, and a response counts only if it names the same. The client's own endpoint is exempt
+ * when no published node is usable: it then says which cluster the application means.
  */
 final class Cluster {
     static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -28,8 +32,16 @@ final class Cluster {
 
     static final long ROUTE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** A route that lacks the own zone may be from a time when its node there was down. */
+    static final long FAR_ROUTE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** A node that no response has named for this long is the last resort, until the next list. */
     static final long UNNAMED_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    /**
+     * The published addresses may all be out of this client's reach, and more than its attempts.
+     */
+    private static final int ATTEMPT_AT_ENDPOINT = 3;
 
     private static final int NODES_MAX = 1_000;
     private static final int SERVER_ERROR = 500;
@@ -38,7 +50,11 @@ final class Cluster {
     private final List<URI> endpoints;
     private final LongSupplier clock;
     private final Map<URI, Node> nodes = new HashMap<>();
-    private final Routes routes = new Routes();
+    private Routes routes = new Routes();
+
+    /** Empty until a node has answered. */
+    private String id = "";
+
     private @Nullable URI home;
     private long listingDueNanos;
 
@@ -67,25 +83,43 @@ final class Cluster {
         home = home == null ? endpoint : home;
         if (!home.equals(endpoint)) {
             // The request has an endpoint of its own, which may be another cluster's.
-            return new Attempt(new Node(endpoint), null, "changes", false);
+            return new Attempt(new Node(endpoint), null, "changes", "", false);
         }
         long nowNanos = clock.getAsLong();
         Node failed = before == null ? null : before.node;
         Route route = target == null ? null : routes.find(target);
-        Node best = route == null ? null : best(route, target, usable(failed, nowNanos));
-        Node node = best != null ? best : any(endpoint, failed, nowNanos);
+        Predicate<Node> usable = usable(failed, nowNanos);
+        Node best = route == null ? null : best(route, target, usable);
+        int number = before == null ? 1 : before.number + 1;
+        if (number == ATTEMPT_AT_ENDPOINT
+                && !nodes.computeIfAbsent(endpoint, Node::new).hasFailed(nowNanos)) {
+            best = nodes.get(endpoint);
+        }
+        Node published = best != null ? best : nearest(nodes.values(), usable);
+        Node node = published != null ? published : lastResort(endpoint, failed, nowNanos);
         node.onAttempt(nowNanos);
+
         String wanted = "changes";
-        if (target != null && (route == null || nowNanos - route.learntAtNanos() >= ROUTE_NANOS)) {
+        if (target != null && (route == null || isOld(route, nowNanos))) {
             wanted += " route";
         }
         if (nowNanos - listingDueNanos >= 0) {
             wanted += " nodes";
         }
-        Attempt attempt = new Attempt(node, target, wanted, true);
+        String expected = published == null && node.address().equals(home) ? "" : id;
+        Attempt attempt = new Attempt(node, target, wanted, expected, true);
+        attempt.number = number;
         attempt.refuser =
                 before != null && before.isServerError && !node.equals(failed) ? failed : null;
         return attempt;
+    }
+
+    private boolean isOld(Route route, long nowNanos) {
+        long ageNanos = nowNanos - route.learntAtNanos();
+        return ageNanos >= ROUTE_NANOS
+                || (ageNanos >= FAR_ROUTE_NANOS
+                        && !zone.isEmpty()
+                        && route.replicas().stream().noneMatch(node -> node.isIn(zone)));
     }
 
     /** A retry leaves the zone of the node that has failed it, since a zone may fail as a whole. */
@@ -119,14 +153,10 @@ final class Cluster {
     }
 
     /**
-     * Returns a usable node, or else an endpoint or another that has not failed, or else the one
-     * that has failed longest ago.
+     * Returns an endpoint or another node that has not failed, or else the one that has failed
+     * longest ago.
      */
-    private Node any(URI endpoint, @Nullable Node avoided, long nowNanos) {
-        Node published = nearest(nodes.values(), usable(avoided, nowNanos));
-        if (published != null) {
-            return published;
-        }
+    private Node lastResort(URI endpoint, @Nullable Node avoided, long nowNanos) {
         List<Node> known = new ArrayList<>(List.of(nodes.computeIfAbsent(endpoint, Node::new)));
         endpoints.stream()
                 .filter(this::mayCall)
@@ -214,22 +244,40 @@ final class Cluster {
         listingDueNanos = nowNanos + (hasFailure ? LISTING_NANOS_AFTER_FAILURE : LISTING_NANOS);
     }
 
+    /** Forgets the nodes and routes of the cluster before. */
+    private void changeTo(String otherId) {
+        if (!id.isEmpty()) {
+            nodes.clear();
+            routes = new Routes();
+            listingDueNanos = clock.getAsLong();
+        }
+        id = otherId;
+    }
+
     /** One try of a call at one node. */
     final class Attempt {
         private final Node node;
         private final @Nullable Target target;
         private final String wanted;
+        private final String expected;
         private final boolean isOfCluster;
+        private int number = 1;
         private boolean hasEnded;
         private boolean isServerError;
 
         /** The other node that has answered the attempt before with a server error. */
         private @Nullable Node refuser;
 
-        private Attempt(Node node, @Nullable Target target, String wanted, boolean isOfCluster) {
+        private Attempt(
+                Node node,
+                @Nullable Target target,
+                String wanted,
+                String expected,
+                boolean isOfCluster) {
             this.node = node;
             this.target = target;
             this.wanted = wanted;
+            this.expected = expected;
             this.isOfCluster = isOfCluster;
         }
 
@@ -242,9 +290,21 @@ final class Cluster {
             return wanted;
         }
 
-        /** Takes the headers X-Stator-Route and X-Stator-Nodes, or empty texts in their place. */
-        void onResponse(int status, String route, String listing) {
+        /** Returns the value of the header X-Stator-Cluster; empty if any server may answer. */
+        String expected() {
+            return expected;
+        }
+
+        /**
+         * Takes the headers X-Stator-Cluster, X-Stator-Route and X-Stator-Nodes, or empty texts in
+         * their place. Returns false if the response is not from the expected cluster.
+         */
+        boolean onResponse(int status, String cluster, String route, String listing) {
             synchronized (Cluster.this) {
+                if (!expected.isEmpty() && !expected.equals(cluster)) {
+                    end();
+                    return false;
+                }
                 long nowNanos = clock.getAsLong();
                 hasEnded = true;
                 isServerError = status >= SERVER_ERROR;
@@ -253,16 +313,34 @@ final class Cluster {
                     refuser.onFailure(nowNanos);
                     listingDueNanos = nowNanos;
                 }
-                if (target != null && !route.isEmpty()) {
-                    learnRoute(target.source(), route, nowNanos);
+                if (isOfCluster && !cluster.isEmpty()) {
+                    learn(status, cluster, route, listing, nowNanos);
+                } else if (isOfCluster && status == 200 && wanted.contains("nodes")) {
+                    learnNodes("", nowNanos);
                 }
-                if (isOfCluster && status == 200 && wanted.contains("nodes")) {
-                    learnNodes(listing, nowNanos);
-                }
+                return true;
             }
         }
 
-        /** Ends the attempt. If it has had no response, its node has failed. */
+        private void learn(
+                int status, String cluster, String route, String listing, long nowNanos) {
+            if (!cluster.equals(id)) {
+                boolean decides =
+                        id.isEmpty() || (expected.isEmpty() && node.address().equals(home));
+                if (!decides || !cluster.matches("[\\w-]{1,100}")) {
+                    return;
+                }
+                changeTo(cluster);
+            }
+            if (target != null && !route.isEmpty()) {
+                learnRoute(target.source(), route, nowNanos);
+            }
+            if (status == 200 && wanted.contains("nodes")) {
+                learnNodes(listing, nowNanos);
+            }
+        }
+
+        /** Ends the attempt. If its cluster has not answered it, its node has failed. */
         void end() {
             synchronized (Cluster.this) {
                 if (!hasEnded) {

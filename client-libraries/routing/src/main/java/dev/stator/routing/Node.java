@@ -9,11 +9,11 @@ import java.util.concurrent.TimeUnit;
 /**
  * An address, and whether requests should go there. The lock of its {@link Cluster} guards it.
  *
- * <p>A node <i>fails</i> if an attempt ends without a response, if another node serves a call that
- * it has answered with a server error, or if it answers nothing for a second while it has a
- * request. It then gets no requests until a pause has passed and another node has named it again.
- * One request then tries it, and a response other than a server error makes it usable. The pause
- * doubles with each try, since a node may be unreachable from this client alone.
+ * <p>A node <i>fails</i> if an attempt ends without a response of its cluster, if another node
+ * serves a call that it has answered with a server error, or if it answers nothing for a second
+ * while it has a request. It then gets no requests until a pause has passed and another node has
+ * named it again. One request then tries it, and a response other than a server error makes it
+ * usable. The pause doubles with each try, since a node may be unreachable from this client alone.
  */
 final class Node {
     static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -20,6 +20,7 @@ class ClusterTest {
     private static final AttributeValue KEY = AttributeValue.fromS("k");
     private static final Target WRITE = new Target("t", Map.of("p k", KEY)::get, true);
     private static final Target READ = new Target("t", WRITE.keyOf(), false);
+    private static final String ID = "ours";
     private static final String ALL = "key=p%20k first=00000000 last=ffffffff ";
     private static final String NODES = "node=a@https://a:1 node=b@https://b:1 node=c@https://c:1";
     private static final String LED_BY_A = ALL + "leader=a@https://a:1 follower=b@https://b:1";
@@ -39,7 +40,7 @@ class ClusterTest {
     /** Returns the host that gets a request, which it answers with these headers. */
     private String call(@Nullable Target target, String route, String nodes) {
         Cluster.Attempt attempt = begin(target);
-        attempt.onResponse(200, route, attempt.wanted().contains("nodes") ? nodes : "");
+        attempt.onResponse(200, ID, route, attempt.wanted().contains("nodes") ? nodes : "");
         return attempt.address().getHost();
     }
 
@@ -85,7 +86,7 @@ class ClusterTest {
         call(WRITE, LED_BY_A, NODES);
         Cluster.Attempt retry = cluster.begin(HOME, WRITE, begin(WRITE));
         assertThat(retry.address()).hasHost("b");
-        retry.onResponse(200, LED_BY_A, NODES);
+        retry.onResponse(200, ID, LED_BY_A, NODES);
         assertThat(hostsOf(WRITE)).containsExactly("b");
 
         nanos += 5 * Node.PAUSE_NANOS_MIN;
@@ -94,7 +95,7 @@ class ClusterTest {
         Cluster.Attempt trial = begin(WRITE);
         assertThat(trial.address()).hasHost("a");
         assertThat(hostsOf(WRITE)).as("one request tries it").containsExactly("b");
-        trial.onResponse(400, "", "");
+        trial.onResponse(400, ID, "", "");
         assertThat(hostsOf(WRITE)).containsExactly("a");
     }
 
@@ -114,12 +115,83 @@ class ClusterTest {
         for (int status : List.of(503, 200)) {
             assertThat(hostsOf(WRITE)).containsExactly("a");
             Cluster.Attempt first = begin(WRITE);
-            first.onResponse(503, "", "");
+            first.onResponse(503, ID, "", "");
             Cluster.Attempt retry = cluster.begin(HOME, WRITE, first);
             assertThat(retry.address()).hasHost("b");
-            retry.onResponse(status, "", NODES);
+            retry.onResponse(status, ID, "", NODES);
         }
         assertThat(hostsOf(WRITE)).containsExactly("b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "theirs"})
+    void aStrangerAtAPublishedAddressIsLeftAndNotBelieved(String strangersId) {
+        call(WRITE, LED_BY_A, NODES);
+        nanos += Cluster.LISTING_NANOS;
+        Cluster.Attempt attempt = begin(WRITE);
+        assertThat(attempt.expected()).isEqualTo(ID);
+
+        assertThat(
+                        attempt.onResponse(
+                                200,
+                                strangersId,
+                                ALL + "leader=b@https://x:1",
+                                "node=b@https://x:1"))
+                .isFalse();
+
+        assertThat(hostsOf(WRITE)).containsExactly("b");
+    }
+
+    @Test
+    void theEndpointNamesAnotherClusterOnlyWhenNoNodeIsLeft() {
+        call(WRITE, LED_BY_A, "node=b@https://home:1");
+        Cluster.Attempt late = begin(WRITE);
+        Cluster.Attempt attempt = begin(null);
+        for (int tries = 1; !attempt.onResponse(421, "theirs", "", ""); tries++) {
+            assertThat(tries).isLessThan(9);
+            nanos++;
+            attempt = cluster.begin(HOME, null, attempt);
+        }
+        assertThat(attempt.address()).isEqualTo(HOME);
+        assertThat(late.onResponse(200, ID, LED_BY_A, "")).isTrue();
+
+        Cluster.Attempt next = begin(WRITE);
+        assertThat(next.address()).isEqualTo(HOME);
+        next.onResponse(200, "theirs", ALL + "leader=a@https://x:1", "");
+        assertThat(begin(WRITE).address()).hasHost("x");
+        assertThat(begin(WRITE).expected()).isEqualTo("theirs");
+    }
+
+    @Test
+    void aPublishedEndpointMustProveItsClusterToo() {
+        call(null, "", "node=b@https://home:1 node=a@https://a:1");
+
+        assertThat(begin(null).address()).isEqualTo(HOME);
+        assertThat(begin(null).expected()).isEqualTo(ID);
+    }
+
+    @Test
+    void aRouteThatLacksTheOwnZoneIsSoonAskedForAgain() {
+        call(READ, ALL + "leader=a@https://a:1", NODES);
+        nanos += Cluster.FAR_ROUTE_NANOS;
+        Cluster.Attempt attempt = begin(READ);
+        assertThat(attempt.wanted()).isEqualTo("changes route");
+
+        attempt.onResponse(200, ID, LED_BY_A, "");
+        nanos += Cluster.FAR_ROUTE_NANOS;
+
+        assertThat(begin(READ).wanted()).isEqualTo("changes");
+    }
+
+    @Test
+    void theThirdAttemptGoesToTheEndpoint() {
+        call(WRITE, LED_BY_A, NODES);
+
+        Cluster.Attempt third =
+                cluster.begin(HOME, WRITE, cluster.begin(HOME, WRITE, begin(WRITE)));
+
+        assertThat(third.address()).isEqualTo(HOME);
+        assertThat(third.expected()).isEqualTo(ID);
     }
 
     @Test
@@ -157,7 +229,7 @@ class ClusterTest {
                 .isEqualTo(other);
         call(WRITE, LED_BY_A, NODES);
         Cluster.Attempt attempt = cluster.begin(other, WRITE, null);
-        attempt.onResponse(200, ALL + "leader=x@https://x:1", "node=b@https://x:1");
+        attempt.onResponse(200, ID, ALL + "leader=x@https://x:1", "node=b@https://x:1");
         assertThat(hostsOf(WRITE)).containsExactly("a");
         assertThat(hostsOf(null)).containsExactly("b");
     }

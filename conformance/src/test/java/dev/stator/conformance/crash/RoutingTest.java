@@ -5,9 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.stator.routing.LeaderRouting;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +24,9 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +48,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.DynamoDbException;
+import software.amazon.awssdk.services.dynamodb.model.GetItemRequest;
+import software.amazon.awssdk.services.dynamodb.model.GetItemResponse;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
 import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
@@ -98,6 +109,10 @@ class RoutingTest {
 
     private void start(List<String> published) throws Exception {
         cluster.publish(published);
+        startNodes(published.size());
+    }
+
+    private void startNodes(int published) throws Exception {
         for (String name : NAMES) {
             cluster.startWith(name, KEYS);
         }
@@ -107,8 +122,7 @@ class RoutingTest {
                     try (DynamoDbClient client = client(LeaderRouting.create())) {
                         listings.clear();
                         client.listTables();
-                        return String.join("", listings).split("node=", -1).length
-                                == published.size() + 1;
+                        return String.join("", listings).split("node=", -1).length == published + 1;
                     }
                 });
     }
@@ -279,6 +293,93 @@ class RoutingTest {
         awaitDirect(TEXTS, put(client, "texts"), "alpha", "beta");
         cluster.goOn("gamma");
         calls.forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void anAddressThatLeadsElsewhereCostsOnlyARetry() throws Exception {
+        AtomicInteger strays = new AtomicInteger();
+        HttpServer stranger =
+                HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+        stranger.createContext(
+                "/",
+                exchange -> {
+                    try (exchange) {
+                        exchange.getRequestBody().readAllBytes();
+                        exchange.sendResponseHeaders(
+                                strays.getAndIncrement() % 2 == 0 ? 200 : 404, -1);
+                    }
+                });
+        stranger.start();
+        try {
+            cluster.publish(List.of("alpha", "beta"));
+            cluster.publish(
+                    "gamma", URI.create("http://127.0.0.1:" + stranger.getAddress().getPort()));
+            startNodes(NAMES.size());
+            readWhatWasPutBeside(strays);
+        } finally {
+            stranger.stop(0);
+        }
+        assertThat(post("X-Stator-Cluster", "another").statusCode()).isEqualTo(421);
+        HttpResponse<Void> unsigned = post("Origin", "http://page.test");
+        assertThat(unsigned.statusCode()).isEqualTo(400);
+        assertThat(unsigned.headers().firstValue("X-Stator-Cluster")).isPresent();
+        assertThat(unsigned.headers().allValues("access-control-expose-headers").toString())
+                .contains("X-Stator-Cluster");
+        HttpResponse<Void> probe = send(request("/ready"));
+        assertThat(probe.statusCode()).isEqualTo(200);
+        assertThat(probe.headers().firstValue("X-Stator-Nodes")).isEmpty();
+    }
+
+    /** The clients prefer the stranger's zone, and each meets both of its answers. */
+    private void readWhatWasPutBeside(AtomicInteger strays) {
+        LeaderRouting routing = LeaderRouting.create().inZone("c");
+        try (DynamoDbClient client = client(routing);
+                DynamoDbAsyncClient async =
+                        configure(DynamoDbAsyncClient.builder(), "OWNER", "secret")
+                                .addPlugin(routing)
+                                .build()) {
+            createTable(client, "texts", ScalarAttributeType.S);
+            TEXTS.forEach(put(client, "texts"));
+            List<Function<GetItemRequest, GetItemResponse>> readers =
+                    List.of(client::getItem, get -> async.getItem(get).join());
+            for (var reader : readers) {
+                int before = strays.get();
+                await().atMost(TIMEOUT)
+                        .until(() -> {
+                            for (AttributeValue key : TEXTS) {
+                                GetItemRequest get =
+                                        GetItemRequest.builder()
+                                                .tableName("texts")
+                                                .key(item(key))
+                                                .consistentRead(true)
+                                                .build();
+                                assertThat(reader.apply(get).item()).isEqualTo(item(key));
+                            }
+                            return strays.get() >= before + 2;
+                        });
+            }
+        }
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(cluster.endpoint("alpha").resolve(path))
+                .timeout(TIMEOUT)
+                .header("X-Stator-Routing", "nodes");
+    }
+
+    private HttpResponse<Void> post(String header, String value) throws Exception {
+        return send(
+                request("/")
+                        .header(header, value)
+                        .header("Content-Type", "application/x-amz-json-1.0")
+                        .header("X-Amz-Target", "DynamoDB_20120810.ListTables")
+                        .POST(HttpRequest.BodyPublishers.ofString("{}")));
+    }
+
+    private static HttpResponse<Void> send(HttpRequest.Builder request) throws Exception {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            return http.send(request.build(), HttpResponse.BodyHandlers.discarding());
+        }
     }
 
     @Test

@@ -82,9 +82,13 @@ final class ThreeProcesses {
     /** Gives these nodes a clientUrl. Earlier releases do not know that key. */
     void publish(List<String> names) throws IOException {
         for (String name : names) {
-            String url = ", clientUrl: \"" + endpoint(name) + "\", dataDir";
-            entries.computeIfPresent(name, (_, entry) -> entry.replace(", dataDir", url));
+            publish(name, endpoint(name));
         }
+    }
+
+    void publish(String name, URI clientUrl) throws IOException {
+        String url = ", clientUrl: \"" + clientUrl + "\", dataDir";
+        entries.computeIfPresent(name, (_, entry) -> entry.replace(", dataDir", url));
         Files.writeString(config, "nodes:\n" + String.join("", entries.values()));
     }
 

@@ -44,6 +44,7 @@ public sealed interface NodeCall<A> extends OperatorCall<A> {
             long leads,
             @Default("[]") List<String> roles,
             Optional<String> rack,
+            Optional<String> clientUrl,
             @Inline Optional<Disk> disk,
             Optional<Long> loadPercent,
             Optional<Boolean> answers,

@@ -44,6 +44,11 @@ public final class NodeTable {
                                     "node %s has damaged or stopped replicas: %d"
                                             .formatted(node.name(), damaged)));
         }
+        for (ListedNode node : page.nodes()) {
+            node.clientUrl()
+                    .ifPresent(url ->
+                            lines.add("node %s has the clientUrl %s".formatted(node.name(), url)));
+        }
         reachability(page).ifPresent(lines::add);
         return String.join(System.lineSeparator(), lines);
     }

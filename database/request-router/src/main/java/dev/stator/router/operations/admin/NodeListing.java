@@ -114,6 +114,7 @@ final class NodeListing {
                 counts.map(ReplicaCounts::leads).orElse(answers ? report.leads() : 0),
                 report.node().roles().roles().stream().map(NodeRole::word).toList(),
                 unlessEmpty(report.node().rack()),
+                unlessEmpty(report.node().clientUrl()),
                 usage.filter(it -> it.diskBytes() > 0)
                         .map(it -> new NodeCall.Disk(it.freeBytes(), it.diskBytes())),
                 usage.map(it -> (long) it.loadPercent()),

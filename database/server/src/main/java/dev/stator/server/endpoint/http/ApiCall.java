@@ -180,7 +180,10 @@ public class ApiCall implements Router.Requester {
 
     /** Has the response name nodes and routes, if the client asks for them. */
     public void offerRoutes(PublishedNodes nodes) {
-        exchange.offerRoutes(nodes);
+        RoutingHeaders routing = exchange.routing();
+        if (routing != null && !isProbe) { // A probe needs no key.
+            routing.offer(nodes);
+        }
     }
 
     @Override

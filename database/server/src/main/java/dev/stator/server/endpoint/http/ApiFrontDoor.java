@@ -15,18 +15,25 @@ import org.slf4j.LoggerFactory;
  * Hands each request of the client port to its {@link ClientProtocol}.
  *
  * <p>The protocol is chosen from the head of the request, before the request is queued. Once the
- * request is admitted, the front door checks the Host header, and the protocol makes all further
- * checks.
+ * request is admitted, the front door checks the Host header and the cluster that it is meant for,
+ * and the protocol makes all further checks.
  */
 final class ApiFrontDoor {
     private static final Logger LOG = LoggerFactory.getLogger(ApiFrontDoor.class);
 
     private final List<ClientProtocol> protocols;
     private final RequestChecks checks;
+    private final String clusterId;
 
-    ApiFrontDoor(List<ClientProtocol> protocols, RequestChecks checks) {
+    ApiFrontDoor(List<ClientProtocol> protocols, RequestChecks checks, String clusterId) {
         this.protocols = protocols;
         this.checks = checks;
+        this.clusterId = clusterId;
+    }
+
+    /** See {@link ApiHandler#clusterId}. */
+    String clusterId() {
+        return clusterId;
     }
 
     boolean acceptsAnyKey() {
@@ -81,6 +88,16 @@ final class ApiFrontDoor {
             refuseHost(exchange, protocol);
             return;
         }
+        RoutingHeaders routing = exchange.routing();
+        if (routing != null && routing.isMisdirected()) {
+            exchange.respond(
+                    HttpResponses.plain(
+                            HttpResponseStatus.MISDIRECTED_REQUEST,
+                            head,
+                            "The request is meant for another cluster. Nothing was done"));
+            return;
+        }
+
         try {
             protocol.handle(exchange, body);
         } catch (TooLargeException tooLarge) {

@@ -12,6 +12,11 @@ public interface ApiHandler {
      */
     void handle(ApiCall call);
 
+    /** Returns the ID of the node's cluster; empty for a server that is no node of a cluster. */
+    default String clusterId() {
+        return "";
+    }
+
     /** Returns the longest round trip between the zones to which requests travel. */
     default long roundTripNanos() {
         return 0;

@@ -56,7 +56,7 @@ final class Exchange {
     private @Nullable RequestLogging logging;
 
     /** Null unless the client routes its requests. */
-    private @Nullable RoutingHeaders routing;
+    private final @Nullable RoutingHeaders routing;
 
     Exchange(
             HttpConnection connection,
@@ -74,6 +74,7 @@ final class Exchange {
         reservation = new Reservation(memory);
         keepAlive = head.request().isKeepAlive();
         format = protocol.format();
+        routing = RoutingHeaders.of(head.headers(), connection.clusterId());
     }
 
     RequestHead head() {
@@ -99,10 +100,6 @@ final class Exchange {
             ByteBuffer bytes = ByteBuffer.wrap(body.bytes(), body.offset(), body.length());
             logging = RequestLogging.begin(log, head, caller, bytes);
         }
-    }
-
-    void offerRoutes(PublishedNodes nodes) {
-        routing = RoutingHeaders.of(head.headers(), nodes);
     }
 
     @Nullable RoutingHeaders routing() {

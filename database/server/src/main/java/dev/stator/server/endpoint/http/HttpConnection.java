@@ -158,6 +158,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         return sender;
     }
 
+    String clusterId() {
+        return server.frontDoor().clusterId();
+    }
+
     AuditLog auditLog() {
         return server.config().audit();
     }

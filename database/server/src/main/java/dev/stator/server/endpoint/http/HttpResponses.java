@@ -18,7 +18,7 @@ final class HttpResponses {
     private static final byte[] ALLOW_ORIGIN = ascii("access-control-allow-origin: ");
     private static final byte[] VARY = ascii("vary: ");
     private static final byte[] ORIGIN = ascii("Origin");
-    private static final byte[] EXPOSE_HEADERS = ascii("access-control-expose-headers: ");
+    static final byte[] EXPOSE_HEADERS = ascii("access-control-expose-headers: ");
     private static final byte[] EXPOSED =
             ascii("x-amzn-RequestId,x-amzn-ErrorType,x-amzn-ErrorMessage,Date");
     private static final byte[] RETRY_AFTER_MILLIS = ascii("x-amz-retry-after: ");

@@ -97,7 +97,9 @@ public final class HttpServer implements AutoCloseable {
                         config,
                         tls,
                         new ApiFrontDoor(
-                                ClientProtocols.all(config, json, checks, explaining), checks),
+                                ClientProtocols.all(config, json, checks, explaining),
+                                checks,
+                                handler.clusterId()),
                         new LargeBodies(),
                         new BufferBudget(config.limits().bufferedBytes()),
                         new OpenConnections(config.limits().connections()));

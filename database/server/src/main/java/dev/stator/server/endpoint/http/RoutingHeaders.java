@@ -9,6 +9,7 @@ import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.router.routing.UsedRoute;
 import dev.stator.server.network.inbound.Headers;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import java.net.URLEncoder;
 import java.util.HexFormat;
 import java.util.List;
@@ -23,22 +24,44 @@ import org.jspecify.annotations.Nullable;
 final class RoutingHeaders {
     private static final int BOUND_BITS = 16;
     private static final String WANTED = "x-stator-routing";
+    private static final String EXPECTED = "x-stator-cluster";
+    private static final byte[] CLUSTER = ascii("x-stator-cluster: ");
     private static final byte[] ROUTE = ascii("x-stator-route: ");
     private static final byte[] NODES = ascii("x-stator-nodes: ");
+    private static final byte[] EXPOSED = ascii("X-Stator-Cluster,X-Stator-Route,X-Stator-Nodes");
 
-    private final PublishedNodes nodes;
+    private final Headers request;
+    private final String clusterId;
     private final String wanted;
+
+    /** Null until a verified request of the API reaches a router. */
+    private @Nullable PublishedNodes nodes;
+
     private @Nullable UsedRoute used;
 
-    private RoutingHeaders(PublishedNodes nodes, String wanted) {
-        this.nodes = nodes;
+    private RoutingHeaders(Headers request, String clusterId, String wanted) {
+        this.request = request;
+        this.clusterId = clusterId;
         this.wanted = wanted;
     }
 
-    /** Returns null unless the client routes its requests. */
-    static @Nullable RoutingHeaders of(Headers request, PublishedNodes nodes) {
+    /**
+     * Returns null unless the client routes its requests.
+     *
+     * @param clusterId empty for a server that is no node of a cluster
+     */
+    static @Nullable RoutingHeaders of(Headers request, String clusterId) {
         String wanted = request.get(WANTED);
-        return wanted == null ? null : new RoutingHeaders(nodes, wanted);
+        return wanted == null ? null : new RoutingHeaders(request, clusterId, wanted);
+    }
+
+    /** Returns whether the client has learnt this address from another cluster. */
+    boolean isMisdirected() {
+        return !request.get(EXPECTED, clusterId).equals(clusterId);
+    }
+
+    void offer(PublishedNodes published) {
+        nodes = published;
     }
 
     void setRoute(UsedRoute route) {
@@ -46,8 +69,19 @@ final class RoutingHeaders {
     }
 
     void addTo(Response response) {
-        if (used != null && (wanted.contains("route") || hasBetterNode(used))) {
-            describe(used).ifPresent(text -> response.with(ROUTE, ascii(text)));
+        if (clusterId.isEmpty()) {
+            return;
+        }
+        response.with(CLUSTER, ascii(clusterId));
+        if (request.contains(HttpHeaderNames.ORIGIN)) {
+            response.with(HttpResponses.EXPOSE_HEADERS, EXPOSED);
+        }
+        if (nodes == null) {
+            return;
+        }
+
+        if (used != null && (wanted.contains("route") || hasBetterNode(used, nodes))) {
+            describe(used, nodes).ifPresent(text -> response.with(ROUTE, ascii(text)));
         }
         if (wanted.contains("nodes") && response.status().code() == 200) {
             StringJoiner text = new StringJoiner(" ");
@@ -57,7 +91,7 @@ final class RoutingHeaders {
     }
 
     /** Returns whether this node had to forward the request, and a published one would not have. */
-    private boolean hasBetterNode(UsedRoute route) {
+    private static boolean hasBetterNode(UsedRoute route, PublishedNodes nodes) {
         List<NodeId> able =
                 route.needsLeader() ? route.route().leader().stream().toList() : replicas(route);
         return !able.contains(nodes.self())
@@ -75,7 +109,7 @@ final class RoutingHeaders {
      * A bound between partitions may be a key that the client must not know of, so it gets too few
      * bits of its hash to single that out. The keys that share these count for the upper partition.
      */
-    private Optional<String> describe(UsedRoute route) {
+    private static Optional<String> describe(UsedRoute route, PublishedNodes nodes) {
         PlacementKey to = route.route().range().to();
         long first = rounded(route.route().range().from());
         long last = (to == null ? 1L << Integer.SIZE : rounded(to)) - 1;

@@ -47,6 +47,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -225,6 +226,10 @@ final class ClusterMember {
         runtime.start();
         return new NodeEntryUpdater(ownEntry, nodes, levels::inForce, this::administer)
                 .startIn(network.io.group().next());
+    }
+
+    UUID clusterId() {
+        return initialCluster.clusterId();
     }
 
     Routers routers() {

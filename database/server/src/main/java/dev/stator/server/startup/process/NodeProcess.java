@@ -281,7 +281,12 @@ final class NodeProcess implements RunningServer {
             NodeThreads threads)
             throws StartException {
         RoleHandler handler =
-                new RoleHandler(config.self(), member.routers(), runtime, member::isWithdrawn);
+                new RoleHandler(
+                        config.self(),
+                        member.clusterId().toString(),
+                        member.routers(),
+                        runtime,
+                        member::isWithdrawn);
         ClientAccess access =
                 resources.isRouter() ? config.access() : config.access().withoutConsole();
         Path audit =

@@ -31,6 +31,7 @@ import java.util.function.BooleanSupplier;
  */
 record RoleHandler(
         NodeEntry self,
+        String clusterId,
         Routers routers,
         NodeRuntime node,
         BooleanSupplier isWithdrawn,
@@ -41,8 +42,13 @@ record RoleHandler(
     private static final ApiError NOT_READY =
             new ApiError.ServiceUnavailable("The node does not know which tables there are");
 
-    RoleHandler(NodeEntry self, Routers routers, NodeRuntime node, BooleanSupplier isWithdrawn) {
-        this(self, routers, node, isWithdrawn, new AtomicBoolean());
+    RoleHandler(
+            NodeEntry self,
+            String clusterId,
+            Routers routers,
+            NodeRuntime node,
+            BooleanSupplier isWithdrawn) {
+        this(self, clusterId, routers, node, isWithdrawn, new AtomicBoolean());
     }
 
     @Override

@@ -67,8 +67,8 @@ class RoutingHeadersTest {
         RoutingHeaders headers =
                 Objects.requireNonNull(
                         RoutingHeaders.of(
-                                Headers.of(Map.of("X-Stator-Routing", wanted).entrySet()),
-                                new PublishedNodes(id(0), nodes, unresponsive::contains)));
+                                Headers.of(Map.of("X-Stator-Routing", wanted).entrySet()), "id"));
+        headers.offer(new PublishedNodes(id(0), nodes, unresponsive::contains));
         headers.setRoute(route);
         Response response = new Response(HttpResponseStatus.OK, new RequestId(), Unpooled.buffer());
         headers.addTo(response);

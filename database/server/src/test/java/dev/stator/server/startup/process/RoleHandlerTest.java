@@ -48,7 +48,7 @@ class RoleHandlerTest {
         NodeRoles roles = NodeRoles.of(NodeRole.STORAGE, NodeRole.MEMDS);
         NodeEntry self = new NodeEntry("a", "a", UNUSED, UNUSED, Path.of("unused"), roles, "", "");
         try (NodeRuntime node = new NodeRuntime(plan, files, _ -> {}, LoopThread::new, _ -> {});
-                HttpServer server = serve(new RoleHandler(self, null, node, () -> false));
+                HttpServer server = serve(new RoleHandler(self, "", null, node, () -> false));
                 HttpClient client = HttpClient.newHttpClient()) {
             HttpRequest probe =
                     HttpRequest.newBuilder(ApiCalls.uri(server.address(), "/ready"))
