@@ -102,6 +102,7 @@ final class Calls implements ExecutionInterceptor {
         LOG.log(System.Logger.Level.WARNING, problem);
         return response.toBuilder()
                 .statusCode(HttpStatusCode.SERVICE_UNAVAILABLE)
+                .clearHeaders() // The SDK would obey any Retry-After.
                 .putHeader("x-amzn-ErrorType", "ServiceUnavailable")
                 .putHeader("x-amzn-error-message", problem)
                 .build();

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * What one client knows of a cluster. It chooses the node of each attempt. Any thread may use it.
  *
  * <p>A published address may lead to another cluster, or to any other server. So requests name the
- * cluster, and a response counts only if it names the same. The client's own endpoint is exempt
- * when no published node is usable: it then says which cluster the application means.
+ * cluster, and a response counts only if it names the same. The endpoints that the application has
+ * given say which cluster it means: at first, and after that cluster has been silent for a minute.
  */
 final class Cluster {
     static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -44,7 +44,9 @@ final class Cluster {
     private static final int ATTEMPT_AT_ENDPOINT = 3;
 
     private static final int NODES_MAX = 1_000;
+    private static final int MISDIRECTED = 421;
     private static final int SERVER_ERROR = 500;
+    private static final System.Logger LOG = System.getLogger(LeaderRouting.class.getName());
 
     private final String zone;
     private final List<URI> endpoints;
@@ -54,6 +56,8 @@ final class Cluster {
 
     /** Empty until a node has answered. */
     private String id = "";
+
+    private long heardAtNanos;
 
     private @Nullable URI home;
     private long listingDueNanos;
@@ -91,9 +95,11 @@ final class Cluster {
         Predicate<Node> usable = usable(failed, nowNanos);
         Node best = route == null ? null : best(route, target, usable);
         int number = before == null ? 1 : before.number + 1;
-        if (number == ATTEMPT_AT_ENDPOINT
-                && !nodes.computeIfAbsent(endpoint, Node::new).hasFailed(nowNanos)) {
-            best = nodes.get(endpoint);
+        if (number == ATTEMPT_AT_ENDPOINT) {
+            Node own = nodes.computeIfAbsent(endpoint, Node::new);
+            boolean isKnownDead =
+                    own.wasNamed(UNNAMED_NANOS_MAX, nowNanos) && own.hasFailed(nowNanos);
+            best = isKnownDead || own.equals(failed) ? best : own;
         }
         Node published = best != null ? best : nearest(nodes.values(), usable);
         Node node = published != null ? published : lastResort(endpoint, failed, nowNanos);
@@ -106,12 +112,21 @@ final class Cluster {
         if (nowNanos - listingDueNanos >= 0) {
             wanted += " nodes";
         }
-        String expected = published == null && node.address().equals(home) ? "" : id;
+        String expected = isGiven(node) && !isHeard(nowNanos) ? "" : id;
         Attempt attempt = new Attempt(node, target, wanted, expected, true);
         attempt.number = number;
         attempt.refuser =
                 before != null && before.isServerError && !node.equals(failed) ? failed : null;
         return attempt;
+    }
+
+    private boolean isGiven(Node node) {
+        return node.address().equals(home) || endpoints.contains(node.address());
+    }
+
+    /** Returns whether the cluster has answered within the last minute. */
+    private boolean isHeard(long nowNanos) {
+        return !id.isEmpty() && nowNanos - heardAtNanos <= UNNAMED_NANOS_MAX;
     }
 
     private boolean isOld(Route route, long nowNanos) {
@@ -232,10 +247,7 @@ final class Cluster {
         named(header, "node", nowNanos);
 
         nodes.values()
-                .removeIf(node ->
-                        !node.wasNamed(UNNAMED_NANOS_MAX, nowNanos)
-                                && !node.address().equals(home)
-                                && !endpoints.contains(node.address()));
+                .removeIf(node -> !node.wasNamed(UNNAMED_NANOS_MAX, nowNanos) && !isGiven(node));
         boolean hasFailure =
                 nodes.values().stream()
                         .anyMatch(node ->
@@ -247,6 +259,11 @@ final class Cluster {
     /** Forgets the nodes and routes of the cluster before. */
     private void changeTo(String otherId) {
         if (!id.isEmpty()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "The endpoint now leads to cluster {0}, and no longer to {1}",
+                    otherId,
+                    id);
             nodes.clear();
             routes = new Routes();
             listingDueNanos = clock.getAsLong();
@@ -301,11 +318,11 @@ final class Cluster {
          */
         boolean onResponse(int status, String cluster, String route, String listing) {
             synchronized (Cluster.this) {
-                if (!expected.isEmpty() && !expected.equals(cluster)) {
+                long nowNanos = clock.getAsLong();
+                if (isStranger(status, cluster, nowNanos)) {
                     end();
                     return false;
                 }
-                long nowNanos = clock.getAsLong();
                 hasEnded = true;
                 isServerError = status >= SERVER_ERROR;
                 node.onResponse(isServerError);
@@ -322,16 +339,32 @@ final class Cluster {
             }
         }
 
+        /**
+         * An endpoint that is not published may lead to a node of an earlier release, which names
+         * no cluster.
+         */
+        private boolean isStranger(int status, String cluster, long nowNanos) {
+            boolean mayNameNone =
+                    isGiven(node)
+                            && !node.wasNamed(UNNAMED_NANOS_MAX, nowNanos)
+                            && status != MISDIRECTED;
+            return !expected.isEmpty()
+                    && !expected.equals(cluster)
+                    && !(cluster.isEmpty() && mayNameNone);
+        }
+
         private void learn(
                 int status, String cluster, String route, String listing, long nowNanos) {
             if (!cluster.equals(id)) {
-                boolean decides =
-                        id.isEmpty() || (expected.isEmpty() && node.address().equals(home));
-                if (!decides || !cluster.matches("[\\w-]{1,100}")) {
+                if (status != 200
+                        || !expected.isEmpty()
+                        || isHeard(nowNanos)
+                        || !cluster.matches("[\\w-]{1,100}")) {
                     return;
                 }
                 changeTo(cluster);
             }
+            heardAtNanos = nowNanos;
             if (target != null && !route.isEmpty()) {
                 learnRoute(target.source(), route, nowNanos);
             }

@@ -143,23 +143,39 @@ class ClusterTest {
     }
 
     @Test
-    void theEndpointNamesAnotherClusterOnlyWhenNoNodeIsLeft() {
+    void anEndpointNamesAnotherClusterOnlyAfterAMinuteOfSilence() {
         call(WRITE, LED_BY_A, "node=b@https://home:1");
         Cluster.Attempt late = begin(WRITE);
         Cluster.Attempt attempt = begin(null);
-        for (int tries = 1; !attempt.onResponse(421, "theirs", "", ""); tries++) {
-            assertThat(tries).isLessThan(9);
+        for (int tries = 0; tries < 20; tries++) {
+            assertThat(attempt.expected()).isEqualTo(ID);
+            assertThat(attempt.onResponse(421, "theirs", "", "")).isFalse();
             nanos++;
             attempt = cluster.begin(HOME, null, attempt);
         }
-        assertThat(attempt.address()).isEqualTo(HOME);
+
+        nanos += Cluster.UNNAMED_NANOS_MAX;
+        for (int tries = 0;
+                !"second".equals(attempt.address().getHost()) || !attempt.expected().isEmpty();
+                tries++) {
+            assertThat(tries).isLessThan(9);
+            nanos++;
+            attempt = cluster.begin(HOME, WRITE, attempt);
+        }
+        assertThat(attempt.onResponse(200, "theirs", ALL + "leader=a@https://x:1", "")).isTrue();
         assertThat(late.onResponse(200, ID, LED_BY_A, "")).isTrue();
 
-        Cluster.Attempt next = begin(WRITE);
-        assertThat(next.address()).isEqualTo(HOME);
-        next.onResponse(200, "theirs", ALL + "leader=a@https://x:1", "");
         assertThat(begin(WRITE).address()).hasHost("x");
         assertThat(begin(WRITE).expected()).isEqualTo("theirs");
+    }
+
+    /** To refuse its answer would have the SDK repeat a write that is done. */
+    @Test
+    void anUnpublishedEndpointMayLeadToAnEarlierRelease() {
+        call(null, "", "");
+
+        assertThat(begin(WRITE).onResponse(200, "", "", "")).isTrue();
+        assertThat(begin(WRITE).onResponse(421, "", "", "")).isFalse();
     }
 
     @Test
@@ -167,7 +183,7 @@ class ClusterTest {
         call(null, "", "node=b@https://home:1 node=a@https://a:1");
 
         assertThat(begin(null).address()).isEqualTo(HOME);
-        assertThat(begin(null).expected()).isEqualTo(ID);
+        assertThat(begin(null).onResponse(200, "", "", "")).isFalse();
     }
 
     @Test
@@ -185,7 +201,9 @@ class ClusterTest {
 
     @Test
     void theThirdAttemptGoesToTheEndpoint() {
+        Cluster.Attempt lost = begin(null);
         call(WRITE, LED_BY_A, NODES);
+        lost.end();
 
         Cluster.Attempt third =
                 cluster.begin(HOME, WRITE, cluster.begin(HOME, WRITE, begin(WRITE)));

@@ -305,6 +305,7 @@ class RoutingTest {
                 exchange -> {
                     try (exchange) {
                         exchange.getRequestBody().readAllBytes();
+                        exchange.getResponseHeaders().add("Retry-After", "3600");
                         exchange.sendResponseHeaders(
                                 strays.getAndIncrement() % 2 == 0 ? 200 : 404, -1);
                     }
