@@ -715,12 +715,6 @@ public final class RocksPartitionStore implements PartitionStore {
                         .sum();
     }
 
-    /** Returns whether a compaction of the items is due or runs, for tests. */
-    boolean isCompacting() throws RocksDBException {
-        return db.getLongProperty(items, "rocksdb.compaction-pending") > 0
-                || db.getLongProperty("rocksdb.num-running-compactions") > 0;
-    }
-
     /** Returns the settings, for tests. */
     RocksSettings settings() {
         return settings;

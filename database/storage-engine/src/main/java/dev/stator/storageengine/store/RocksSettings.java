@@ -3,8 +3,6 @@ package dev.stator.storageengine.store;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Properties;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -17,10 +15,12 @@ import org.rocksdb.Env;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
 import org.rocksdb.RateLimiter;
 import org.rocksdb.RateLimiterMode;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileManager;
+import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -52,8 +52,8 @@ import org.rocksdb.WriteOptions;
  *       take most of the space from the items. So their memory is bounded, and a get reads a few
  *       blocks at most, however large the store is. Those of level 0, which every get checks, stay
  *       in the cache, and in a large one so does each file's list of these blocks.
- *   <li>A large file in which many tombstones lie close together is compacted at once, level by
- *       level, until they are gone: a scan has to pass each of them.
+ *   <li>A file in which many tombstones lie close together is compacted at once, level by level,
+ *       until they are gone: a scan has to pass each of them.
  *   <li>Level 0 is not compressed. Its files are soon written again; and RocksDB would otherwise
  *       move one that overlaps nothing to the lowest level as it is, where its tombstones stay.
  *   <li>Positions: a few thousand rewritten entries; a small memtable, nothing else.
@@ -130,12 +130,6 @@ final class RocksSettings implements AutoCloseable {
 
     private static final int TOMBSTONES_OF_A_WINDOW = 768;
 
-    /**
-     * A smaller file waits for its turn, or for the {@link TombstoneCompactor}. In level 0 it would
-     * have the whole level below rewritten, and transactions leave such a file at each flush.
-     */
-    static final long TOMBSTONE_FILE_BYTES_MIN = RocksFileSize.FILE_BYTES_MIN / 2;
-
     private final List<AbstractNativeReference> natives = new ArrayList<>();
     final DBOptions database;
     final ColumnFamilyOptions items;
@@ -201,22 +195,21 @@ final class RocksSettings implements AutoCloseable {
     }
 
     /**
-     * Returns options that compact large files with many tombstones. The Java binding can set their
-     * size only as text.
+     * Returns options that compact files with many tombstones. The Java binding can set the
+     * collector only on the options of a whole database.
      */
     private ColumnFamilyOptions compactingTombstones() {
-        Properties collector = new Properties();
-        collector.setProperty(
-                "table_properties_collectors",
-                "{{id=CompactOnDeletionCollector;window_size=%s;deletion_trigger=%s;min_file_size=%s}}"
-                        .formatted(
-                                TOMBSTONE_WINDOW_ROWS,
-                                TOMBSTONES_OF_A_WINDOW,
-                                TOMBSTONE_FILE_BYTES_MIN));
-        return own(
-                Objects.requireNonNull(
-                        ColumnFamilyOptions.getColumnFamilyOptionsFromProps(collector),
-                        "RocksDB refuses the options of its collector of tombstones"));
+        try (Options all = new Options()) {
+            all.setTablePropertiesCollectorFactory(
+                    List.of(
+                            own(
+                                    TablePropertiesCollectorFactory
+                                            .NewCompactOnDeletionCollectorFactory(
+                                                    TOMBSTONE_WINDOW_ROWS,
+                                                    TOMBSTONES_OF_A_WINDOW,
+                                                    0))));
+            return own(new ColumnFamilyOptions(all));
+        }
     }
 
     /** Registers a listener that records the files' syncs. */

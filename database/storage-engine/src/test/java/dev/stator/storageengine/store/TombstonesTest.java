@@ -28,7 +28,6 @@ import org.rocksdb.RocksDBException;
 @Timeout(60)
 class TombstonesTest {
     private static final int ROWS = 30_000;
-    private static final int LARGE_BYTES = 32 << 10;
     private static final StoreRange QUEUE = new StoreRange(key(0), key(ROWS + 1));
 
     @TempDir private Path directory;
@@ -37,7 +36,7 @@ class TombstonesTest {
 
     @BeforeEach
     void open() throws IOException {
-        store = RocksPartitionStore.create(directory, new RocksStoreOptions(8 << 20, 64 << 20));
+        store = RocksPartitionStore.create(directory, new RocksStoreOptions(8 << 20, 32 << 20));
     }
 
     @AfterEach
@@ -82,36 +81,18 @@ class TombstonesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theFlushOfALargeFileIsEnough(boolean rowsWereFlushed) throws Exception {
+    void aFlushIsEnough(boolean rowsWereFlushed) throws Exception {
         put(0, ROWS + 1);
         if (rowsWereFlushed) {
             store.flush();
         }
         delete(0, ROWS);
-        int largeRows = (int) (RocksSettings.TOMBSTONE_FILE_BYTES_MIN / LARGE_BYTES) + 100;
-        write(
-                ROWS + 1,
-                ROWS + 1 + largeRows,
-                i -> new StoreWrite.Put(key(i), new byte[LARGE_BYTES]));
         assertThat(store.tombstones()).isEqualTo(ROWS);
 
         store.flush();
 
         awaitNoTombstones();
         assertThat(first(true)).containsExactly(key(ROWS));
-    }
-
-    /** Its compaction would rewrite all that lies below it. */
-    @Test
-    void aSmallFileWaitsForItsTurn() throws Exception {
-        put(0, ROWS + 1);
-        store.flush();
-        delete(0, ROWS);
-
-        store.flush();
-
-        assertThat(store.isCompacting()).isFalse();
-        assertThat(store.tombstones()).isEqualTo(ROWS);
     }
 
     @ParameterizedTest
