@@ -310,6 +310,11 @@ final class PeerComparison {
 
     private void measure(List<SystemUnderTest> present, Workload workload, long keys)
             throws InterruptedException, BenchException {
+        if (present.isEmpty()) {
+            report.accept(
+                    "| " + workload.label() + " | none of the systems runs it at this size |");
+            return;
+        }
         PeersPlan.Timing timing = plan.timing();
         Map<SystemUnderTest, ResultRow> all = new LinkedHashMap<>();
         for (SystemUnderTest system : present) {

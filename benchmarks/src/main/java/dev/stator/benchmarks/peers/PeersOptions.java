@@ -83,7 +83,7 @@ final class PeersOptions {
                     .type(Path.class)
                     .paramLabel("DIR")
                     .description(
-                            "Keep the loaded clusters there, and use those of earlier runs for the largest size. Default: a temporary directory.")
+                            "Keep the loaded clusters there, and use those of earlier runs for the largest size. Default: a temporary directory. Under root, PostgreSQL runs as nobody, so all users get the right to enter it.")
                     .build();
 
     private final OptionSpec baseline =

@@ -4,6 +4,7 @@ import dev.stator.tools.load.BenchException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -38,6 +39,17 @@ final class PostgresPrograms {
         if (isRoot) {
             Programs.output(List.of("chmod", "o+x", home.resolve("..").toString()));
             Programs.output(List.of("chown", "-R", "65534", home.toString()));
+            for (Path above = home.toRealPath().getParent();
+                    above != null;
+                    above = above.getParent()) {
+                if (!Files.getPosixFilePermissions(above)
+                        .contains(PosixFilePermission.OTHERS_EXECUTE)) {
+                    throw new BenchException(
+                            "under root, PostgreSQL runs as nobody, who cannot enter "
+                                    + above
+                                    + ": choose another --dir");
+                }
+            }
         }
     }
 

@@ -192,6 +192,14 @@ class PeerComparisonTest {
     }
 
     @Test
+    void aWorkloadThatNoSystemRunsIsNoted() throws Exception {
+        workloads = List.of(Workload.QUERY);
+
+        assertThat(run(Optional.empty(), _ -> {}, SystemKind.ETCD).report())
+                .contains("| query | none of the systems");
+    }
+
+    @Test
     void aLoadOfStatorPastTheLimitFailsTheRun() throws Exception {
         loadLimit = Duration.ofMillis(50);
         Outcome outcome =
