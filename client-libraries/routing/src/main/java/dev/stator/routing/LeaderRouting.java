@@ -74,7 +74,8 @@ public final class LeaderRouting implements SdkPlugin {
             throw new IllegalStateException("LeaderRouting needs a client that signs with SigV4");
         }
         if (scheme instanceof RoutingScheme) {
-            throw new IllegalStateException("A client takes LeaderRouting only once");
+            throw new IllegalStateException(
+                    "Add LeaderRouting to a client only once, and not to its requests");
         }
         URI own = config.endpointOverride();
         URI home =

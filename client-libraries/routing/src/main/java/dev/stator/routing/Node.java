@@ -102,7 +102,10 @@ final class Node {
 
     void onAttempt(long nowNanos) {
         if (pauseNanos > 0) {
-            pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+            // In an outage of all nodes, retries come here before the pause is over.
+            if (restedNanos(nowNanos) >= pauseNanos) {
+                pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+            }
             triedAtNanos = nowNanos;
         } else if (!isWaitedFor) {
             isWaitedFor = true;

@@ -213,6 +213,22 @@ class ClusterTest {
     }
 
     @Test
+    void retriesInAnOutageDoNotLengthenThePause() {
+        call(WRITE, LED_BY_A, NODES);
+        Cluster.Attempt attempt = begin(WRITE);
+        for (int i = 0; i < 100; i++) {
+            nanos++;
+            attempt = cluster.begin(HOME, WRITE, attempt);
+        }
+        attempt.end();
+
+        nanos += Node.PAUSE_NANOS_MIN;
+        call(WRITE, LED_BY_A, NODES);
+
+        assertThat(hostsOf(WRITE)).containsExactly("a");
+    }
+
+    @Test
     void aRetryLeavesTheZone() {
         call(
                 null,

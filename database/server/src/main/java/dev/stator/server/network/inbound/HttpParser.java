@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * one step at a time, so its owner can stop between any two, and keeps nothing of a body.
  */
 public final class HttpParser {
-    /** A longer size of a chunk does not fit into a long. */
-    private static final long CHUNK_BYTES_MAX = Long.MAX_VALUE >> 4;
+    /** It is far above any body's limit, and keeps the size from overflowing. */
+    private static final long CHUNK_BYTES_MAX = Integer.MAX_VALUE;
 
     /** Receives the parts of requests. */
     public interface Listener {
@@ -119,7 +119,9 @@ public final class HttpParser {
             bytesLeft = bytesLeft << 4 | HexFormat.fromHexDigit(line[at++]);
         }
         int rest = HeadParser.skipBlanks(line, at, chunkLine.end());
-        if (at == chunkLine.start() || (rest < chunkLine.end() && line[rest] != ';')) {
+        if (at == chunkLine.start()
+                || bytesLeft > CHUNK_BYTES_MAX
+                || (rest < chunkLine.end() && line[rest] != ';')) {
             throw new MalformedRequestException("a chunk without a valid size");
         }
         chunkLine.clear();
