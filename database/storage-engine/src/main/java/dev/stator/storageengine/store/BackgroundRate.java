@@ -63,7 +63,10 @@ final class BackgroundRate {
      */
     private static final long URGENT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    /** This many deletes within {@link #URGENT_NANOS} make compaction urgent. */
+    /**
+     * Compaction becomes urgent with this many more deletes than puts within {@link #URGENT_NANOS}.
+     * Transactions delete as many rows as they put, and would keep it urgent for good.
+     */
     private static final long URGENT_DELETES = 10_000;
 
     /**
@@ -88,7 +91,7 @@ final class BackgroundRate {
 
     private double recentBytes;
     private long writtenAtNanos;
-    private long deletes;
+    private long netDeletes;
     private long deletesSinceNanos;
     private long urgentUntilNanos;
     private long readUntilNanos;
@@ -105,13 +108,13 @@ final class BackgroundRate {
         readUntilNanos = nowNanos + READ_NANOS;
     }
 
-    void onDeletes(int count, long nowNanos) {
+    void onRows(int puts, int deletes, long nowNanos) {
         if (nowNanos - deletesSinceNanos > URGENT_NANOS) {
-            deletes = 0;
+            netDeletes = 0;
             deletesSinceNanos = nowNanos;
         }
-        deletes += count;
-        if (count > 0 && deletes >= URGENT_DELETES) {
+        netDeletes = Math.max(0, netDeletes + deletes - puts);
+        if (deletes > puts && netDeletes >= URGENT_DELETES) {
             makeUrgent(nowNanos);
         }
     }

@@ -68,7 +68,7 @@ final class RocksThrottle {
         trigger.onWrite(rows);
         long now = System.nanoTime();
         rate.onWrite(bytes, now);
-        rate.onDeletes(deletes, now);
+        rate.onRows(rows - deletes, deletes, now);
         if (now - checkAtNanos >= 0) {
             measureDebt();
         }

@@ -92,17 +92,29 @@ class BackgroundRateTest {
 
     @Test
     void manyDeletesRaiseItUntilTheirTombstonesAreFlushedAndCompacted() {
-        rate.onDeletes(9_000, nowNanos);
+        rate.onRows(0, 9_000, nowNanos);
         nowNanos += 61 * SECOND_NANOS;
-        rate.onDeletes(9_000, nowNanos);
+        rate.onRows(0, 9_000, nowNanos);
         assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
 
-        rate.onDeletes(1_000, nowNanos);
+        rate.onRows(0, 1_000, nowNanos);
         nowNanos += 59 * SECOND_NANOS;
         assertThat(with(LITTLE)).isEqualTo(BackgroundRate.BYTES_PER_SECOND_URGENT);
 
         nowNanos += 2 * SECOND_NANOS;
         assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
+    }
+
+    @Test
+    void deletesBesideAsManyPutsDoNotRaiseIt() {
+        for (int i = 0; i < 100; i++) {
+            rate.onRows(1_000 + i % 2 * 200, 1_100, nowNanos);
+        }
+        assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
+
+        rate.onRows(1_000, 11_000, nowNanos);
+
+        assertThat(with(LITTLE)).isEqualTo(BackgroundRate.BYTES_PER_SECOND_URGENT);
     }
 
     @Test
