@@ -57,7 +57,12 @@ final class Cluster {
     /** Empty until a node has answered. */
     private String id = "";
 
-    private long heardAtNanos;
+    /**
+     * Whether an attempt has begun since the cluster last answered. An idle client asks nothing.
+     */
+    private boolean isAwaited;
+
+    private long awaitedSinceNanos;
 
     private @Nullable URI home;
     private long listingDueNanos;
@@ -90,6 +95,10 @@ final class Cluster {
             return new Attempt(new Node(endpoint), null, "changes", "", false);
         }
         long nowNanos = clock.getAsLong();
+        if (!isAwaited) {
+            isAwaited = true;
+            awaitedSinceNanos = nowNanos;
+        }
         Node failed = before == null ? null : before.node;
         Route route = target == null ? null : routes.find(target);
         Predicate<Node> usable = usable(failed, nowNanos);
@@ -124,9 +133,9 @@ final class Cluster {
         return node.address().equals(home) || endpoints.contains(node.address());
     }
 
-    /** Returns whether the cluster has answered within the last minute. */
+    /** Returns whether the cluster is known, and has not left attempts unanswered for a minute. */
     private boolean isHeard(long nowNanos) {
-        return !id.isEmpty() && nowNanos - heardAtNanos <= UNNAMED_NANOS_MAX;
+        return !id.isEmpty() && !(isAwaited && nowNanos - awaitedSinceNanos > UNNAMED_NANOS_MAX);
     }
 
     private boolean isOld(Route route, long nowNanos) {
@@ -340,16 +349,19 @@ final class Cluster {
         }
 
         /**
-         * An endpoint that is not published may lead to a node of an earlier release, which names
-         * no cluster.
+         * An endpoint that was never published may lead to a node of an earlier release, which
+         * names no cluster.
          */
         private boolean isStranger(int status, String cluster, long nowNanos) {
             boolean mayNameNone =
                     isGiven(node)
-                            && !node.wasNamed(UNNAMED_NANOS_MAX, nowNanos)
+                            && !node.wasNamed(Long.MAX_VALUE, nowNanos)
                             && status != MISDIRECTED;
-            return !expected.isEmpty()
-                    && !expected.equals(cluster)
+            // Another attempt may have found the cluster since this one began.
+            String required =
+                    expected.isEmpty() && isOfCluster && isHeard(nowNanos) ? id : expected;
+            return !required.isEmpty()
+                    && !required.equals(cluster)
                     && !(cluster.isEmpty() && mayNameNone);
         }
 
@@ -364,7 +376,7 @@ final class Cluster {
                 }
                 changeTo(cluster);
             }
-            heardAtNanos = nowNanos;
+            isAwaited = false;
             if (target != null && !route.isEmpty()) {
                 learnRoute(target.source(), route, nowNanos);
             }

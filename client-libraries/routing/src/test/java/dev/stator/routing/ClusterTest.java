@@ -187,6 +187,39 @@ class ClusterTest {
     }
 
     @Test
+    void anEndpointThatWasPublishedLongAgoMustStillProveItsCluster() {
+        call(WRITE, LED_BY_A, NODES + " node=d@https://home:1");
+        for (int seconds = 0; seconds < 90; seconds++) {
+            nanos += Node.SILENCE_NANOS;
+            call(WRITE, LED_BY_A, NODES);
+        }
+        Cluster.Attempt third =
+                cluster.begin(HOME, WRITE, cluster.begin(HOME, WRITE, begin(WRITE)));
+
+        assertThat(third.address()).isEqualTo(HOME);
+        assertThat(third.onResponse(200, "", "", "")).isFalse();
+    }
+
+    @Test
+    void ofTwoFirstAttemptsOnlyOneDecidesWhichClusterIsMeant() {
+        Cluster.Attempt first = begin(WRITE);
+        Cluster.Attempt second = begin(WRITE);
+
+        assertThat(first.onResponse(200, ID, "", "")).isTrue();
+        assertThat(second.onResponse(200, "theirs", "", "")).isFalse();
+    }
+
+    @Test
+    void anIdleClientKeepsItsCluster() {
+        call(WRITE, LED_BY_A, NODES);
+        nanos += 2 * Cluster.UNNAMED_NANOS_MAX;
+        Cluster.Attempt attempt = begin(WRITE);
+
+        assertThat(attempt.expected()).isEqualTo(ID);
+        assertThat(attempt.onResponse(421, "theirs", "", "")).isFalse();
+    }
+
+    @Test
     void aRouteThatLacksTheOwnZoneIsSoonAskedForAgain() {
         call(READ, ALL + "leader=a@https://a:1", NODES);
         nanos += Cluster.FAR_ROUTE_NANOS;
