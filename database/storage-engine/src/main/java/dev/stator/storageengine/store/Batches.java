@@ -29,6 +29,15 @@ final class Batches {
         return last.values();
     }
 
+    /** Returns the number of rows that are put or deleted, without the groups' positions. */
+    static int rows(List<StoreBatch> batches) {
+        int rows = 0;
+        for (StoreBatch batch : batches) {
+            rows += batch.writes().size();
+        }
+        return rows;
+    }
+
     static int deletes(List<StoreBatch> batches) {
         int deletes = 0;
         for (StoreBatch batch : batches) {

@@ -243,7 +243,7 @@ public final class RocksPartitionStore implements PartitionStore {
                 addPosition(batch, writes);
             }
             addUnreadable(left, writes);
-            throttle.onWrite(writes.getDataSize(), writes.count(), Batches.deletes(batches));
+            throttle.onWrite(writes.getDataSize(), Batches.rows(batches), Batches.deletes(batches));
             synchronized (adding) {
                 db.write(settings.write, writes);
             }
