@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A long gap between two ticks is a pause. The loop then catches up: it polls its sockets a
  * fixed number of times, and longer while the listener still accepts connections from its backlog.
- * The pause counts as ended only after that. Any request that was read before then may be old,
- * unless its client first waited for a response from after the gap.
+ * That takes {@link #CATCH_UP_NANOS_MAX} at most, since refused clients connect again, and would
+ * prolong it. The pause counts as ended only after that. Any request that was read before then may
+ * be old, unless its client first waited for a response from after the gap.
  */
 final class LoopPauses {
     static final long PAUSE_NANOS =
@@ -19,6 +20,7 @@ final class LoopPauses {
                     Math.max(1_000, JavaProperty.ROUTER_PAUSE_MILLIS.number()));
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    static final long CATCH_UP_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
     private static final int POLLS = 20;
     private static final int POLLS_AFTER_CONNECTION = 3;
 
@@ -43,7 +45,9 @@ final class LoopPauses {
     long onTick(long nowNanos) {
         detectPause(nowNanos);
         tickedAtNanos = nowNanos;
-        if (pollsLeft > 0 && --pollsLeft == 0) {
+        if (pollsLeft > 0
+                && (--pollsLeft == 0 || nowNanos - resumedAtNanos >= CATCH_UP_NANOS_MAX)) {
+            pollsLeft = 0;
             endedAtNanos = nowNanos;
         }
         return pollsLeft > 0 ? POLL_NANOS : TICK_NANOS;

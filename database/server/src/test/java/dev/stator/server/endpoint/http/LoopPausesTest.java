@@ -58,4 +58,20 @@ class LoopPausesTest {
         run(200, pauses::onConnection);
         assertThat(holds(now)).isFalse();
     }
+
+    @Test
+    void connectionsThatKeepComingDoNotProlongThePause() {
+        LoopPauses ofLargeBacklog = new LoopPauses(4_096, 0);
+        now += LoopPauses.PAUSE_NANOS;
+        long resumed = now;
+        while (ofLargeBacklog.mayHaveDelayed(now, OptionalLong.empty(), now)) {
+            ofLargeBacklog.onConnection();
+            ofLargeBacklog.onTick(now);
+            now += 10 * MILLI;
+        }
+
+        assertThat(now - resumed)
+                .isBetween(
+                        LoopPauses.CATCH_UP_NANOS_MAX, LoopPauses.CATCH_UP_NANOS_MAX + 20 * MILLI);
+    }
 }
