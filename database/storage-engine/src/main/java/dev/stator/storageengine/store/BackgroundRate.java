@@ -52,8 +52,8 @@ final class BackgroundRate {
     static final long FREE_BYTES_MIN = 1L << 30;
 
     /**
-     * The rate while tombstones or level 0 slow reads down. The upper levels are compacted in
-     * seconds at this rate.
+     * The rate while tombstones or many files in level 0 slow reads down. The upper levels are
+     * compacted in seconds at this rate.
      */
     static final long BYTES_PER_SECOND_URGENT = 64L << 20;
 
@@ -149,9 +149,18 @@ final class BackgroundRate {
                         + debt.storedBytes() / WHOLE_STORE_SECONDS;
         boolean slowsGets =
                 nowNanos - readUntilNanos < 0 && debt.level0Files() >= debt.level0Trigger();
-        long urgent = slowsGets || nowNanos - urgentUntilNanos < 0 ? BYTES_PER_SECOND_URGENT : 0;
+        long urgent =
+                nowNanos - urgentUntilNanos < 0
+                        ? BYTES_PER_SECOND_URGENT
+                        : slowsGets ? forGets(debt) : 0;
         long baseRate = bounded(Math.max(Math.max(needed, urgent), flushBytes));
         return bounded(baseRate << Math.max(0, debt.level0Files() - LEVEL0_FILES_NORMAL));
+    }
+
+    /** One more file slows gets less than a fast compaction does, so the rate rises with each. */
+    private static long forGets(Debt debt) {
+        long beyondTrigger = debt.level0Files() - debt.level0Trigger();
+        return Math.min(BYTES_PER_SECOND_URGENT, BYTES_PER_SECOND_MIN << beyondTrigger);
     }
 
     private static long bounded(long bytesPerSecond) {

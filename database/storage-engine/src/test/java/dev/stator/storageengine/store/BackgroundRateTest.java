@@ -46,17 +46,21 @@ class BackgroundRateTest {
     }
 
     @Test
-    void getsThatReadFilesExpediteALevelZeroThatIsDue() {
+    void getsThatReadFilesExpediteALevelZeroThatIsOverdue() {
         rate.onRead(nowNanos);
 
         assertThat(with(new Debt(3, 4, 60 * MIB, 200 * MIB, FREE_BYTES)))
                 .isEqualTo(BYTES_PER_SECOND_MIN);
-        assertThat(with(LITTLE)).isEqualTo(64 * MIB);
+        assertThat(with(new Debt(4, 4, 60 * MIB, 200 * MIB, FREE_BYTES)))
+                .isEqualTo(BYTES_PER_SECOND_MIN);
+        assertThat(with(new Debt(5, 4, 60 * MIB, 200 * MIB, FREE_BYTES))).isEqualTo(16 * MIB);
+        assertThat(with(new Debt(10, 4, 60 * MIB, 200 * MIB, FREE_BYTES))).isEqualTo(64 * MIB);
         assertThat(with(new Debt(9, 10, 60 * MIB, 200 * MIB, FREE_BYTES)))
                 .isEqualTo(BYTES_PER_SECOND_MIN);
         assertThat(with(new Debt(14, 4, 60 * MIB, 200 * MIB, FREE_BYTES))).isEqualTo(256 * MIB);
         nowNanos += 5 * SECOND_NANOS;
-        assertThat(with(LITTLE)).isEqualTo(BYTES_PER_SECOND_MIN);
+        assertThat(with(new Debt(10, 4, 60 * MIB, 200 * MIB, FREE_BYTES)))
+                .isEqualTo(BYTES_PER_SECOND_MIN);
     }
 
     @Test
