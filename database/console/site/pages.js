@@ -28,6 +28,12 @@ export const CLUSTER_PAGES = [
     load: () => import('./cluster/availability.js'),
   },
   { name: 'alarms', title: 'Alarms', manual: 'reference/alarms', load: () => import('./cluster/alarms.js') },
+  {
+    name: 'slow-requests',
+    title: 'Slow requests',
+    manual: 'operate/slow',
+    load: () => import('./cluster/slow-requests.js'),
+  },
   { name: 'nodes', title: 'Nodes', manual: 'operate/nodes', load: () => import('./cluster/nodes.js') },
   { name: 'partitions', title: 'Partitions', manual: 'operate/slow', load: () => import('./cluster/partitions.js') },
   { name: 'capacity', title: 'Capacity', manual: 'use/capacity', load: () => import('./cluster/capacity.js') },

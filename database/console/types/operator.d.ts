@@ -292,6 +292,41 @@ interface MeteringNode extends AskedNode {
   Full: boolean;
 }
 
+interface SlowRequests {
+  Requests: Array<SlowRequest>;
+  SlowestStages: Array<StageCount>;
+  Dropped: number;
+  Nodes: Array<AskedNode>;
+}
+
+interface SlowRequest {
+  Time: string;
+  Node: string;
+  RequestId: string;
+  Account: string;
+  Tables: Array<string>;
+  Operation: string;
+  Outcome: string;
+  Millis: number;
+  SlowestCall?: SlowCall;
+  Stages: Array<StageTime>;
+}
+
+interface SlowCall {
+  Partition: string;
+  Node: string;
+}
+
+interface StageTime {
+  Stage: string;
+  Millis: number;
+}
+
+interface StageCount {
+  Stage: string;
+  Requests: number;
+}
+
 interface Capacity {
   Seconds: number;
   Resources: Array<Resource>;
@@ -700,6 +735,7 @@ interface OperatorCallAnswers {
   ListAlarms: Alarms;
   DescribeNodeMetrics: NodeMetrics;
   DescribeTableMetrics: TableMetrics;
+  ListSlowRequests: SlowRequests;
   DescribeCapacity: Capacity;
   ConfigureThrottling: Throttling;
   DescribeArchive: Archive;

@@ -2,6 +2,7 @@ package dev.stator.benchmarks;
 
 import dev.stator.benchmarks.metadata.MemDsCommand;
 import dev.stator.benchmarks.micro.MicroCommand;
+import dev.stator.benchmarks.peers.LatencyCommand;
 import dev.stator.benchmarks.peers.PeersCommand;
 import dev.stator.benchmarks.peers.TestServersCommand;
 import dev.stator.benchmarks.peers.VectorsCommand;
@@ -29,6 +30,9 @@ public final class Main {
                     case "memds" -> new MemDsCommand(System.out, System.err).execute(rest);
                     case "peers" ->
                             new PeersCommand(System.out, System.err, System.getenv()).execute(rest);
+                    case "latency" ->
+                            new LatencyCommand(System.out, System.err, System.getenv())
+                                    .execute(rest);
                     case "scale" ->
                             new CommandLine(new ScaleCommand())
                                     .execute(rest.toArray(String[]::new));
@@ -43,7 +47,7 @@ public final class Main {
                                     .execute(rest.toArray(String[]::new));
                     default -> {
                         System.err.println(
-                                "usage: micro | storage | memds | archiver | peers | scale | tests | vectors [ARGUMENT...]");
+                                "usage: micro | storage | memds | archiver | peers | latency | scale | tests | vectors [ARGUMENT...]");
                         yield USAGE;
                     }
                 });

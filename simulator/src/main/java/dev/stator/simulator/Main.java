@@ -180,7 +180,7 @@ public final class Main implements Callable<Integer> {
             names = "--strikes",
             paramLabel = "N",
             description =
-                    "Faults at most, apart from those of formation and gray-failure; as many as come by default.")
+                    "Faults at most, apart from those of formation, gray-failure and slow-nodes; as many as come by default.")
     private long faultsMax = RunOptions.UNLIMITED_FAULTS;
 
     @Option(

@@ -106,6 +106,9 @@ public record RunOptions(
         if (!all.on().contains(Feature.GRAY_FAILURE) && !faults.contains(Fault.PARTITION)) {
             all = all.without(List.of(Feature.GRAY_FAILURE));
         }
+        if (!all.on().contains(Feature.SLOW_NODES) && !faults.contains(Fault.SLOW)) {
+            all = all.without(List.of(Feature.SLOW_NODES));
+        }
         if (size.isPresent()) {
             if (!LARGE_CLUSTER_FEATURES.containsAll(all.on())) {
                 throw new IllegalArgumentException(

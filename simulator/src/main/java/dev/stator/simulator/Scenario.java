@@ -7,6 +7,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.Timing;
 import dev.stator.simulator.check.Checkers;
 import dev.stator.simulator.check.Guarantees;
+import dev.stator.simulator.check.Property;
 import dev.stator.simulator.cluster.NodeVersions;
 import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.UsualConditions;
@@ -21,6 +22,8 @@ import dev.stator.simulator.global.FaultPlan;
 import dev.stator.simulator.global.GlobalHistory;
 import dev.stator.simulator.global.RegionPlan;
 import dev.stator.simulator.plant.PlantedBug;
+import dev.stator.simulator.slow.SlowNodeHistory;
+import dev.stator.simulator.slow.Slowdown;
 import dev.stator.simulator.workload.PolicyClient;
 import dev.stator.simulator.workload.SimulatedTable;
 import dev.stator.simulator.workload.StreamReader;
@@ -98,6 +101,9 @@ final class Scenario {
                 new Checkers(simulation, new Guarantees(simulation, swarm.clocksWithinBound()));
         this.cluster =
                 new SimulatedCluster(simulation, setup(), wrapper.wrap(checkers, simulation::stop));
+        if (has(Feature.SLOW_NODES)) {
+            cluster.compareSpeeds();
+        }
         this.upgrade =
                 ifHas(
                         Feature.UPGRADE,
@@ -253,6 +259,16 @@ final class Scenario {
             reader = Optional.of(workload.followStreams());
         }
         archive.ifPresent(archived -> archived.startClient(vectors));
+    }
+
+    /** Runs the cluster that has a slow member. Returns whether nothing was violated. */
+    boolean runSlowNodes() {
+        Simulation own = new Simulation(random.nextLong(), simulation.trace());
+        new SlowNodeHistory(own, Slowdown.draw(own.split()), options.bug())
+                .run()
+                .ifPresent(what -> checkers.violations().add(Property.SLOW_NODES, what));
+        simulation.events().add(own.events());
+        return !simulation.stopped();
     }
 
     /** Runs until the failure has ended. Nothing else may be wrong yet. */

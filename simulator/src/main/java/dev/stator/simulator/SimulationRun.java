@@ -29,6 +29,7 @@ import java.util.Set;
  * Runs one history through these phases. The first violation ends it.
  *
  * <pre>
+ * SLOW    in some histories, a cluster of its own has a slow member
  * START   machines are started, and tables are created
  * GRAY    in some histories, the links of one zone fail for long, and the other zones must serve
  * FAULTS  clients use the tables while the nemesis runs; some clusters are upgraded meanwhile
@@ -121,7 +122,7 @@ public final class SimulationRun {
     /** Runs the history, and returns its verdict. */
     public Verdict run() {
         try {
-            if (start()) {
+            if ((!scenario.has(Feature.SLOW_NODES) || scenario.runSlowNodes()) && start()) {
                 if (scenario.has(Feature.GRAY_FAILURE)) {
                     scenario.runGrayFailure();
                 }

@@ -132,6 +132,8 @@ class PlantedBugTest {
                 "TELL_NO_GROUPS",
                 "GRANT_TO_DEAF_LEADER",
                 "DENY_HEARD_LEADER",
+                "IGNORE_SLOW_NODES",
+                "DISTANCE_AS_SLOWNESS",
                 "PASS_THE_FENCE",
                 "PURGE_EARLY",
                 "DROP_UNCHANGED_WRITES",

@@ -88,7 +88,7 @@ class SimulationTest {
 
     private static RunOptions optionsOf(int seed) {
         return seed > MIXTURES.size()
-                ? MIXED.without(Feature.GRAY_FAILURE, REGIONS, Feature.RESTORES)
+                ? MIXED.without(Feature.GRAY_FAILURE, Feature.SLOW_NODES, REGIONS, Feature.RESTORES)
                 : MIXED.withFaultSeconds(12)
                         .withOnly(MIXTURES.get(seed - 1).toArray(Feature[]::new));
     }
@@ -198,6 +198,16 @@ class SimulationTest {
     @ValueSource(longs = {1, 2, 3})
     void twoZonesServeDuringAGrayFailure(long seed) {
         var _ = pass(seed, SHORT.withFaultSeconds(0).withClients(3).with(Feature.GRAY_FAILURE));
+    }
+
+    @Test
+    void nothingIsViolatedWhileNodesFindEachOtherSlow() {
+        var _ =
+                pass(
+                        1,
+                        SHORT.withClients(2)
+                                .with(Feature.SLOW_NODES, MEMBERS)
+                                .withFaults(List.of(Fault.SLOW, Fault.CRASH)));
     }
 
     @Test

@@ -39,6 +39,7 @@ final class MemberProcesses {
     private final Path directory;
     private final List<Integer> ports;
     private final List<Process> processes = new CopyOnWriteArrayList<>();
+    private final List<ProcessBuilder> builders = new ArrayList<>();
     private final List<ProcessClock> clocks = new CopyOnWriteArrayList<>();
     private boolean isStopped;
 
@@ -129,8 +130,23 @@ final class MemberProcesses {
                         .redirectErrorStream(true)
                         .redirectOutput(log(processes.size()).toFile());
         builder.environment().putAll(environment);
+        builders.add(builder);
         processes.add(builder.start());
         clocks.add(ProcessClock.of(processes.getLast().pid()));
+    }
+
+    /** Asks a member to end, and starts it again once it has. */
+    synchronized void restart(int member) throws IOException, InterruptedException {
+        processes.get(member).destroy();
+        if (isStopped || !processes.get(member).waitFor(START_LIMIT)) {
+            throw new IOException(name(member) + " cannot be restarted");
+        }
+        processes.set(
+                member,
+                builders.get(member)
+                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log(member).toFile()))
+                        .start());
+        clocks.set(member, ProcessClock.of(processes.get(member).pid()));
     }
 
     /** Waits for something that the members do when they start. */

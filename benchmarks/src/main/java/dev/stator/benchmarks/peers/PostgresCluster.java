@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.stator.tools.load.BenchException;
 import dev.stator.tools.load.BenchItems;
+import dev.stator.tools.load.Pacing;
 import dev.stator.tools.load.RequestStats;
 import dev.stator.tools.load.Workload;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A read at the primary counts as consistent. That favours PostgreSQL, which has no lease and no
  * failover of its own.
  */
-final class PostgresCluster implements Database {
+final class PostgresCluster implements OpenLoadTarget {
     private static final int BATCH_ITEMS = 25;
 
     /** The pages keep room for another version of a row, so that an update needs no index entry. */
@@ -146,6 +147,12 @@ final class PostgresCluster implements Database {
     @Override
     public RequestStats run(Workload workload, long keys, long nanos) throws InterruptedException {
         return callers.run(workload, keys, nanos);
+    }
+
+    @Override
+    public RequestStats offer(Workload workload, long keys, Pacing.OpenLoop rate, long nanos)
+            throws InterruptedException, BenchException {
+        return threads.offer(workload, keys, rate, nanos);
     }
 
     private @Nullable String errorOf(int caller, Callers.Request request) {

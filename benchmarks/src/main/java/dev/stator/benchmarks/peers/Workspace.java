@@ -83,6 +83,11 @@ public final class Workspace implements AutoCloseable {
         Files.writeString(members.directory().resolve(LOADED), "");
     }
 
+    /** A later run cannot use this cluster. */
+    static void markChanged(MemberProcesses members) throws IOException {
+        Files.deleteIfExists(members.directory().resolve(LOADED));
+    }
+
     /** Ends a cluster, and deletes it unless a later run can use it. */
     synchronized void release(MemberProcesses members) throws IOException {
         if (running.remove(members)) {

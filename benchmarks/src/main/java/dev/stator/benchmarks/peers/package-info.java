@@ -1,4 +1,7 @@
-/** Stator beside other databases: bin/bench-peers, bin/bench-tests and bin/bench-vectors. */
+/**
+ * Stator beside other databases: bin/bench-peers, bin/bench-latency, bin/bench-tests and
+ * bin/bench-vectors.
+ */
 @NullMarked
 package dev.stator.benchmarks.peers;
 

@@ -22,7 +22,7 @@ final class Program {
     /** The same flags as in {@code bin/programs}. */
     static final String TUNING =
             "-XX:+UseG1GC -XX:MaxTenuringThreshold=1 -XX:MinHeapFreeRatio=65 -XX:G1PeriodicGCInterval=300000"
-                    + " -XX:+ExplicitGCInvokesConcurrent -XX:MaxInlineLevel=9";
+                    + " -XX:+ExplicitGCInvokesConcurrent -XX:-ClassUnloadingWithConcurrentMark -XX:MaxInlineLevel=9";
 
     static final String TUNING_FOR_TESTS =
             "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms96m -Xmn32m -XX:MarkSweepDeadRatio=0"

@@ -2,6 +2,7 @@ package dev.stator.replication;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -193,6 +194,7 @@ final class Leadership {
                 && Math.min(nowNanos - sinceNanos, nowNanos - beganNanos)
                         >= 2 * leases.timing().stallNanos()
                 && !leases.isFlapping(node, nowNanos)
+                && !leases.isSlow(node)
                 && isConfigurationStable()
                 && followers.values().stream().noneMatch(other -> other.snapshotInFlight)
                 && follower.hasStore()
@@ -210,7 +212,8 @@ final class Leadership {
 
     /**
      * Returns the possible next leaders, the best first. Reachable followers with items that keep
-     * up come first, then those that lag or whose links flap, and last this replica.
+     * up come first, then those that lag or whose links flap, then the slow ones, and last this
+     * replica.
      */
     List<NodeId> successors(List<NodeId> inTurn, long nowNanos) {
         long wantedLsn = Math.min(transferLsn, acceptor.committedLsn());
@@ -225,6 +228,7 @@ final class Leadership {
             }
         }
         successors.addAll(lagging);
+        successors.sort(Comparator.comparing(leases::isSlow));
         successors.add(leases.self());
         successors.removeIf(node -> !configuration().mayLead(node));
         return successors;

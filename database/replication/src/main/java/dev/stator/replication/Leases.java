@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -40,6 +41,7 @@ public final class Leases {
     private final Timing timing;
     private final long restartWaitEndNanos;
     private final SequencedMap<NodeId, PeerLink> links = new TreeMap<>();
+    private Set<NodeId> slowNodes = Set.of();
 
     /**
      * @param incarnation higher than every earlier one of this node, and already durable
@@ -69,6 +71,15 @@ public final class Leases {
             }
         }
         links.forEach((node, link) -> link.setListed(nodes.contains(node)));
+    }
+
+    /** Sets the nodes that are much slower than the others. They are the last choice as leaders. */
+    public void setSlowNodes(Set<NodeId> nodes) {
+        slowNodes = nodes;
+    }
+
+    boolean isSlow(NodeId node) {
+        return slowNodes.contains(node);
     }
 
     public long incarnation() {
@@ -137,8 +148,8 @@ public final class Leases {
     }
 
     /**
-     * Returns whether a member is unresponsive or its link flaps, while members with items form a
-     * quorum without it. It may never catch up, so writers are not slowed for it.
+     * Returns whether a member is unresponsive or slow or its link flaps, while members with items
+     * form a quorum without it. It may never catch up, so writers are not slowed for it.
      */
     public boolean isDispensable(NodeId peer, Configuration configuration, long nowNanos) {
         return !isStable(peer, nowNanos)
@@ -151,7 +162,8 @@ public final class Leases {
     }
 
     private boolean isStable(NodeId node, long nowNanos) {
-        return node.equals(self) || (isReachable(node, nowNanos) && !isFlapping(node, nowNanos));
+        return node.equals(self)
+                || (isReachable(node, nowNanos) && !isFlapping(node, nowNanos) && !isSlow(node));
     }
 
     /**

@@ -263,6 +263,13 @@ public final class ReplicationGroup {
                 && leadership.successors(electionTimer.inTurn(members()), nowNanos).size() > 1;
     }
 
+    /** Whether this replica leads, and reaches another member that could and is not slow. */
+    public boolean hasFastSuccessor(long nowNanos) {
+        return leadership != null
+                && leadership.successors(electionTimer.inTurn(members()), nowNanos).stream()
+                        .anyMatch(node -> !node.equals(leases.self()) && !leases.isSlow(node));
+    }
+
     /** Takes no more proposals, and resigns once those in flight are committed. */
     public void transferLeadership(long nowNanos) {
         if (leadership != null) {

@@ -44,6 +44,7 @@ public enum Property {
     PROGRESS("The cluster serves and ends its work soon after the last fault."),
     GRAY_FAILURE(
             "While two zones reach each other, every partition serves within seconds, and their leaders stay."),
+    SLOW_NODES("A slow node does not set the pace, and nothing moves without need."),
     HEALING("The replicas of a lost node are rebuilt on others."),
     AT_REST("An idle cluster knows its own state, and keeps nothing that it no longer needs."),
     ONE_SERVING_LEADER("A partition is served by one leader at a time."),

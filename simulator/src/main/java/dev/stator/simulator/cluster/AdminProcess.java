@@ -16,6 +16,7 @@ import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeUsage;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.protocol.tables.TableCaching;
 import dev.stator.protocol.throttling.ThrottlingMode;
 import dev.stator.protocol.throttling.ThrottlingSetting;
@@ -165,6 +166,20 @@ final class AdminProcess {
             return process.node().cluster().hasLowUsage()
                     ? LOW_USAGE
                     : USAGES.get(Math.floorMod(process.node().id().low(), USAGES.size()));
+        }
+
+        @Override
+        public long capacityUnits() {
+            return process.node().cluster().setup().shards() * ShardProcess.CAPACITY_UNITS;
+        }
+
+        @Override
+        @NotSimulated
+        public void provisionedKnown(long units) {}
+
+        @Override
+        public NodeSpeeds speeds() {
+            return process.speeds();
         }
 
         @Override

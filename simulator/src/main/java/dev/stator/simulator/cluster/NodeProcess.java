@@ -15,11 +15,13 @@ import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.CanaryMessage;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Recipients;
+import dev.stator.protocol.messages.SpeedMessage;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.relay.Relay;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.protocol.store.StorePosition;
 import dev.stator.protocol.store.StoreRanges;
 import dev.stator.protocol.throttling.ThrottlingSetting;
@@ -38,6 +40,7 @@ import dev.stator.storageengine.wal.SharedWal;
 import dev.stator.storageengine.wal.WalVisitor;
 import dev.stator.storagenode.shard.ReplicaStatus;
 import dev.stator.storagenode.shard.port.ShardSetup;
+import dev.stator.storagenode.shard.port.TimingPort;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -94,6 +97,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     private final RouterProcess router;
     private final RelayProcess relay;
     private final Optional<CanaryProcess> canary;
+    private final Optional<SpeedProcess> speed;
     private final List<ConsumerProcess> consumers;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private ThrottlingSetting setting = ThrottlingSetting.DEFAULT;
@@ -112,6 +116,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         this.node = node;
         this.files = files;
         this.clocks = new ClockProcess(this, node.id().low() + node.starts());
+        this.speed = node.cluster().comparesSpeeds() ? Optional.of(newSpeed()) : Optional.empty();
         this.store = store;
         this.spool =
                 node.cluster().archive().map(given -> new SpoolProcess(this, files, given, shards));
@@ -170,6 +175,14 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
                 .forEach(router::use);
     }
 
+    private SpeedProcess newSpeed() {
+        return new SpeedProcess(
+                this,
+                node.timing(),
+                node.cluster().network()::send,
+                () -> node.cluster().versions().inForceAt(node));
+    }
+
     private CanaryProcess newCanary(CanaryProcess.Prober prober) {
         return new CanaryProcess(
                 this, node.descriptor(), node.starts(), node.cluster().network()::send, prober);
@@ -205,10 +218,19 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         relay.setNodes(nodes.nodes());
         memDs.setNodes(nodes.nodes());
         canary.ifPresent(role -> role.setNodes(nodes.nodes()));
+        speed.ifPresent(role -> role.setNodes(nodes.nodes()));
     }
 
     boolean isWithdrawn() {
         return canary.filter(CanaryProcess::isWithdrawn).isPresent();
+    }
+
+    NodeSpeeds speeds() {
+        return speed.map(SpeedProcess::speeds).orElse(NodeSpeeds.ALL_FAST);
+    }
+
+    TimingPort timing() {
+        return speed.isPresent() ? speed.get() : TimingPort.NONE;
     }
 
     void transferLeaderships() {
@@ -364,6 +386,7 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
         relay.setNodes(node.knownNodes().nodes());
         relay.start();
         canary.ifPresent(role -> role.start(node.knownNodes().nodes()));
+        speed.ifPresent(role -> role.start(node.knownNodes().nodes()));
         deliverLate(node.forgotten().lateRequests());
     }
 
@@ -511,6 +534,10 @@ final class NodeProcess implements ClockProcess.Host, CanaryProcess.Host {
     private void dispatch(Envelope envelope) {
         if (envelope.message() instanceof CanaryMessage message) {
             canary.ifPresent(role -> role.receive(envelope.from().node(), message));
+            return;
+        }
+        if (envelope.message() instanceof SpeedMessage message) {
+            speed.ifPresent(role -> role.receive(envelope.from().node(), message));
             return;
         }
         switch (envelope.to().role()) {

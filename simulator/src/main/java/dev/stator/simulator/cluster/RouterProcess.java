@@ -24,6 +24,7 @@ import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
 import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
+import dev.stator.router.routing.TimedCall;
 import dev.stator.router.routing.UsedRoute;
 import dev.stator.router.transactions.Transactions;
 import dev.stator.simulator.engine.Latency;
@@ -76,7 +77,8 @@ final class RouterProcess {
                         false,
                         process.tableChanges()::changes,
                         process::throttling,
-                        () -> process.node().cluster().versions().inForceAt(process.node()));
+                        () -> process.node().cluster().versions().inForceAt(process.node()),
+                        process::speeds);
         this.router =
                 new Router(
                         environment,
@@ -274,6 +276,10 @@ final class RouterProcess {
         @Override
         @NotSimulated
         public void consumed(ConsumedUnits units) {}
+
+        @Override
+        @NotSimulated
+        public void called(TimedCall call) {}
 
         @Override
         @NotSimulated

@@ -15,6 +15,7 @@ import dev.stator.protocol.messages.Recipients;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.protocol.store.ChainedReads;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StorePosition;
@@ -42,6 +43,7 @@ import dev.stator.storagenode.shard.port.SnapshotView;
 import dev.stator.storagenode.shard.port.SplitLimits;
 import dev.stator.storagenode.shard.port.SpoolPort;
 import dev.stator.storagenode.shard.port.StreamRepairPort;
+import dev.stator.storagenode.shard.port.TimingPort;
 import dev.stator.storagenode.shard.recovery.LoggedReplicas;
 import dev.stator.storagenode.shard.spool.FullCopies;
 import dev.stator.storagenode.shard.spool.Watermarks;
@@ -67,6 +69,9 @@ import org.jspecify.annotations.Nullable;
  * change them. So each {@link ShardMonitor} sees the effects that really happen.
  */
 final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
+    /** The server's default for each shard. */
+    static final long CAPACITY_UNITS = 20_000;
+
     /** Events that come within this time are one batch. */
     private static final long BATCH_NANOS_MAX = 100_000;
 
@@ -719,6 +724,23 @@ final class ShardProcess extends DeclinedShardPort implements Uploader.Shard {
     @Override
     public boolean isWithdrawn() {
         return process.isWithdrawn();
+    }
+
+    @Override
+    public NodeSpeeds speeds() {
+        return process.bug() == PlantedBug.IGNORE_SLOW_NODES
+                ? NodeSpeeds.ALL_FAST
+                : process.speeds();
+    }
+
+    @Override
+    public TimingPort timing() {
+        return process.timing();
+    }
+
+    @Override
+    public long capacityUnits() {
+        return CAPACITY_UNITS;
     }
 
     @Override

@@ -134,6 +134,7 @@ public final class SimulatedCluster {
     private int partitionsMax;
     private boolean filesFail = true;
     private boolean hasLowUsage;
+    private boolean comparesSpeeds;
 
     private Consumer<SimulatedNode> onSplit = _ -> {};
     private Consumer<SimulatedNode> onEntry = _ -> {};
@@ -285,6 +286,15 @@ public final class SimulatedCluster {
 
     Optional<CanaryProcess.Prober> prober() {
         return prober;
+    }
+
+    /** Lets the nodes find slow and cold ones among them. Call it before they start. */
+    public void compareSpeeds() {
+        comparesSpeeds = true;
+    }
+
+    boolean comparesSpeeds() {
+        return comparesSpeeds;
     }
 
     /** Gives the routers that start from now on one more stream consumer. */

@@ -19,6 +19,7 @@ import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.protocol.store.StorePosition;
 import dev.stator.protocol.store.StoreRange;
 import dev.stator.replication.GroupId;
@@ -233,6 +234,11 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
     /** Whether it fails its canaries, and has withdrawn for that. */
     public boolean isWithdrawn() {
         return process != null && process.isWithdrawn();
+    }
+
+    /** Returns the nodes that are slow or cold, as far as this one knows. */
+    public NodeSpeeds speeds() {
+        return process == null ? NodeSpeeds.ALL_FAST : process.speeds();
     }
 
     public boolean isUp() {
@@ -733,6 +739,13 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
 
     /** Stops all threads of the process for a while. */
     public void pause(long nanos) {
+        pause(nanos, () -> simulation().note("node " + name() + " goes on"));
+    }
+
+    /**
+     * Like {@link #pause(long)}, and runs the action in place of a note before the process goes on.
+     */
+    public void pause(long nanos, Runnable onEnd) {
         NodeProcess current = process;
         if (current == null || !current.isRunning()) {
             return;
@@ -743,7 +756,7 @@ public final class SimulatedNode implements ChangeFileDamage.Machine {
                         nanos,
                         () -> {
                             if (current == process) {
-                                simulation().note("node " + name() + " goes on");
+                                onEnd.run();
                                 current.resume();
                             }
                         });

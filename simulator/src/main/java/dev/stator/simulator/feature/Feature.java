@@ -43,6 +43,10 @@ public enum Feature {
 
     /** Before all other faults, the links of one zone fail for long, and the others must serve. */
     GRAY_FAILURE(3),
+    /**
+     * Nodes compare their speeds under all faults. First, a cluster of its own has a slow member.
+     */
+    SLOW_NODES(5),
 
     /** A history of days or weeks with incidents of the archive, in place of the usual one. */
     RECOVERY(7);

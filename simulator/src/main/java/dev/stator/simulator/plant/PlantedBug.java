@@ -28,6 +28,8 @@ public enum PlantedBug {
     RENEW_WITHDRAWN_LEASE("an answer to a heartbeat renews leases that members have given away"),
     GRANT_TO_DEAF_LEADER("followers keep a leader that sends heartbeats and gets no answer"),
     DENY_HEARD_LEADER("a member that is asked whether it hears a leader always says no"),
+    IGNORE_SLOW_NODES("a slow node keeps its leaderships"),
+    DISTANCE_AS_SLOWNESS("a node in a distant zone counts as slow"),
     NO_SILENCE_AFTER_RESTART("a node that restarted promises at once, whatever it had granted"),
     READ_CLOCK_ONCE_PER_BATCH(
             "what waited while a process stood still is done as if it were still then"),
@@ -136,6 +138,7 @@ public enum PlantedBug {
             case SKIP_SWEEP, SKIP_INDEX_CHANGE -> List.of(Feature.INDEXES);
             case KEEP_FIRST_POLICY, COMMIT_DENIED_TRANSACTION -> List.of(Feature.POLICIES);
             case GRANT_TO_DEAF_LEADER, DENY_HEARD_LEADER -> List.of(Feature.GRAY_FAILURE);
+            case IGNORE_SLOW_NODES, DISTANCE_AS_SLOWNESS -> List.of(Feature.SLOW_NODES);
             case KEEP_STALE_VECTORS -> List.of(Feature.VECTORS);
             case RUN_AHEAD_OF_LEVEL -> List.of(Feature.UPGRADE, Feature.INDEXES);
             case SEND_TO_OLDER_NODE, RAISE_LEVEL_ALONE -> List.of(Feature.UPGRADE);

@@ -340,6 +340,7 @@ public enum Operation {
     DESCRIBE_DIAGNOSTICS(
             "DescribeDiagnostics", OPERATORS, stator("DescribeDiagnostics"), READ, NONE),
     LIST_ALARMS("ListAlarms", OPERATORS, stator("ListAlarms"), READ, NONE),
+    LIST_SLOW_REQUESTS("ListSlowRequests", OPERATORS, stator("ListSlowRequests"), READ, NONE),
     DESCRIBE_NODE_METRICS(
             "DescribeNodeMetrics", OPERATORS, stator("DescribeNodeMetrics"), READ, NONE),
     DESCRIBE_TABLE_METRICS(

@@ -40,6 +40,7 @@ import dev.stator.protocol.messages.Message.PartitionAnswer;
 import dev.stator.protocol.messages.Message.ReplicaDropped;
 import dev.stator.protocol.messages.Message.ReplicaHosted;
 import dev.stator.protocol.messages.Message.SpoolReported;
+import dev.stator.protocol.messages.MetadataMessage;
 import dev.stator.protocol.messages.MetadataMessage.ReplicasHeld;
 import dev.stator.protocol.messages.MetadataMessage.TablesApplied;
 import dev.stator.protocol.messages.MetadataMessage.UsageReported;
@@ -251,6 +252,8 @@ final class AdminTerm {
             case PartitionAnswer(long callId, var response) ->
                     context.partition().answered(callId, response);
             case UsageReported answer -> context.usage().onResponse(from, answer);
+            case MetadataMessage.CapacityReported(long units) ->
+                    context.usage().onCapacity(from, units);
             case NeedReported answer -> nodes.onResponse(answer);
             case PeaksSeen seen -> throttling.onPeaks(seen);
             case SpoolReported message -> archive.reported(from, message);

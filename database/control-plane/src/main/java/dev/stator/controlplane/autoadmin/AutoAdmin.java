@@ -19,6 +19,7 @@ import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.messages.Message.AskArchiveSettings;
 import dev.stator.protocol.messages.Message.OrderSpool;
+import dev.stator.protocol.messages.MetadataMessage;
 import dev.stator.protocol.messages.MetadataMessage.AskUsage;
 import dev.stator.protocol.messages.MetadataMessage.ContentsCounted;
 import dev.stator.protocol.messages.MetadataMessage.GroupContents;
@@ -179,6 +180,12 @@ public final class AutoAdmin {
                                     self,
                                     envelope.from(),
                                     new UsageReported(callId, environment.host().usage())));
+            case MetadataMessage.PushProvisioned(long units) -> {
+                environment.host().provisionedKnown(units);
+                var capacity =
+                        new MetadataMessage.CapacityReported(environment.host().capacityUnits());
+                send.accept(new Envelope(self, envelope.from(), capacity));
+            }
             case AskArchiveSettings ask ->
                     send.accept(new Envelope(self, envelope.from(), spool.settings(ask)));
             case OrderSpool order ->

@@ -8,6 +8,7 @@ import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.MetadataMessage;
 import dev.stator.protocol.messages.MetadataMessage.AskUsage;
+import dev.stator.protocol.messages.MetadataMessage.CapacityReported;
 import dev.stator.protocol.messages.MetadataMessage.CompareRoutes;
 import dev.stator.protocol.messages.MetadataMessage.ContentsCounted;
 import dev.stator.protocol.messages.MetadataMessage.FindGroup;
@@ -20,6 +21,7 @@ import dev.stator.protocol.messages.MetadataMessage.PartitionRoute;
 import dev.stator.protocol.messages.MetadataMessage.ProgressReported;
 import dev.stator.protocol.messages.MetadataMessage.PushChunks;
 import dev.stator.protocol.messages.MetadataMessage.PushNodes;
+import dev.stator.protocol.messages.MetadataMessage.PushProvisioned;
 import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
 import dev.stator.protocol.messages.MetadataMessage.PushSplits;
 import dev.stator.protocol.messages.MetadataMessage.PushTables;
@@ -190,6 +192,8 @@ public final class MemDs {
                     ProgressReported _,
                     AskUsage _,
                     UsageReported _,
+                    PushProvisioned _,
+                    CapacityReported _,
                     PushNodes _,
                     ContentsCounted _,
                     TablesApplied _,

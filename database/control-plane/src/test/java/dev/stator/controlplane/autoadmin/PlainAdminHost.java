@@ -12,6 +12,7 @@ import dev.stator.protocol.messages.Compatibility;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeUsage;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.protocol.throttling.ThrottlingMode;
 import dev.stator.protocol.throttling.ThrottlingSetting;
 import java.util.Optional;
@@ -109,5 +110,18 @@ public interface PlainAdminHost extends AdminHost {
     @Override
     default boolean isInMemory() {
         return false;
+    }
+
+    @Override
+    default long capacityUnits() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
+    default void provisionedKnown(long units) {}
+
+    @Override
+    default NodeSpeeds speeds() {
+        return NodeSpeeds.ALL_FAST;
     }
 }

@@ -44,8 +44,10 @@ import dev.stator.protocol.messages.StreamRepairMessage.AskNeed;
 import dev.stator.protocol.messages.StreamRepairMessage.NeedReported;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeUsage;
+import dev.stator.protocol.nodes.Slowness;
 import dev.stator.protocol.partitions.GroupRanges;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.protocol.tables.SampleTables;
 import dev.stator.protocol.tables.TableCaching;
 import dev.stator.protocol.throttling.ThrottlingSetting;
@@ -105,6 +107,8 @@ public final class SmallWorld {
         public ThrottlingSetting throttling = ThrottlingSetting.DEFAULT;
         public JobWorker worker = JobWorker.NONE;
         public boolean hasBuckets;
+        public long capacityUnits = Integer.MAX_VALUE;
+        public long provisionedUnits;
 
         public Host(NodeId node) {
             this.node = node;
@@ -132,6 +136,21 @@ public final class SmallWorld {
                         @Override
                         public NodeUsage usage() {
                             return usage;
+                        }
+
+                        @Override
+                        public long capacityUnits() {
+                            return capacityUnits;
+                        }
+
+                        @Override
+                        public void provisionedKnown(long units) {
+                            provisionedUnits = units;
+                        }
+
+                        @Override
+                        public NodeSpeeds speeds() {
+                            return new NodeSpeeds(slow, new TreeMap<>());
                         }
 
                         @Override
@@ -219,6 +238,9 @@ public final class SmallWorld {
 
     /** Whether leaders carry out requested changes of members. */
     public boolean changesMembers = true;
+
+    /** The nodes that all know to be slow. */
+    public final TreeMap<NodeId, Slowness> slow = new TreeMap<>();
 
     /** Messages that never arrive. */
     public Predicate<Envelope> isLost = _ -> false;

@@ -4,6 +4,7 @@ import dev.stator.generator.Default;
 import dev.stator.generator.Inline;
 import dev.stator.generator.Tag;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -193,4 +194,56 @@ public sealed interface MonitorCall<A> extends OperatorCall<A> {
      * @param full whether it counts as many tables and indexes as it can, and so may lack this one
      */
     record MeteringNode(@Inline AskedNode asked, Optional<Long> since, boolean full) {}
+
+    /**
+     * Lists the slow requests that the processes have kept. An empty text selects all.
+     *
+     * @param seconds how far back
+     */
+    @Tag(value = 115, since = 11)
+    record ListSlowRequests(
+            @Default("\"\"") String table,
+            @Default("\"\"") String requestId,
+            @Default("3600") int seconds,
+            @Default("100") int limit)
+            implements MonitorCall<SlowRequests>, ToProcess {}
+
+    /**
+     * @param requests the newest first
+     * @param slowestStages counts all selected requests, listed or not, by their longest stage
+     * @param dropped the most slow requests of that time, of any table, that are not kept
+     */
+    record SlowRequests(
+            List<SlowRequest> requests,
+            List<StageCount> slowestStages,
+            long dropped,
+            List<AskedNode> nodes) {}
+
+    record StageCount(String stage, long requests) {}
+
+    /**
+     * @param time when it ended
+     * @param node that has received it
+     * @param outcome SUCCESS, the kind of its error, or ClientLeft
+     * @param slowestCall empty if no partition was called
+     * @param stages those that took time, the longest first
+     */
+    record SlowRequest(
+            Instant time,
+            String node,
+            String requestId,
+            String account,
+            List<String> tables,
+            String operation,
+            String outcome,
+            double millis,
+            Optional<SlowCall> slowestCall,
+            List<StageTime> stages) {}
+
+    /**
+     * @param node that was asked last
+     */
+    record SlowCall(String partition, String node) {}
+
+    record StageTime(String stage, double millis) {}
 }

@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
-/** A chart of values over time, as SVG. */
+/** A chart of values over time or over another quantity, as SVG. */
 public final class Plot {
     private static final int WIDTH = 640;
     private static final int HEIGHT = 280;
@@ -30,43 +31,71 @@ public final class Plot {
         }
     }
 
-    private record Line(String label, Pen pen, List<Double> values) {}
+    private record Line(String label, Pen pen, List<Double> places, List<Double> values) {}
 
-    private record Shade(double fromSeconds, double toSeconds) {}
+    private record Shade(double fromSeconds, double toSeconds, String label) {}
 
     private final String title;
     private final String unit;
+    private final String widthUnit;
     private final List<Shade> shades = new ArrayList<>();
     private final List<Line> lines = new ArrayList<>();
-    private int seconds = 1;
+    private int widest = 1;
     private double highest = 1;
 
     /**
      * @param unit of the values
      */
     public Plot(String title, String unit) {
+        this(title, unit, "seconds");
+    }
+
+    /**
+     * @param widthUnit of the horizontal axis
+     */
+    public Plot(String title, String unit, String widthUnit) {
+        this.widthUnit = escaped(widthUnit);
         this.title = escaped(title);
         this.unit = escaped(unit);
     }
 
     /** Adds a line with one value for each second. */
     public Plot line(String label, Pen pen, double[] values) {
-        lines.add(new Line(label, pen, Arrays.stream(values).boxed().toList()));
-        seconds = Math.max(seconds, values.length);
+        return line(
+                label,
+                pen,
+                IntStream.range(0, values.length).mapToDouble(i -> i + 0.5).toArray(),
+                values);
+    }
+
+    /** Adds a line with one value for each of these places on the horizontal axis. */
+    public Plot line(String label, Pen pen, double[] places, double[] values) {
+        lines.add(
+                new Line(
+                        label,
+                        pen,
+                        Arrays.stream(places).boxed().toList(),
+                        Arrays.stream(values).boxed().toList()));
+        widest = Math.max(widest, (int) Math.ceil(Arrays.stream(places).max().orElse(0)));
         highest = Math.max(highest, Arrays.stream(values).max().orElse(0));
         return this;
     }
 
     /** Adds a constant limit, as long as the lines so far. */
     public Plot limit(String label, double value) {
-        double[] values = new double[seconds];
+        double[] values = new double[widest];
         Arrays.fill(values, value);
         return line(label, Pen.LIMIT, values);
     }
 
     /** Shades a time behind the lines. */
     public Plot shade(double fromSeconds, double toSeconds) {
-        shades.add(new Shade(fromSeconds, toSeconds));
+        return shade(fromSeconds, toSeconds, "");
+    }
+
+    /** Shades a time, and writes its name above it. */
+    public Plot shade(double fromSeconds, double toSeconds, String label) {
+        shades.add(new Shade(fromSeconds, toSeconds, label));
         return this;
     }
 
@@ -90,8 +119,8 @@ public final class Plot {
         add(svg, "<rect width=\"%d\" height=\"%d\" fill=\"#fff\"/>", WIDTH, HEIGHT);
         add(svg, "<text x=\"%d\" y=\"20\" font-weight=\"bold\">%s</text>", LEFT, title);
         for (Shade shade : shades) {
-            int left = x(Math.min(shade.fromSeconds(), seconds));
-            int right = Math.max(left + 1, x(Math.min(shade.toSeconds(), seconds)));
+            int left = x(Math.min(shade.fromSeconds(), widest));
+            int right = Math.max(left + 1, x(Math.min(shade.toSeconds(), widest)));
             add(
                     svg,
                     "<path d=\"M%d %dH%dV%dH%dz\" fill=\"#fdeedd\"/>",
@@ -100,13 +129,24 @@ public final class Plot {
                     right,
                     BOTTOM,
                     left);
+            if (!shade.label().isEmpty()) {
+                add(
+                        svg,
+                        "<text x=\"%d\" y=\"%d\">%s</text>",
+                        left,
+                        TOP - 3,
+                        escaped(shade.label()));
+            }
         }
         drawAxes(svg);
         int legendX = LEFT;
         for (Line line : lines) {
             StringBuilder points = new StringBuilder();
             for (int i = 0; i < line.values().size(); i++) {
-                points.append(x(i + 0.5)).append(',').append(y(line.values().get(i))).append(' ');
+                points.append(x(line.places().get(i)))
+                        .append(',')
+                        .append(y(line.values().get(i)))
+                        .append(' ');
             }
             String pen = line.pen().attributes;
             add(svg, "<polyline fill=\"none\" %s points=\"%s\"/>", pen, points.toString().strip());
@@ -125,10 +165,10 @@ public final class Plot {
             add(svg, "<path d=\"M%d %dH%d\" stroke=\"#e4e4e4\"/>", LEFT, y, RIGHT);
             add(svg, label, LEFT - 5, y + 4, "end", String.format(Locale.ROOT, "%,d", units));
         }
-        for (long second = 0; second <= seconds; second += step(seconds)) {
-            add(svg, label, x((double) second), BOTTOM + 16, "middle", second);
+        for (long place = 0; place <= widest; place += step(widest)) {
+            add(svg, label, x((double) place), BOTTOM + 16, "middle", place);
         }
-        add(svg, label, (LEFT + RIGHT) / 2, HEIGHT - 6, "middle", "seconds");
+        add(svg, label, (LEFT + RIGHT) / 2, HEIGHT - 6, "middle", widthUnit);
         add(svg, "%s", "<g transform=\"rotate(-90)\">");
         add(svg, label + "</g>", -(TOP + BOTTOM) / 2, 12, "middle", unit);
     }
@@ -144,8 +184,8 @@ public final class Plot {
         }
     }
 
-    private int x(double second) {
-        return (int) Math.round(LEFT + (RIGHT - LEFT) * second / seconds);
+    private int x(double place) {
+        return (int) Math.round(LEFT + (RIGHT - LEFT) * place / widest);
     }
 
     private int y(double units) {

@@ -169,7 +169,8 @@ public sealed interface AdminRequest extends RequestScope {
         MonitorCall.ListAlarms.class,
         MonitorCall.DescribeNodeMetrics.class,
         MonitorCall.DescribeTableMetrics.class,
-        MonitorCall.DescribeDiagnostics.class
+        MonitorCall.DescribeDiagnostics.class,
+        MonitorCall.ListSlowRequests.class
     })
     record ForwardedToMonitor(MonitorCall.ToProcess call) implements ToEachMonitor {}
 

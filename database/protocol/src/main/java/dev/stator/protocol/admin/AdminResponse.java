@@ -6,6 +6,7 @@ import dev.stator.generator.Tag;
 import dev.stator.generator.Transparent;
 import dev.stator.model.Bytes;
 import dev.stator.model.admin.ControlCall;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.admin.MonitorCall.RunningProcess;
 import dev.stator.model.error.ApiError;
 import dev.stator.model.table.TableDescriptor;
@@ -67,6 +68,15 @@ public sealed interface AdminResponse {
     /** What a process contributes to a bug report, as text. */
     @Tag(value = 114, since = FeatureLevel.DIAGNOSTICS)
     record Diagnostics(String node, String versions, String settings, Optional<String> metrics)
+            implements AdminResponse {}
+
+    /** The slow requests of one process. */
+    @Tag(value = 115, since = FeatureLevel.SLOW_REQUESTS)
+    record SlowRequests(
+            String node,
+            List<MonitorCall.SlowRequest> requests,
+            List<MonitorCall.StageCount> slowestStages,
+            long dropped)
             implements AdminResponse {}
 
     /** The setting, and the mode that follows from it on the node of auto-admin. */

@@ -186,6 +186,8 @@ public final class ClientCalls {
 
     private long refused;
 
+    private long lastWaitNanos;
+
     /**
      * @param bytesMax of the calls that wait; accounts share them by {@link FairShares}
      * @param sender takes the refusals
@@ -244,6 +246,7 @@ public final class ClientCalls {
         account.waitingBytes -= arrival.memoryBytes();
         waitingBytes -= arrival.memoryBytes();
         long waitedNanos = nowNanos - arrival.atNanos();
+        lastWaitNanos = waitedNanos;
         long waitedMillis = TimeUnit.NANOSECONDS.toMillis(waitedNanos);
         if (waitedMillis * WAIT_PART > arrival.call().timeLeftMillis()) {
             refused++;
@@ -283,6 +286,11 @@ public final class ClientCalls {
         }
         account.share.charge(costNanos);
         lastCharged = account;
+    }
+
+    /** Returns how long the call that {@link #next} has just returned has waited. */
+    public long lastWaitNanos() {
+        return lastWaitNanos;
     }
 
     /** Whether {@link #took} is wanted for the call that {@link #next} has just returned. */

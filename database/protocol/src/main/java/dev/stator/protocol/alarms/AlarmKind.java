@@ -90,6 +90,14 @@ public enum AlarmKind {
                     List.of(
                             "node … stops:",
                             "the write-ahead log could not be written or synced"))),
+    NODE_SLOW(
+            "NodeSlow",
+            Severity.WARNING,
+            20,
+            new Help(
+                    "A node's disk, processor or network is much slower than those of the other nodes, so it has given up its leaderships. Every node raises this alarm.",
+                    "The alarm names the node and the cause. [Repair or replace it](../operate/slow.md#one-node-is-slow).",
+                    List.of("gives up its leaderships, since"))),
     NODE_HAD_OUTAGE(
             "NodeWasSilent",
             Severity.WARNING,
@@ -309,6 +317,13 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             new Help(
                     "The daily verification of a global table's regions is late, so its tombstones are not purged.",
                     "Run `stator admin replication` in each region of the table. A verification needs all of them.")),
+    CAPACITY_OVERPROVISIONED(
+            "CapacityOverprovisioned",
+            Severity.WARNING,
+            30,
+            new Help(
+                    "Throttling is on, and tables have provisioned more capacity on the node than it can serve. Requests may be slow or refused although their tables stay within their capacity.",
+                    "Stator moves replicas to nodes of the zone that have capacity left. If the alarm stays, [add nodes](../operate/nodes.md) or lower the tables' capacity. If the node can serve more, [raise `nodeCapacity`](../use/capacity.md#what-the-nodes-can-serve).")),
     DISK_LOW(
             "DiskLow",
             Severity.WARNING,

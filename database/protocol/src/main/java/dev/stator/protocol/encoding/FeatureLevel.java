@@ -23,7 +23,8 @@ import dev.stator.model.error.ApiError;
  * 10  damage that the archive remembers, second copies of its manifests, time records
  * 11  queues as failure destinations, retries of triggers that move between routers, the ends of
  *     change logs and of deleted tables' streams, the check of the archive's location, sorted
- *     runs that were read back, protected tables, relays
+ *     runs that were read back, protected tables, relays, slow nodes and requests, the
+ *     capacity of nodes
  * </pre>
  *
  * <p>Only levels 1, 8, 9 and 10 have been released below the highest. The level rises by one with
@@ -262,6 +263,15 @@ public final class FeatureLevel {
 
     /** The list of nodes has the addresses that the operator has published for clients. */
     public static final int CLIENT_URLS = 11;
+
+    /** Nodes compare the speed of their disks, processors and networks. */
+    public static final int SLOW_NODES = 11;
+
+    /** Nodes tell routers where the time of a slow call went, and processes list slow requests. */
+    public static final int SLOW_REQUESTS = 11;
+
+    /** Nodes have a capacity, against which provisioned units and bursts count. */
+    public static final int NODE_CAPACITY = 11;
 
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;

@@ -13,6 +13,7 @@ import dev.stator.protocol.globaltables.RemoteAnswer;
 import dev.stator.protocol.globaltables.RemoteCall;
 import dev.stator.protocol.globaltables.ReplicaState;
 import dev.stator.protocol.importexport.ImportExportSpec;
+import dev.stator.protocol.items.CallTimes;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.Tenant;
@@ -78,6 +79,9 @@ public sealed interface Message
                 TokenMessage,
                 IndexMessage,
                 Message.DiskFull,
+                Message.CallTimed,
+                Message.NoSpareCapacity,
+                SpeedMessage,
                 Message.HostReplica,
                 Message.ReplicaHosted,
                 Message.DropReplica,
@@ -231,6 +235,18 @@ public sealed interface Message
     @Tag(value = 4, since = FeatureLevel.FIRST)
     @To({Address.Role.ROUTER, Address.Role.ADMIN})
     record PartitionAnswer(long callId, PartitionResponse response) implements Message {}
+
+    /** Precedes the answer to a call that has taken long. */
+    @Tag(value = 64, since = FeatureLevel.SLOW_REQUESTS)
+    @To(Address.Role.ROUTER)
+    record CallTimed(long callId, CallTimes times) implements Message {}
+
+    /**
+     * A shard that serves more than its capacity tells each router that calls it, once a second.
+     */
+    @Tag(value = 65, since = FeatureLevel.NODE_CAPACITY)
+    @To(Address.Role.ROUTER)
+    record NoSpareCapacity() implements Message {}
 
     /** Auto-admin asks a node to host a replica. It is idempotent. */
     @Tag(value = 5, since = FeatureLevel.FIRST)

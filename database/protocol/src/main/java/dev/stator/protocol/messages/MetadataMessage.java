@@ -302,6 +302,24 @@ public sealed interface MetadataMessage extends Message {
     @To(Address.Role.ADMIN)
     record UsageReported(long callId, NodeUsage usage) implements MetadataMessage {}
 
+    /**
+     * Auto-admin tells a node how much capacity is provisioned on it, while throttling is on.
+     *
+     * @param units see {@link CapacityReported}
+     */
+    @Tag(value = 27, since = FeatureLevel.NODE_CAPACITY)
+    @To(Address.Role.ADMIN)
+    record PushProvisioned(long units) implements MetadataMessage {}
+
+    /**
+     * The answer to {@link PushProvisioned}: what the node can serve.
+     *
+     * @param units read units a second, of which a write unit counts as three
+     */
+    @Tag(value = 28, since = FeatureLevel.NODE_CAPACITY)
+    @To(Address.Role.ADMIN)
+    record CapacityReported(long units) implements MetadataMessage {}
+
     /** A router asks for a table by account and name. */
     @Tag(value = 5, since = FeatureLevel.FIRST)
     @To(Address.Role.MEMDS)

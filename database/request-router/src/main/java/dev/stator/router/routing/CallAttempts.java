@@ -57,6 +57,12 @@ final class CallAttempts {
         return attempt == null ? null : attempt.owner;
     }
 
+    /** Returns the owner of a message that waits for its answer, or null. */
+    @Nullable Owner find(long id) {
+        Attempt attempt = waiting.get(id);
+        return attempt == null ? null : attempt.owner;
+    }
+
     /** Fails a message that was never delivered. Returns false if it is not tracked here. */
     boolean lost(long id) {
         Attempt attempt = waiting.remove(id);

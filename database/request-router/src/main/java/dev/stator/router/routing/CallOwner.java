@@ -20,4 +20,7 @@ public interface CallOwner {
 
     /** Reports capacity that the request has consumed. */
     void consumed(ConsumedUnits units);
+
+    /** Reports where the time of a call for the request went. It may come after the answer. */
+    void called(TimedCall call);
 }

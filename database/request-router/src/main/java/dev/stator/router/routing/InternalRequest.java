@@ -115,4 +115,9 @@ final class InternalRequest implements ApiRequest, Router.Requester, PendingCall
     public void charge(long costNanos) {
         client.charge(costNanos);
     }
+
+    @Override
+    public void called(TimedCall call) {
+        client.called(call);
+    }
 }

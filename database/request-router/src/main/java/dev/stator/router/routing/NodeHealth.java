@@ -13,10 +13,16 @@ import java.util.concurrent.TimeUnit;
 final class NodeHealth {
     private static final long BACKLOG_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** A node without spare capacity says so every second. */
+    private static final long AT_CAPACITY_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
     private final long suspicionNanos;
 
     /** When each node has last served a page late. Never iterated. */
     private final Map<NodeId, Long> latePageNanos = new HashMap<>();
+
+    /** When each node has last reported that it has no spare capacity. Never iterated. */
+    private final Map<NodeId, Long> atCapacityNanos = new HashMap<>();
 
     /** Never iterated. */
     private final Map<NodeId, Suspicion> suspects = new HashMap<>();
@@ -41,6 +47,15 @@ final class NodeHealth {
         Suspicion before = suspects.get(node);
         long since = before == null ? nowNanos : before.sinceNanos();
         suspects.put(node, new Suspicion(since, nowNanos + suspicionNanos));
+    }
+
+    void onNoSpareCapacity(NodeId node, long nowNanos) {
+        atCapacityNanos.put(node, nowNanos);
+    }
+
+    boolean lacksSpareCapacity(NodeId node, long nowNanos) {
+        Long reportedNanos = atCapacityNanos.isEmpty() ? null : atCapacityNanos.get(node);
+        return reportedNanos != null && nowNanos - reportedNanos < AT_CAPACITY_NANOS;
     }
 
     void servedPageLate(NodeId node, long nowNanos) {

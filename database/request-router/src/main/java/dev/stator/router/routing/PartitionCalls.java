@@ -245,6 +245,11 @@ final class PartitionCalls {
         }
 
         @Override
+        public void noSpareCapacity() {
+            callCapacity.withholdBurst();
+        }
+
+        @Override
         public void tableDeleted() {
             callCapacity.failed(RouterErrors.NO_SUCH_TABLE, true);
             run.onTableDeleted(table, () -> failed(RouterErrors.NO_SUCH_TABLE, true));
@@ -304,6 +309,11 @@ final class PartitionCalls {
         @Override
         public void overCap() {
             callCapacity.overCap();
+        }
+
+        @Override
+        public void noSpareCapacity() {
+            callCapacity.withholdBurst();
         }
 
         @Override

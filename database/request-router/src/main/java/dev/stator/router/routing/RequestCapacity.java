@@ -227,6 +227,12 @@ final class RequestCapacity {
             }
         }
 
+        void withholdBurst() {
+            if (reservation != null) {
+                reservation.onOverload();
+            }
+        }
+
         /** Counts the call as one that the partition would have throttled. */
         void overCap() {
             core.meter()

@@ -4,6 +4,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ThrottlingReason.Access;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admission.CallCost;
+import dev.stator.protocol.items.CallTimes;
 import dev.stator.protocol.items.PartitionRequest;
 import dev.stator.protocol.items.PartitionResponse;
 import dev.stator.protocol.items.Tenant;
@@ -52,6 +53,9 @@ final class RoutedCall<R extends PartitionResponse.Served>
         /** Precedes the answer of a partition whose cap is only reported, and was exceeded. */
         default void overCap() {}
 
+        /** Precedes the answer of a node that serves more than its capacity. */
+        default void noSpareCapacity() {}
+
         /**
          * @param nothingDone false if a write may still have been applied
          */
@@ -97,6 +101,11 @@ final class RoutedCall<R extends PartitionResponse.Served>
     /** The node at which this range read last timed out, while its answer may still come. */
     private @Nullable NodeId latePageNode;
 
+    /** Null unless a request waits for the call. */
+    private @Nullable CallStopwatch stopwatch;
+
+    private CallStopwatch.End lastAttempt = CallStopwatch.End.UNANSWERED;
+
     RoutedCall(
             RouterCore core,
             TableId table,
@@ -108,6 +117,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
         this.selector = selector;
         this.request = request;
         this.receiver = receiver;
+    }
+
+    Receiver<R> receiver() {
+        return receiver;
     }
 
     TableId table() {
@@ -131,7 +144,20 @@ final class RoutedCall<R extends PartitionResponse.Served>
     /** Starts a call whose client waits until the deadline. */
     void startForClient(WaitingClient waiting) {
         client = waiting;
+        timeFor(waiting.requester());
         start();
+    }
+
+    /** Has the call's times reported to a request. */
+    void timeFor(@Nullable CallOwner owner) {
+        stopwatch = owner == null ? null : new CallStopwatch(owner);
+    }
+
+    @Override
+    public void onTimes(CallTimes times) {
+        if (stopwatch != null) {
+            stopwatch.onTimes(times);
+        }
     }
 
     /** Lets another call carry this write, in place of a start. */
@@ -222,6 +248,10 @@ final class RoutedCall<R extends PartitionResponse.Served>
             return;
         }
         inFlight = true;
+        lastAttempt = CallStopwatch.End.UNANSWERED;
+        if (stopwatch != null) {
+            stopwatch.onSent(target, core.nowNanos());
+        }
         callId = core.partitionAttempts(isWrite()).begin(target, this, core.nowNanos());
         Tenant tenant = client == null ? Tenant.NONE : client.tenantAt(core.nowNanos());
         core.send(
@@ -292,9 +322,13 @@ final class RoutedCall<R extends PartitionResponse.Served>
     public void answered(NodeId from, PartitionResponse response) {
         core.storageHealth().answered(from);
         inFlight = false;
+        lastAttempt = CallStopwatch.End.ANSWERED;
         PartitionRoute current = route;
         if (ended || current == null) {
             return;
+        }
+        if (core.storageHealth().lacksSpareCapacity(from, core.nowNanos())) {
+            receiver.noSpareCapacity();
         }
         switch (response) {
             case PartitionResponse.Served served -> served(served, current);
@@ -409,14 +443,27 @@ final class RoutedCall<R extends PartitionResponse.Served>
     private final class LateRead implements ReplicaCaller {
         private final PartitionRoute usedRoute;
 
+        private final long sentNanos = stopwatch == null ? 0 : stopwatch.sentNanos();
+        private @Nullable CallTimes times;
+
         LateRead(PartitionRoute usedRoute) {
             this.usedRoute = usedRoute;
+        }
+
+        @Override
+        public void onTimes(CallTimes reported) {
+            times = reported;
         }
 
         @Override
         public void answered(NodeId from, PartitionResponse response) {
             core.storageHealth().answered(from);
             latePageNode = null;
+            if (stopwatch != null && response instanceof PartitionResponse.Served) {
+                stopwatch.onSent(from, sentNanos); // This attempt has decided the time.
+                stopwatch.onTimes(times);
+                lastAttempt = CallStopwatch.End.ANSWERED;
+            }
             if (response instanceof PartitionResponse.Page) {
                 core.storageHealth().servedPageLate(from, core.nowNanos());
             }
@@ -445,6 +492,7 @@ final class RoutedCall<R extends PartitionResponse.Served>
     }
 
     private void backOffAndRetry() {
+        lastAttempt = CallStopwatch.End.REFUSED;
         if (client != null && busy == null && lateCallIds == null) {
             client.awaitLeader();
         }
@@ -465,6 +513,9 @@ final class RoutedCall<R extends PartitionResponse.Served>
 
     private void end() {
         ended = true;
+        if (stopwatch != null && route != null) {
+            stopwatch.stop(route.group(), lastAttempt, core);
+        }
         if (lateCallIds != null) {
             lateCallIds.forEach(core::endAttempt);
         }

@@ -25,23 +25,43 @@ import org.jspecify.annotations.Nullable;
 final class RoutedTransactions implements TransactionPort {
     private final RouterCore core;
     private final long deadlineNanos;
-    private long wallMillis;
-    private long wallAtNanos;
+    private final WallClock clock;
+
+    /** The request that is told the times of the calls, if any. */
+    private final @Nullable CallOwner owner;
+
+    /** The last reading of the wall clock. */
+    private static final class WallClock {
+        private long millis;
+        private long atNanos;
+    }
 
     RoutedTransactions(RouterCore core, int deadlineMillis) {
+        this(core, TimeUnit.MILLISECONDS.toNanos(deadlineMillis), new WallClock(), null);
+    }
+
+    private RoutedTransactions(
+            RouterCore core, long deadlineNanos, WallClock clock, @Nullable CallOwner owner) {
         this.core = core;
-        this.deadlineNanos = TimeUnit.MILLISECONDS.toNanos(deadlineMillis);
+        this.deadlineNanos = deadlineNanos;
+        this.clock = clock;
+        this.owner = owner;
+    }
+
+    /** Returns a view whose calls report their times to a request. */
+    RoutedTransactions timedFor(CallOwner request) {
+        return new RoutedTransactions(core, deadlineNanos, clock, request);
     }
 
     /** Records the current time of the wall clock. */
     void setWallClock(long nowMillis) {
-        wallMillis = nowMillis;
-        wallAtNanos = core.nowNanos();
+        clock.millis = nowMillis;
+        clock.atNanos = core.nowNanos();
     }
 
     @Override
     public long wallMillis() {
-        return wallMillis + TimeUnit.NANOSECONDS.toMillis(core.nowNanos() - wallAtNanos);
+        return clock.millis + TimeUnit.NANOSECONDS.toMillis(core.nowNanos() - clock.atNanos);
     }
 
     @Override
@@ -68,6 +88,9 @@ final class RoutedTransactions implements TransactionPort {
     interface ClientReceiver extends Consumer<Reply> {
         /** See {@link RoutedCall.Receiver#overCap}. */
         default void overCap() {}
+
+        /** See {@link RoutedCall.Receiver#noSpareCapacity}. */
+        default void noSpareCapacity() {}
     }
 
     /** Makes a call that is of no use once the client's deadline has passed. */
@@ -92,6 +115,11 @@ final class RoutedTransactions implements TransactionPort {
                     @Override
                     public void overCap() {
                         then.overCap();
+                    }
+
+                    @Override
+                    public void noSpareCapacity() {
+                        then.noSpareCapacity();
                     }
                 };
         RoutedCall<R> call =
@@ -121,6 +149,7 @@ final class RoutedTransactions implements TransactionPort {
         ReplyReceiver<R> receiver = new ReplyReceiver<>(then);
         RoutedCall<R> call = new RoutedCall<>(core, table, selector, request, receiver);
         receiver.expiry.call = call;
+        call.timeFor(owner);
         call.start();
         core.taskQueue().after(deadlineNanos, receiver.expiry);
     }

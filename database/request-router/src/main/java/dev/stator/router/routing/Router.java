@@ -249,6 +249,13 @@ public final class Router {
                     call.answered(from, response);
                 }
             }
+            case Message.CallTimed(long callId, var times) -> {
+                if (core.findAttempt(callId) instanceof ReplicaCaller call) {
+                    call.onTimes(times);
+                }
+            }
+            case Message.NoSpareCapacity() ->
+                    core.storageHealth().onNoSpareCapacity(from, core.nowNanos());
             case AdminAnswer(long callId, var response) -> {
                 CallAttempts.Owner owner = core.endAttempt(callId).orElse(null);
                 if (owner instanceof ControlPlaneCall call) {

@@ -12,17 +12,20 @@ import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.protocol.scheduling.TaskQueue;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import dev.stator.router.metering.Meter;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that all requests of one router share: caches, token buckets, timers and messages in
@@ -31,7 +34,10 @@ import java.util.stream.Collectors;
 final class RouterCore {
     private RouterEnvironment environment;
     private List<ClusterNode> storageNodes;
-    private Set<NodeId> storageNodeIds;
+
+    /** Never iterated. */
+    private Map<NodeId, String> storageNodeNames;
+
     private final Deque<Envelope> unsent = new ArrayDeque<>();
     private final TaskQueue taskQueue = new TaskQueue();
     private final CappedPartitions capped = new CappedPartitions();
@@ -53,7 +59,7 @@ final class RouterCore {
     RouterCore(RouterEnvironment environment, RouterLimits limits, long seed) {
         this.environment = environment;
         this.storageNodes = NodeList.with(NodeRole.STORAGE, environment.nodes());
-        this.storageNodeIds = idsOf(storageNodes);
+        this.storageNodeNames = namesOf(storageNodes);
         CallIds ids = new CallIds(seed);
         long suspicionNanos = TimeUnit.MILLISECONDS.toNanos(limits.suspicionMillis());
         backoff = new Backoff(seed);
@@ -106,13 +112,19 @@ final class RouterCore {
     void setEnvironment(RouterEnvironment present) {
         environment = present;
         storageNodes = NodeList.with(NodeRole.STORAGE, present.nodes());
-        storageNodeIds = idsOf(storageNodes);
+        storageNodeNames = namesOf(storageNodes);
         metadataCache.setEnvironment(present);
         localBuckets.setNodes(present.nodes());
     }
 
-    private static Set<NodeId> idsOf(List<ClusterNode> nodes) {
-        return nodes.stream().map(ClusterNode::node).collect(Collectors.toUnmodifiableSet());
+    private static Map<NodeId, String> namesOf(List<ClusterNode> nodes) {
+        return nodes.stream()
+                .collect(Collectors.toUnmodifiableMap(ClusterNode::node, ClusterNode::name));
+    }
+
+    /** Returns the name of a storage node; empty if it has left the cluster. */
+    String nameOf(NodeId node) {
+        return storageNodeNames.getOrDefault(node, "");
     }
 
     TrackedAccounts<RetryBudget> retries() {
@@ -139,7 +151,7 @@ final class RouterCore {
 
     /** A route that was not used for a while may name a node that has left the cluster since. */
     boolean isStorageNode(NodeId node) {
-        return storageNodeIds.contains(node);
+        return storageNodeNames.containsKey(node);
     }
 
     Throttling throttling() {
@@ -221,6 +233,12 @@ final class RouterCore {
         return mayTakeLong ? writes : reads;
     }
 
+    /** Returns the call that waits for the answer with this id, or null. */
+    CallAttempts.@Nullable Owner findAttempt(long callId) {
+        CallAttempts.Owner owner = reads.find(callId);
+        return owner != null ? owner : writes.find(callId);
+    }
+
     /** Stops waiting for the answer with this id, and returns the call that waited. */
     Optional<CallAttempts.Owner> endAttempt(long callId) {
         CallAttempts.Owner owner = reads.end(callId);
@@ -277,7 +295,10 @@ final class RouterCore {
         return environment.inOneProcess();
     }
 
-    /** Adds the nodes of storage replicas: this node, its zone, the others. */
+    /**
+     * Adds the nodes of storage replicas: this node, its zone, the others. Slow ones come last,
+     * except this node, which the request cannot avoid.
+     */
     void addNearestFirst(List<Member> members, List<NodeId> nodes) {
         for (ClusterNode near : storageNodes) {
             for (Member member : members) {
@@ -285,6 +306,12 @@ final class RouterCore {
                     nodes.add(near.node());
                 }
             }
+        }
+        NodeSpeeds speeds = environment.speeds().get();
+        if (!speeds.slow().isEmpty()) {
+            nodes.sort(
+                    Comparator.comparing(
+                            node -> speeds.isSlow(node) && !node.equals(self().node())));
         }
     }
 }

@@ -8,6 +8,7 @@ import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeRole;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  *     change invalidates the router's cached tables
  * @param throttling supplies the throttling that is in force
  * @param featureLevel supplies the feature level that is in force
+ * @param speeds supplies the nodes that are slow
  */
 public record RouterEnvironment(
         Address address,
@@ -36,9 +38,30 @@ public record RouterEnvironment(
         boolean inOneProcess,
         LongSupplier tableChanges,
         Supplier<Throttling> throttling,
-        IntSupplier featureLevel) {
+        IntSupplier featureLevel,
+        Supplier<NodeSpeeds> speeds) {
     public RouterEnvironment {
         nodes = nodesFrom(address, nodes);
+    }
+
+    /** Creates an environment in which no node is slow. */
+    public RouterEnvironment(
+            Address address,
+            List<ClusterNode> nodes,
+            String region,
+            boolean inOneProcess,
+            LongSupplier tableChanges,
+            Supplier<Throttling> throttling,
+            IntSupplier featureLevel) {
+        this(
+                address,
+                nodes,
+                region,
+                inOneProcess,
+                tableChanges,
+                throttling,
+                featureLevel,
+                () -> NodeSpeeds.ALL_FAST);
     }
 
     /**
@@ -59,7 +82,14 @@ public record RouterEnvironment(
     /** Returns a copy with these nodes, which must include the router's own. */
     RouterEnvironment withNodes(List<ClusterNode> present) {
         return new RouterEnvironment(
-                address, present, region, inOneProcess, tableChanges, throttling, featureLevel);
+                address,
+                present,
+                region,
+                inOneProcess,
+                tableChanges,
+                throttling,
+                featureLevel,
+                speeds);
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.stator.router.routing.RequestRun.Completion;
 import dev.stator.router.transactions.ReadOutcome;
 import dev.stator.router.transactions.ReadTransaction;
 import dev.stator.router.transactions.TransactionCaller;
+import dev.stator.router.transactions.TransactionPort;
 import dev.stator.router.transactions.TransactionPort.Reply;
 import dev.stator.router.transactions.Transactions;
 import dev.stator.router.transactions.WriteOutcome;
@@ -80,6 +81,11 @@ final class TransactionCall {
         }
 
         @Override
+        public TransactionPort timed(TransactionPort port) {
+            return calls.timedFor(run.arrival().requester());
+        }
+
+        @Override
         public boolean waits() {
             return !run.hasEnded() && run.arrival().client().waits(core.nowNanos());
         }
@@ -110,6 +116,11 @@ final class TransactionCall {
                         @Override
                         public void overCap() {
                             transactionCapacity.overCap(table, key);
+                        }
+
+                        @Override
+                        public void noSpareCapacity() {
+                            transactionCapacity.withholdBurst();
                         }
                     });
         }

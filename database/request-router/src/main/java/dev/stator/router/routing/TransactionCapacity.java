@@ -168,6 +168,10 @@ final class TransactionCapacity {
                         .toList());
     }
 
+    void withholdBurst() {
+        reservation.onOverload();
+    }
+
     /** Records the reply for an action. */
     void onReply(TableId table, PlacementKey key, Reply reply) {
         MeteredAction action = actions.get(new ItemId(table, key));

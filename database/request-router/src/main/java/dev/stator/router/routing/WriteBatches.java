@@ -115,6 +115,11 @@ final class WriteBatches {
         }
 
         @Override
+        public void noSpareCapacity() {
+            calls.forEach(call -> call.receiver().noSpareCapacity());
+        }
+
+        @Override
         public void tableDeleted() {
             calls.forEach(call -> call.found(Optional.empty()));
         }

@@ -16,6 +16,13 @@ public interface TransactionCaller {
     /** Like {@link TransactionPort#call}; fails with nothing done once the client has given up. */
     void call(TableId table, PlacementKey key, PartitionRequest<?> request, Consumer<Reply> then);
 
+    /**
+     * Returns the port for the other calls of the transaction, whose times count for the client.
+     */
+    default TransactionPort timed(TransactionPort port) {
+        return port;
+    }
+
     /** Whether the client still waits for the outcome. */
     default boolean waits() {
         return true;

@@ -51,7 +51,12 @@ public final class TransactionLedger {
     private record RetryState(int failures, BooleanSupplier isWanted) {}
 
     private final TransactionPort port;
-    private @Nullable TableId table;
+    private final KnownTable table;
+
+    /** The ledger's table, which all views of one router's ledger share. */
+    private static final class KnownTable {
+        private @Nullable TableId id;
+    }
 
     /** The result of a change of a record. */
     sealed interface ChangeResult {
@@ -68,12 +73,22 @@ public final class TransactionLedger {
     }
 
     TransactionLedger(TransactionPort port) {
+        this(port, new KnownTable());
+    }
+
+    private TransactionLedger(TransactionPort port, KnownTable table) {
         this.port = port;
+        this.table = table;
+    }
+
+    /** Returns a view of this ledger whose calls go through another port. */
+    TransactionLedger through(TransactionPort other) {
+        return new TransactionLedger(other, table);
     }
 
     /** The ledger's table, if it is known here. */
     Optional<TableId> table() {
-        return Optional.ofNullable(table);
+        return Optional.ofNullable(table.id);
     }
 
     /** Looks for the table without creating it. */
@@ -83,7 +98,7 @@ public final class TransactionLedger {
                 TABLE,
                 found -> {
                     found.filter(present -> present.status() == TableStatus.ACTIVE)
-                            .ifPresent(present -> table = present.id());
+                            .ifPresent(present -> table.id = present.id());
                     then.accept(table());
                 });
     }
@@ -209,7 +224,7 @@ public final class TransactionLedger {
     }
 
     private void call(RetryState retryState, PartitionRequest<?> request, Consumer<Reply> then) {
-        TableId known = table;
+        TableId known = table.id;
         if (known == null) {
             createTable(retryState, request, then);
             return;
@@ -226,7 +241,7 @@ public final class TransactionLedger {
                         case Reply.Served _ -> then.accept(reply);
                         case Reply.Failed _ -> retryOrFail(reply, retryState, request, then);
                         case Reply.Gone() -> {
-                            table = null;
+                            table.id = null;
                             retryOrFail(
                                     new Reply.Failed(UNREACHABLE, true), retryState, request, then);
                         }

@@ -58,6 +58,7 @@ final class WriteCoordinator {
 
     private final Transactions transactions;
     private final TransactionPort port;
+    private final TransactionLedger ledger;
     private final WriteTransaction transaction;
     private final TransactionCaller caller;
     private final Consumer<WriteOutcome> then;
@@ -80,7 +81,8 @@ final class WriteCoordinator {
             TransactionCaller caller,
             Consumer<WriteOutcome> then) {
         this.transactions = transactions;
-        this.port = transactions.port();
+        this.port = caller.timed(transactions.port());
+        this.ledger = transactions.ledger().through(port);
         this.transaction = transaction;
         this.caller = caller;
         this.then = then;
@@ -100,9 +102,7 @@ final class WriteCoordinator {
 
     void begin() {
         LedgerRecord fresh = newRecord();
-        transactions
-                .ledger()
-                .begin(fresh, transactions.clock().tokenCutoffMillis(), caller::waits, this::begun);
+        ledger.begin(fresh, transactions.clock().tokenCutoffMillis(), caller::waits, this::begun);
     }
 
     private LedgerRecord newRecord() {
@@ -132,19 +132,15 @@ final class WriteCoordinator {
             then.accept(new WriteOutcome.InProgress());
             return;
         }
-        transactions
-                .ledger()
-                .copyToOwnKey(
-                        canceled,
-                        result -> {
-                            if (result instanceof ChangeResult.Done) {
-                                transactions
-                                        .ledger()
-                                        .beginAfter(canceled, newRecord(), this::begun);
-                            } else {
-                                then.accept(new WriteOutcome.InProgress());
-                            }
-                        });
+        ledger.copyToOwnKey(
+                canceled,
+                result -> {
+                    if (result instanceof ChangeResult.Done) {
+                        ledger.beginAfter(canceled, newRecord(), this::begun);
+                    } else {
+                        then.accept(new WriteOutcome.InProgress());
+                    }
+                });
     }
 
     private static String keyOf(Token token) {
@@ -257,7 +253,7 @@ final class WriteCoordinator {
         }
         LedgerRecord committed = record().committed(sizes, endMillis());
         record = committed;
-        transactions.ledger().decide(committed, result -> decided(result, committed, writes));
+        ledger.decide(committed, result -> decided(result, committed, writes));
     }
 
     private void decided(ChangeResult result, LedgerRecord committed, List<Written> writes) {
@@ -317,13 +313,9 @@ final class WriteCoordinator {
      */
     private void closeRecord(LedgerRecord finished) {
         if (transaction.token().isPresent()) {
-            transactions.ledger().finish(finished, _ -> {});
+            ledger.finish(finished, _ -> {});
         } else {
-            transactions
-                    .ledger()
-                    .remove(
-                            finished.committed(finished.sizes(), finished.changedMillis()),
-                            _ -> {});
+            ledger.remove(finished.committed(finished.sizes(), finished.changedMillis()), _ -> {});
         }
     }
 
@@ -335,17 +327,15 @@ final class WriteCoordinator {
     private void cancel(@Nullable WriteOutcome outcome) {
         LedgerRecord canceled = record().canceled(port.wallMillis());
         record = canceled;
-        transactions
-                .ledger()
-                .decide(
-                        canceled,
-                        _ ->
-                                new FinishPhase(
-                                                port,
-                                                canceled.attempt(),
-                                                false,
-                                                all -> canceled(canceled, outcome, all))
-                                        .start(mayBePrepared()));
+        ledger.decide(
+                canceled,
+                _ ->
+                        new FinishPhase(
+                                        port,
+                                        canceled.attempt(),
+                                        false,
+                                        all -> canceled(canceled, outcome, all))
+                                .start(mayBePrepared()));
     }
 
     private List<Participant> mayBePrepared() {
@@ -373,9 +363,9 @@ final class WriteCoordinator {
         if (!certain || !all) {
             then.accept(outcome == null ? new WriteOutcome.Canceled(conflicts()) : outcome);
         } else if (outcome == null) {
-            transactions.ledger().remove(canceled, _ -> begin());
+            ledger.remove(canceled, _ -> begin());
         } else {
-            transactions.ledger().remove(canceled, _ -> then.accept(outcome));
+            ledger.remove(canceled, _ -> then.accept(outcome));
         }
     }
 

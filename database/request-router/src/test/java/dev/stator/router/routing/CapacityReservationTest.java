@@ -23,6 +23,7 @@ import dev.stator.protocol.items.PartitionResponse.Written;
 import dev.stator.protocol.items.Version;
 import dev.stator.protocol.items.VersionedItem;
 import dev.stator.protocol.jobs.LoadPort;
+import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.messages.MetadataMessage.TableEntry;
 import dev.stator.protocol.messages.TokenMessage;
 import dev.stator.protocol.tables.SampleTables;
@@ -117,6 +118,29 @@ class CapacityReservationTest extends RouterFixture {
                                 Target.TABLE, Access.WRITE, Limit.PROVISIONED_THROUGHPUT, ARN));
         assertThat(served(50, STRONG_GET)).isEqualTo(50);
         assertThat(cluster.requestsInFlight()).isZero();
+    }
+
+    @Test
+    void aBurstNeedsSpareCapacityOnItsNode() {
+        cluster.throttling = Throttling.of(ThrottlingMode.PROVISIONED, ThrottlingSetting.DEFAULT);
+        served(1, WRITE);
+        cluster.advance(200_000);
+
+        cluster.beforeAnswers = _ -> List.of(new Message.NoSpareCapacity());
+        assertThat(servedInTenSeconds()).isBetween(40, 100);
+
+        cluster.beforeAnswers = _ -> List.of();
+        cluster.advance(10_000);
+        assertThat(servedInTenSeconds()).isGreaterThan(450);
+    }
+
+    private int servedInTenSeconds() {
+        int served = 0;
+        for (int i = 0; i < 500; i++) {
+            served += served(1, WRITE);
+            cluster.advance(20);
+        }
+        return served;
     }
 
     @Test

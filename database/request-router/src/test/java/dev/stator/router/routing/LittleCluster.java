@@ -49,6 +49,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,6 +146,10 @@ final class LittleCluster {
     final TreeSet<NodeId> unresponsiveMemDs = new TreeSet<>();
 
     Replica replica = (node, call) -> new PartitionResponse.NotHere();
+
+    /** What a replica sends before it answers. */
+    Function<PartitionCall, List<Message>> beforeAnswers = _ -> List.of();
+
     Admin admin = (node, request) -> new AdminResponse.NotLeader(Optional.empty());
 
     private final Deque<Runnable> network = new ArrayDeque<>();
@@ -234,6 +239,7 @@ final class LittleCluster {
                 }
             }
             case PartitionCall call -> {
+                beforeAnswers.apply(call).forEach(message -> reply(envelope, message));
                 PartitionResponse response = replica.apply(node, call);
                 if (response != null) {
                     reply(envelope, new PartitionAnswer(call.callId(), response));

@@ -48,4 +48,7 @@ public interface PlainRequester extends Router.Requester {
 
     @Override
     default void charge(long costNanos) {}
+
+    @Override
+    default void called(TimedCall call) {}
 }

@@ -234,6 +234,13 @@ public final class Setting<T> {
                     .help(
                             "The longest round trip between two zones, in milliseconds, from 0 to 200. Set it if the zones are regions; the node then waits that much longer for answers. It is safe for nodes to differ, so change it by a rolling restart.")
                     .orElse("0");
+    public static final Setting<Boolean> AVOID_IF_SLOW =
+            key("avoidIfSlow", Parsers.SWITCH)
+                    .only(Command.NODE)
+                    .notSecret()
+                    .help(
+                            "Give up the node's leaderships, and later its replicas, while its disk, processor or network is much slower than those of the other nodes. Set false on a node that is meant to be slower.")
+                    .orElse("true");
     public static final Setting<Boolean> CANARIES =
             key("canaries", Parsers.SWITCH)
                     .only(Command.NODE)
@@ -405,6 +412,22 @@ public final class Setting<T> {
                     .help(
                             "off, provisioned or report. provisioned throttles requests that exceed a table's capacity, as DynamoDB does. report only counts them.")
                     .orElse("off");
+    public static final Setting<Optional<Integer>> NODE_CAPACITY =
+            key("nodeCapacity", Parsers.number("UNITS", 100, 100_000_000))
+                    .notSecret()
+                    .help(
+                            "The read units a second that a node can serve. A write unit counts as three, on each of its replicas. With throttling on, it limits what is provisioned on the node, and the bursts of tables.")
+                    .optional("20,000 for each node shard");
+    public static final Setting<Integer> SLOW_REQUEST_MILLIS =
+            key(
+                            "slowRequestTime",
+                            Parsers.number(
+                                    "MILLIS", "a number of milliseconds from %d to %d", 1, 60_000))
+                    .flag("--slow-request-time")
+                    .notSecret()
+                    .help(
+                            "List the requests that take this many milliseconds or more in 'stator admin slow'.")
+                    .orElse("50");
     public static final Setting<List<URI>> ALARM_WEBHOOKS =
             key("alarmWebhooks", Parser.words("URLS", Parsers::webhooks))
                     .secret()

@@ -14,6 +14,7 @@ import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Recipients;
 import dev.stator.protocol.nodes.ClusterNode;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.replication.NodeId;
 import dev.stator.router.consumertable.RequestPort;
 import dev.stator.router.operations.ApiRequest;
@@ -89,6 +90,7 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
     private volatile List<ClusterNode> cluster;
     private volatile Predicate<NodeId> isUnresponsive = _ -> false;
     private volatile PublishedNodes published;
+    private volatile Supplier<NodeSpeeds> speeds = () -> NodeSpeeds.ALL_FAST;
     private final ClientAccess access;
     private final boolean inOneProcess;
     private final Transport transport;
@@ -221,6 +223,13 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
 
     private PublishedNodes published(NodeId self, List<ClusterNode> nodes) {
         return new PublishedNodes(self, nodes, other -> isUnresponsive.test(other));
+    }
+
+    /**
+     * Has reads that any replica may serve go to slow nodes last. Call it before the first request.
+     */
+    public void avoidSlowNodes(Supplier<NodeSpeeds> known) {
+        speeds = known;
     }
 
     /** Keeps the nodes that do not answer out of the routes that clients get. */
@@ -387,7 +396,8 @@ public final class Routers implements ApiHandler, LocalTransport.RouterSide {
                         inOneProcess,
                         tableChanges::get,
                         instance == SEED ? () -> Throttling.UNAVAILABLE : throttling,
-                        featureLevel);
+                        featureLevel,
+                        speeds);
         return byInstance.computeIfAbsent(
                 instance,
                 _ ->

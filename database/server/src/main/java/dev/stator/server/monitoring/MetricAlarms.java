@@ -106,6 +106,7 @@ final class MetricAlarms {
         alarms.checkDownMembers();
         alarms.checkFindings();
         alarms.checkDisks();
+        alarms.checkCapacity();
         alarms.checkCertificate(Metric.RPC_CERTIFICATE_DAYS_LEFT, "between nodes");
         alarms.checkCertificate(Metric.TLS_CERTIFICATE_DAYS_LEFT, "for clients");
         List<Condition> all = new ArrayList<>();
@@ -199,6 +200,22 @@ final class MetricAlarms {
                                 free / BYTES_PER_GIB,
                                 100 * fraction,
                                 refuses ? "; writes are refused" : "");
+                    }
+                });
+    }
+
+    private void checkCapacity() {
+        Map<String, Double> capacities = byNode(Metric.NODE_CAPACITY_UNITS);
+        byNode(Metric.NODE_PROVISIONED_UNITS)
+                .forEach((node, units) -> {
+                    double capacity = capacities.getOrDefault(node, units);
+                    if (units > capacity) {
+                        add(
+                                AlarmKind.CAPACITY_OVERPROVISIONED,
+                                node,
+                                "tables have provisioned %.0f units on the node, which can serve %.0f; a write unit counts as three",
+                                units,
+                                capacity);
                     }
                 });
     }

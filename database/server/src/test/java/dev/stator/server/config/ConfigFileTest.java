@@ -74,7 +74,7 @@ class ConfigFileTest {
         String second =
                 """
                 {archiveSize: 64, policyMode: log, strict: false, allowReset: true, requestLog: true,
-                 faults: [all, stale-read=0], faultSeed: 7, maxFaultsInARow: 3,
+                 faults: [all, stale-read=0], faultSeed: 7, maxFaultsInARow: 3, nodeCapacity: 500, slowRequestTime: 9,
                  credentials: [{accessKeyId: a, secretAccessKey: b}]}
                 """;
         String third =

@@ -184,6 +184,15 @@ public final class SharedWal implements AutoCloseable {
         groups.record(groupId, reset, active.number());
     }
 
+    /**
+     * Gives the next {@link #sync} something to write that means nothing, so that the disk can be
+     * timed while no group writes. All records must be durable.
+     */
+    public void appendNothing() throws IOException {
+        Invariants.check(unsyncedBytes() == 0, "a sync point follows only what is durable");
+        append(FrameKind.SYNC_POINT, 0, NO_PAYLOAD, 0);
+    }
+
     /** Voids every earlier record of a group that leaves this node; durable as a record is. */
     public void forget(long groupId) throws IOException {
         append(FrameKind.FORGET, groupId, NO_PAYLOAD, 0);

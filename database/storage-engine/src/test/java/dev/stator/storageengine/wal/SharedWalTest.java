@@ -54,6 +54,25 @@ class SharedWalTest {
     }
 
     @Test
+    void syncsOfNothingLeaveTheRecordsAsTheyAre() throws IOException {
+        try (SharedWal wal = created()) {
+            wal.append(1, true, payload(1));
+            wal.sync();
+            for (int i = 0; i < 100; i++) {
+                wal.appendNothing();
+                assertThat(wal.unsyncedBytes()).isPositive();
+                wal.sync();
+            }
+            wal.append(1, false, payload(2));
+            wal.sync();
+        }
+        disk.crashLosingUnsynced();
+
+        assertThat(WalHistory.replay(disk, SMALL))
+                .containsExactly(new Entry(1, true, 1), new Entry(1, false, 2));
+    }
+
+    @Test
     void recordsLargerThanTheBufferAndTheSegmentAreKept(@TempDir Path directory)
             throws IOException {
         WalOptions options = new WalOptions(1 << 16, 1 << 14, 1 << 12);

@@ -107,6 +107,7 @@ final class KeyQueues {
         } else {
             waitingCount++;
             basis.addDependent(caller, answer);
+            host.onLockWait(caller);
         }
     }
 

@@ -50,6 +50,12 @@ public interface PartitionHost {
     /** Returns the feature level that is in force. */
     int featureLevel();
 
+    /** Notes that a call waits for another write, or for a split. It only names the time. */
+    void onLockWait(Caller caller);
+
+    /** Notes that a call's write is proposed. It only names the time. */
+    void onProposed(Caller caller);
+
     /** Returns the answer to a write that the log has refused. */
     PartitionResponse notProposed();
 

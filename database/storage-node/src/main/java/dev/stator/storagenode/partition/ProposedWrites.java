@@ -98,6 +98,7 @@ final class ProposedWrites {
     PendingWrite add(KeyQueue queue, byte[] command, Caller caller, Served answer) {
         PendingWrite write = new PendingWrite(lastLsn, queue, command, caller, answer);
         writes.add(write);
+        host.onProposed(caller);
         queue.proposed(write, queue.image());
         CollectionSizes.ItemCollection collection = queue.collection();
         if (collection != null) {

@@ -126,6 +126,7 @@ public final class SplitProposer {
         }
         if (waiting.size() < PartitionLimits.WAITING_WRITES_MAX) {
             waiting.add(new HeldRequest(caller, request));
+            host.onLockWait(caller);
         } else {
             host.answer(caller, Refusals.TOO_MANY_WAITING);
         }

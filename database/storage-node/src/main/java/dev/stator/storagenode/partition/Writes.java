@@ -126,6 +126,7 @@ final class Writes {
         }
         if (queue != null) {
             queues.await(queue, caller, request);
+            host.onLockWait(caller);
             return;
         }
         KeyQueue opened = queues.open(request.key());

@@ -103,6 +103,7 @@ final class ShardParts implements ReplicaHost, SplitHost {
             replica.flush();
         }
         unflushed.clear();
+        shard.timers().onAppended(shard.walWrites().appended());
         shard.parkedReads().flush();
         reports.sendUpdates(replicas.byGroup());
     }

@@ -244,6 +244,7 @@ public final class StorageShard {
     /** Reports that the shard's first {@code records} records are durable. */
     public void onLogSynced(long records, long now) {
         shard.beginEvent(now);
+        shard.timers().onSynced(records, now);
         shard.walWrites().onSynced(records);
     }
 

@@ -82,4 +82,10 @@ public interface PlainPartitionHost extends PartitionHost {
     default VectorCache vectorCache() {
         throw new IllegalStateException("no vector index");
     }
+
+    @Override
+    default void onLockWait(Caller caller) {}
+
+    @Override
+    default void onProposed(Caller caller) {}
 }

@@ -3,6 +3,7 @@ package dev.stator.storagenode.shard;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admission.Throttling;
 import dev.stator.protocol.items.Tenant;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.protocol.store.ChainedReads;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StoreRanges;
@@ -15,6 +16,7 @@ import dev.stator.storagenode.shard.port.ShardPort;
 import dev.stator.storagenode.shard.port.SplitLimits;
 import dev.stator.storagenode.shard.port.SpoolPort;
 import dev.stator.storagenode.shard.port.StreamRepairPort;
+import dev.stator.storagenode.shard.port.TimingPort;
 import dev.stator.storagenode.vector.VectorCache;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -138,5 +140,20 @@ public interface PlainShardPort extends ShardPort {
     @Override
     default VectorCache vectorCache() {
         throw new IllegalStateException("no vector index");
+    }
+
+    @Override
+    default NodeSpeeds speeds() {
+        return NodeSpeeds.ALL_FAST;
+    }
+
+    @Override
+    default TimingPort timing() {
+        return TimingPort.NONE;
+    }
+
+    @Override
+    default long capacityUnits() {
+        return Integer.MAX_VALUE;
     }
 }

@@ -78,6 +78,7 @@ final class AdminCommand {
                         new PartitionCommands.TablesCommand(terminal).commandLine(),
                         new PartitionCommands.PartitionsCommand(terminal).commandLine(),
                         new PartitionCommands.GroupsCommand(terminal).commandLine(),
+                        new SlowCommand(terminal).commandLine(),
                         new HotCommand(terminal).commandLine(),
                         new ThrottlingCommand(terminal).commandLine()));
         groups.put("Policies", List.of(new ExplainCommand(terminal).commandLine()));

@@ -128,7 +128,7 @@ final class AvailabilityCommand extends AdminSubcommand {
         return text;
     }
 
-    private static long seconds(String text) {
+    static long seconds(String text) {
         Matcher form = DURATION.matcher(text);
         if (!form.matches()) {
             throw new TypeConversionException(

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connections to one database, spread evenly over threads and over its endpoints. Each pair of
@@ -93,18 +94,27 @@ public final class BenchClient implements AutoCloseable {
     public RequestStats drive(
             String activity, List<? extends RequestSource> sources, Pacing pacing, long nanos)
             throws InterruptedException, BenchException {
-        Pacing share =
-                switch (pacing) {
-                    case Pacing.ClosedLoop closed -> closed;
-                    case Pacing.OpenLoop open ->
-                            new Pacing.OpenLoop(open.requestsPerSecond() / drivers.size());
-                };
+        return drive(activity, sources, pacing, nanos, null);
+    }
+
+    /** Like the other, and records each request by its second, until those statistics are ended. */
+    public RequestStats drive(
+            String activity,
+            List<? extends RequestSource> sources,
+            Pacing pacing,
+            long nanos,
+            @Nullable StatsBySecond bySecond)
+            throws InterruptedException, BenchException {
         List<AtomicLong> answers = new ArrayList<>();
         List<CompletableFuture<RequestStats>> running = new ArrayList<>();
         for (int i = 0; i < drivers.size(); i++) {
             AtomicLong count = new AtomicLong();
             answers.add(count);
-            running.add(drivers.get(i).run(new Driver.Slice(sources.get(i), share, nanos, count)));
+            Pacing share =
+                    pacing instanceof Pacing.OpenLoop open ? open.share(i, drivers.size()) : pacing;
+            running.add(
+                    drivers.get(i)
+                            .run(new Driver.Slice(sources.get(i), share, nanos, count, bySecond)));
         }
         RequestStats total = new RequestStats();
         try {

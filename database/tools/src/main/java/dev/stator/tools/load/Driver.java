@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,9 +57,22 @@ public final class Driver {
      *
      * @param durationNanos {@code Long.MAX_VALUE} to run until the source is exhausted
      * @param answers counts answers while the slice runs
+     * @param bySecond gets each request too, and may end the slice
      */
     public record Slice(
-            RequestSource source, Pacing pacing, long durationNanos, AtomicLong answers) {}
+            RequestSource source,
+            Pacing pacing,
+            long durationNanos,
+            AtomicLong answers,
+            @Nullable StatsBySecond bySecond) {
+        public Slice(RequestSource source, Pacing pacing, long durationNanos, AtomicLong answers) {
+            this(source, pacing, durationNanos, answers, null);
+        }
+
+        boolean isOver(long nowNanos) {
+            return nowNanos >= durationNanos || (bySecond != null && bySecond.hasEnded());
+        }
+    }
 
     public Driver(ClientLoop loop, Endpoint endpoint, Credentials credentials, Settings settings)
             throws UnknownHostException {
@@ -130,11 +144,11 @@ public final class Driver {
         void pump() {
             while (issuing && !idle.isEmpty()) {
                 long now = nowNanos();
-                if (now >= slice.durationNanos() || !slice.source().hasNext()) {
+                long due = slice.pacing().dueNanos(sent, now);
+                if (slice.isOver(Math.min(now, due)) || !slice.source().hasNext()) {
                     stopIssuing(now);
                     break;
                 }
-                long due = slice.pacing().dueNanos(sent, now);
                 if (due > now) {
                     wakeAt(due, now);
                     break;
@@ -189,11 +203,19 @@ public final class Driver {
             for (Slot slot : slots) {
                 slot.expire(now);
             }
-            if (issuing && now >= slice.durationNanos()) {
+            pump(); // What was due before the end is still sent, if a connection is free.
+            if (issuing && slice.isOver(now)) {
                 stopIssuing(now);
+                pump();
             }
-            pump();
             loop.thread().schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+
+        void record(long dueNanos, Consumer<RequestStats> outcome) {
+            outcome.accept(stats);
+            if (slice.bySecond() != null) {
+                slice.bySecond().record(startNanos + dueNanos, outcome);
+            }
         }
 
         void finished() {
@@ -250,10 +272,12 @@ public final class Driver {
                 String error = check.errorOf(operation, key, answer);
                 answered.finished();
                 if (error == null) {
-                    answered.stats.success(operation, answered.lastAnswerNanos - dueNanos);
+                    answered.record(
+                            dueNanos,
+                            stats -> stats.success(operation, answered.lastAnswerNanos - dueNanos));
                     answered.slice.source().succeeded(key);
                 } else {
-                    answered.stats.error(error);
+                    answered.record(dueNanos, stats -> stats.error(error));
                 }
             }
         }
@@ -264,7 +288,11 @@ public final class Driver {
             run = null;
             if (failed != null) {
                 failed.finished();
-                failed.stats.unanswered(operation, errorType, failed.lastAnswerNanos - dueNanos);
+                failed.record(
+                        dueNanos,
+                        stats ->
+                                stats.unanswered(
+                                        operation, errorType, failed.lastAnswerNanos - dueNanos));
                 failed.pump();
             }
         }

@@ -28,16 +28,28 @@ public sealed interface Pacing {
      * connection free waits, and its time counts from when it was due: a server that stalls for a
      * second delays all requests of that second, not only those that were in flight ("coordinated
      * omission").
+     *
+     * @param offset when the first request is due, as a part of the time between two
      */
-    record OpenLoop(double requestsPerSecond) implements Pacing {
+    record OpenLoop(double requestsPerSecond, double offset) implements Pacing {
+        public OpenLoop(double requestsPerSecond) {
+            this(requestsPerSecond, 0);
+        }
+
+        /** Returns the part of one of several senders, which take turns. */
+        OpenLoop share(int sender, int senders) {
+            return new OpenLoop(requestsPerSecond / senders, (double) sender / senders);
+        }
+
         @Override
         public long dueNanos(long number, long nowNanos) {
-            return (long) (number * (TimeUnit.SECONDS.toNanos(1) / requestsPerSecond));
+            return (long) ((number + offset) * (TimeUnit.SECONDS.toNanos(1) / requestsPerSecond));
         }
 
         @Override
         public long dueBefore(long nanos, long sent) {
-            return (long) Math.ceil(nanos * (requestsPerSecond / TimeUnit.SECONDS.toNanos(1)));
+            return (long)
+                    Math.ceil(nanos * (requestsPerSecond / TimeUnit.SECONDS.toNanos(1)) - offset);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.stator.tools.support;
 
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
 import dev.stator.model.admin.ControlCall.ListEvents;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.admin.MonitorCall.Alarms;
 import dev.stator.model.admin.MonitorCall.AskedNode;
 import dev.stator.model.admin.MonitorCall.Availability;
@@ -55,6 +56,8 @@ public final class BundleCollector {
     private static final int TRIES_FOR_METRICS = 5;
     private static final int REASON_LENGTH_MAX = 300;
     private static final long DAY_SECONDS = 86_400;
+    private static final MonitorCall.ListSlowRequests SLOW_REQUESTS =
+            new MonitorCall.ListSlowRequests("", "", (int) DAY_SECONDS, 1_000);
 
     /**
      * How long to wait for further views after the first. A node itself waits 2 s for an
@@ -111,6 +114,12 @@ public final class BundleCollector {
                                         client -> EventLines.of(client.ask(new ListEvents()))),
                         () -> add("nodes.json", client -> client.call(new ListNodes(false)).json()),
                         this::addReachable,
+                        () ->
+                                !addWidest(
+                                                "slow-requests.json",
+                                                SLOW_REQUESTS,
+                                                MonitorCall.SlowRequests::nodes)
+                                        .isEmpty(),
                         () ->
                                 add(
                                         "archive.json",

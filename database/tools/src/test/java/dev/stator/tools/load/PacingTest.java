@@ -28,4 +28,13 @@ class PacingTest {
         assertThat(pacing.dueNanos(9, 77)).isEqualTo(77);
         assertThat(pacing.dueBefore(TimeUnit.SECONDS.toNanos(2), 3)).isEqualTo(3);
     }
+
+    @Test
+    void sendersOfAnOpenLoopTakeTurns() {
+        Pacing.OpenLoop all = new Pacing.OpenLoop(200);
+
+        assertThat(all.share(1, 2).dueNanos(0, 0)).isEqualTo(all.dueNanos(1, 0));
+        assertThat(all.share(0, 2).dueNanos(1, 0)).isEqualTo(all.dueNanos(2, 0));
+        assertThat(all.share(1, 2).dueBefore(all.dueNanos(3, 0) - 1, 0)).isEqualTo(1);
+    }
 }

@@ -7,6 +7,7 @@ import dev.stator.protocol.jobs.JobWorker;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeUsage;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.protocol.throttling.ThrottlingMode;
 import dev.stator.protocol.throttling.ThrottlingSetting;
 import java.util.Optional;
@@ -91,4 +92,13 @@ public interface AdminHost {
 
     /** Returns how full and how busy this node is. */
     NodeUsage usage();
+
+    /** Returns the read units a second that this node can serve. A write unit counts as three. */
+    long capacityUnits();
+
+    /** Called every second, while throttling is on, with the units that are provisioned here. */
+    void provisionedKnown(long units);
+
+    /** Returns the nodes that are slow, as far as this node knows. */
+    NodeSpeeds speeds();
 }

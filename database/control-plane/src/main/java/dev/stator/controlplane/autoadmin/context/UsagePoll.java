@@ -1,12 +1,16 @@
 package dev.stator.controlplane.autoadmin.context;
 
 import dev.stator.controlplane.autoadmin.reports.FreeCapacity;
+import dev.stator.controlplane.autoadmin.reports.Provisioning;
+import dev.stator.controlplane.autoadmin.reports.ReplicaIndex;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.Address;
+import dev.stator.protocol.messages.MetadataMessage;
 import dev.stator.protocol.messages.MetadataMessage.AskUsage;
 import dev.stator.protocol.messages.MetadataMessage.UsageReported;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeUsage;
+import dev.stator.protocol.throttling.ThrottlingMode;
 import dev.stator.replication.NodeId;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,7 +20,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Asks the nodes that host replicas, every second, how full and how busy they are. An answer is as
- * old as its request, and a stale one is ignored.
+ * old as its request, and a stale one is ignored. While throttling is on, it also tells them what
+ * is provisioned on them, and learns their capacity.
  */
 public final class UsagePoll {
     static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -26,6 +31,9 @@ public final class UsagePoll {
 
     /** The recent rounds of requests, by their call identifiers. */
     private final NavigableMap<Long, UsageRound> rounds = new TreeMap<>();
+
+    /** Never iterated. */
+    private final Map<NodeId, Long> capacityUnits = new HashMap<>();
 
     private record UsageRound(long askedNanos, Map<NodeId, NodeUsage> answers) {}
 
@@ -43,9 +51,38 @@ public final class UsagePoll {
             for (ClusterNode node : context.records().nodes().nodes()) {
                 if (node.roles().hostReplicas()) {
                     context.send(Address.admin(node.node()), new AskUsage(callId));
+                    pushProvisioned(node.node());
                 }
             }
         }
+    }
+
+    private void pushProvisioned(NodeId node) {
+        if (countsProvisioned()) {
+            long units = context.replicas().provisionedOn(node);
+            context.send(Address.admin(node), new MetadataMessage.PushProvisioned(units));
+        }
+    }
+
+    private boolean countsProvisioned() {
+        return context.throttling().mode() != ThrottlingMode.OFF
+                && context.records().level() >= FeatureLevel.NODE_CAPACITY;
+    }
+
+    public void onCapacity(NodeId node, long units) {
+        capacityUnits.put(node, Math.max(1, units));
+    }
+
+    /** A node that has not answered yet counts as being like this one. */
+    private Provisioning provisioning() {
+        ReplicaIndex replicas = context.replicas();
+        return countsProvisioned()
+                ? new Provisioning(
+                        node -> capacityUnits.getOrDefault(node, context.host().capacityUnits()),
+                        replicas::provisionedOn,
+                        (group, node) ->
+                                replicas.find(group).map(it -> it.provisionedOn(node)).orElse(0L))
+                : Provisioning.NONE;
     }
 
     public void onResponse(NodeId node, UsageReported answer) {
@@ -63,7 +100,9 @@ public final class UsagePoll {
                 latest.putAll(round.answers());
             }
         }
-        return isKnownToNodes() ? new FreeCapacity(latest, true) : FreeCapacity.NOT_POLLED;
+        return isKnownToNodes()
+                ? new FreeCapacity(latest, true, provisioning())
+                : FreeCapacity.NOT_POLLED;
     }
 
     private boolean isKnownToNodes() {

@@ -1,6 +1,7 @@
 package dev.stator.controlplane.autoadmin.placement;
 
 import dev.stator.controlplane.autoadmin.reports.FreeCapacity;
+import dev.stator.controlplane.autoadmin.reports.Provisioning;
 import dev.stator.model.table.InitialPartitions;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.partitions.SplitFinding;
@@ -68,7 +69,7 @@ final class HeatRebalancer {
     private final Map<NodeId, Long> loads = new HashMap<>();
 
     /**
-     * @param nodes the storage nodes that are neither down nor drained
+     * @param nodes the storage nodes that are not down, slow or drained
      * @param groups the groups that have had requests recently
      */
     HeatRebalancer(List<ClusterNode> nodes, FreeCapacity freeCapacity, List<HotGroup> groups) {
@@ -154,9 +155,11 @@ final class HeatRebalancer {
     }
 
     private Optional<HotGroup> withReplicaMoved(HotGroup group, ClusterNode from, ClusterNode to) {
+        Provisioning provisioning = freeCapacity.provisioning();
         return from.zone().equals(to.zone())
                         && !group.has(to.node())
                         && freeCapacity.isKnown(to.node())
+                        && provisioning.fits(to.node(), provisioning.units(group.id(), from.node()))
                         && freeCapacity.mayRelieve(to.node(), from.node(), group.sizeBytes())
                 ? Optional.of(
                         group.with(

@@ -10,13 +10,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Tracks how long each node has been down. After a short time a node needs a failover, in which log
- * replicas take over its votes. After a long time it is dead, and its replicas move.
+ * replicas take over its votes. After a long time it is dead, and its replicas move. The same holds
+ * for a slow node that {@link SlowNodes} lets be replaced.
  */
 final class NodeLiveness implements SuccessorSelector.NodeStates {
     private final AdminContext context;
+    private final SlowNodes slow;
     private final Map<NodeId, Long> downSinceNanos = new HashMap<>();
 
     /** The nodes that have been down long enough for log replicas to take over their votes. */
@@ -29,6 +32,7 @@ final class NodeLiveness implements SuccessorSelector.NodeStates {
 
     NodeLiveness(AdminContext context) {
         this.context = context;
+        this.slow = new SlowNodes(context);
     }
 
     /**
@@ -53,9 +57,26 @@ final class NodeLiveness implements SuccessorSelector.NodeStates {
                 context.eventLog().log("node '%s' is back".formatted(node.name()));
             }
         }
+        slow.update(
+                downSinceNanos.keySet().stream()
+                        .anyMatch(node ->
+                                isDownFor(node, context.periods().logReplicaAfterNanos())
+                                        && context.replicas().on(node).size() > 0));
         failedOver.removeIf(node -> !needsFailover(node));
         return failedOver.addAll(
-                downSinceNanos.keySet().stream().filter(this::needsFailover).toList());
+                Stream.concat(downSinceNanos.keySet().stream(), slow.replaced().stream())
+                        .filter(this::needsFailover)
+                        .toList());
+    }
+
+    /** Returns whether the node is up, and is being replaced for its slowness. */
+    boolean isSlow(NodeId node) {
+        return slow.replaced().contains(node);
+    }
+
+    @Override
+    public String failure(NodeId node) {
+        return isSlow(node) ? "slow" : "down";
     }
 
     @Override
@@ -75,7 +96,9 @@ final class NodeLiveness implements SuccessorSelector.NodeStates {
 
     @Override
     public boolean isDeadOrDrained(NodeId node) {
-        return !staying().contains(node) || isDownFor(node, context.periods().replaceAfterNanos());
+        return !staying().contains(node)
+                || isDownFor(node, context.periods().replaceAfterNanos())
+                || slow.isReplacedForGood(node);
     }
 
     /**
@@ -97,7 +120,7 @@ final class NodeLiveness implements SuccessorSelector.NodeStates {
     public String replacementReason(NodeId node) {
         return context.records().nodes().find(node).filter(ClusterNode::isDraining).isPresent()
                 ? isDown(node) ? "an operator has given it up" : "it is drained"
-                : "it has been down for long";
+                : "it has been %s for long".formatted(failure(node));
     }
 
     @Override
@@ -108,12 +131,13 @@ final class NodeLiveness implements SuccessorSelector.NodeStates {
     /** A dead or drained node needs a failover as soon as it is down. */
     @Override
     public boolean needsFailover(NodeId node) {
-        return isDownFor(
-                node, isDeadOrDrained(node) ? 0 : context.periods().logReplicaAfterNanos());
+        return isSlow(node)
+                || isDownFor(
+                        node, isDeadOrDrained(node) ? 0 : context.periods().logReplicaAfterNanos());
     }
 
     @Override
     public boolean mayHost(NodeId node) {
-        return !isDown(node) && !isDeadOrDrained(node);
+        return !isDown(node) && !isSlow(node) && !isDeadOrDrained(node);
     }
 }

@@ -1,6 +1,8 @@
 package dev.stator.controlplane.autoadmin.placement;
 
 import dev.stator.controlplane.autoadmin.reports.FreeCapacity;
+import dev.stator.controlplane.autoadmin.reports.ProvisionedShare;
+import dev.stator.controlplane.autoadmin.reports.Provisioning;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeRole;
@@ -9,18 +11,24 @@ import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Chooses the members of new groups: three nodes in three zones. The zones take turns, and so do
  * the racks of a zone and the nodes of a rack. The member that is listed first is the preferred
  * leader, so that the leaders of one table, and the first leaders of many small tables, are spread
  * in the same way.
+ *
+ * <p>While throttling is on, provisioned capacity comes before the turns: a partition goes to the
+ * node of each zone that has the smallest part of its capacity provisioned.
  */
 public final class Placement {
     public static final int REPLICAS = 3;
@@ -28,22 +36,28 @@ public final class Placement {
     /** The nodes of each zone, in the order in which they take turns. */
     private final List<List<ClusterNode>> zones;
 
-    private Placement(List<List<ClusterNode>> zones) {
+    private final Provisioning provisioning;
+
+    /** The units of the groups that this object has placed. Never iterated. */
+    private final Map<NodeId, Long> placedUnits = new HashMap<>();
+
+    private Placement(List<List<ClusterNode>> zones, Provisioning provisioning) {
         this.zones = zones;
+        this.provisioning = provisioning;
     }
 
     /**
      * Returns a placement among the storage nodes. Drained nodes are left out if enough zones
-     * remain. Within a zone only the fittest nodes get replicas: those that are up and under the
-     * least pressure.
+     * remain. Within a zone only the fittest nodes get replicas: those that are up, not slow, and
+     * under the least pressure.
      */
     public static Placement among(
-            List<ClusterNode> nodes, Predicate<NodeId> isDown, FreeCapacity freeCapacity) {
+            List<ClusterNode> nodes, Predicate<NodeId> isAvoided, FreeCapacity freeCapacity) {
         List<ClusterNode> storing = NodeList.with(NodeRole.STORAGE, nodes);
         List<ClusterNode> staying = storing.stream().filter(node -> !node.isDraining()).toList();
         boolean isEnough = by(ClusterNode::zone, staying).size() >= REPLICAS;
         Comparator<ClusterNode> fittestFirst =
-                Comparator.<ClusterNode, Boolean>comparing(node -> isDown.test(node.node()))
+                Comparator.<ClusterNode, Boolean>comparing(node -> isAvoided.test(node.node()))
                         .thenComparing(node -> freeCapacity.pressure(node.node()));
         List<List<ClusterNode>> zones = new ArrayList<>();
         for (List<ClusterNode> zone : by(ClusterNode::zone, isEnough ? staying : storing)) {
@@ -57,7 +71,7 @@ public final class Placement {
                                                     fittestFirst.compare(node, fittest) == 0)
                                             .toList())));
         }
-        return new Placement(zones);
+        return new Placement(zones, freeCapacity.provisioning());
     }
 
     private static List<List<ClusterNode>> by(
@@ -92,6 +106,32 @@ public final class Placement {
             members.add(new Member(node.node(), Member.Role.STORAGE));
         }
         return List.copyOf(members);
+    }
+
+    /** Returns the members of a new group that has this share of its table's capacity. */
+    public List<Member> members(long turn, ProvisionedShare share) {
+        List<Member> inTurn = members(turn);
+        if (!provisioning.isCounted() || share.equals(ProvisionedShare.NONE)) {
+            return inTurn;
+        }
+        Comparator<NodeId> emptiestFirst =
+                Comparator.comparingDouble(node ->
+                        provisioning.fraction(
+                                node, placedUnits.getOrDefault(node, 0L) + share.units(true)));
+        List<NodeId> nodes = new ArrayList<>();
+        for (int i = 0; i < inTurn.size(); i++) {
+            List<ClusterNode> zone = zones.get(Math.floorMod(turn + i, zones.size()));
+            nodes.add(
+                    Stream.concat(
+                                    Stream.of(inTurn.get(i).node()),
+                                    zone.stream().map(ClusterNode::node))
+                            .min(emptiestFirst)
+                            .orElseThrow());
+        }
+        nodes.sort(emptiestFirst);
+        nodes.forEach(node ->
+                placedUnits.merge(node, share.units(node.equals(nodes.getFirst())), Long::sum));
+        return nodes.stream().map(node -> new Member(node, Member.Role.STORAGE)).toList();
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.stator.controlplane.autoadmin.placement;
 
 import dev.stator.controlplane.autoadmin.reports.FreeCapacity;
+import dev.stator.controlplane.autoadmin.reports.Provisioning;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeRole;
@@ -17,16 +18,19 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Chooses replicas to move between healthy nodes of one zone: first off a full disk, otherwise from
- * a node with many replicas to a node with few.
+ * Chooses replicas to move between healthy nodes of one zone: first off a full disk, then off a
+ * node on which more is provisioned than it can serve, otherwise from a node with many replicas to
+ * a node with few.
  *
  * <p>No move undoes another. A move for balance makes the counts more even, and never leaves the
  * target nearly full and fuller than the source. A move for space goes only to a node with free
- * space, and its source receives no replica for a while. A busy node delays moves but causes none.
+ * space, and its source receives no replica for a while. Only a move for space may provision more
+ * on its target than that can serve. A busy node delays moves but causes none.
  */
 final class Rebalancer {
     /** The pause between two moves off one full disk. A store frees space only when it compacts. */
@@ -61,8 +65,22 @@ final class Rebalancer {
         }
     }
 
+    /** Why a replica moves. */
+    enum Reason {
+        SPACE("room on its disk"),
+        CAPACITY("capacity that is not provisioned"),
+        BALANCE("fewer");
+
+        /** What the target has, as operators see it. */
+        final String advantage;
+
+        Reason(String advantage) {
+            this.advantage = advantage;
+        }
+    }
+
     /** The move of one replica to another node. */
-    record ReplicaMove(SizedGroup group, NodeId from, NodeId to, boolean isForSpace) {
+    record ReplicaMove(SizedGroup group, NodeId from, NodeId to, Reason reason) {
         List<Member> members() {
             return group.members().stream()
                     .map(member ->
@@ -88,7 +106,9 @@ final class Rebalancer {
         List<ClusterNode> eligible = eligible(view);
         Optional<ReplicaMove> shed = shed(view, eligible, nowNanos);
         shed.ifPresent(move -> shedAtNanos.put(move.from(), nowNanos));
-        return shed.map(List::of).orElseGet(() -> evenOut(view, eligible));
+        return shed.or(() -> relieve(view, eligible))
+                .map(List::of)
+                .orElseGet(() -> evenOut(view, eligible));
     }
 
     /**
@@ -135,7 +155,34 @@ final class Rebalancer {
                         group.mayMove(pair.from(), pair.to())
                                 && view.freeCapacity().hasFreeSpace(pair.to(), group.sizeBytes()))
                 .max(Comparator.comparingLong(SizedGroup::sizeBytes))
-                .map(group -> new ReplicaMove(group, pair.from(), pair.to(), true));
+                .map(group -> new ReplicaMove(group, pair.from(), pair.to(), Reason.SPACE));
+    }
+
+    private Optional<ReplicaMove> relieve(ClusterView view, List<ClusterNode> eligible) {
+        Provisioning provisioning = view.freeCapacity().provisioning();
+        return pairs(eligible, from -> provisioning.freeUnits(from.node()) < 0)
+                .filter(pair ->
+                        provisioning.freeUnits(pair.to()) > 0
+                                && !shedAtNanos.containsKey(pair.to()))
+                .sorted(Comparator.comparingLong(pair -> -provisioning.freeUnits(pair.to())))
+                .limit(PAIRS_MAX)
+                .flatMap(pair -> mostProvisioned(view, pair).stream())
+                .findFirst();
+    }
+
+    private static Optional<ReplicaMove> mostProvisioned(ClusterView view, NodePair pair) {
+        Provisioning provisioning = view.freeCapacity().provisioning();
+        ToLongFunction<SizedGroup> units = group -> provisioning.units(group.id(), pair.from());
+        return view.groupsOn()
+                .apply(pair.from())
+                .filter(group ->
+                        units.applyAsLong(group) > 0
+                                && provisioning.fits(pair.to(), units.applyAsLong(group))
+                                && group.mayMove(pair.from(), pair.to())
+                                && view.freeCapacity()
+                                        .mayRelieve(pair.to(), pair.from(), group.sizeBytes()))
+                .max(Comparator.comparingLong(units))
+                .map(group -> new ReplicaMove(group, pair.from(), pair.to(), Reason.CAPACITY));
     }
 
     private List<ReplicaMove> evenOut(ClusterView view, List<ClusterNode> eligible) {
@@ -167,17 +214,22 @@ final class Rebalancer {
     private static List<ReplicaMove> evenOut(ClusterView view, NodePair pair) {
         List<ReplicaMove> moves = new ArrayList<>();
         long bytes = 0;
+        long movedUnits = 0;
+        Provisioning provisioning = view.freeCapacity().provisioning();
         Iterator<SizedGroup> groups = view.groupsOn().apply(pair.from()).iterator();
         while (moves.size() < ReplicaMover.MOVES_MAX
                 && pair.isUneven(view.replicaCounts())
                 && groups.hasNext()) {
             SizedGroup group = groups.next();
+            long units = provisioning.units(group.id(), pair.from());
             if (group.mayMove(pair.from(), pair.to())
+                    && (units == 0 || provisioning.fits(pair.to(), movedUnits + units))
                     && view.freeCapacity()
                             .mayRelieve(pair.to(), pair.from(), bytes + group.sizeBytes())) {
-                moves.add(new ReplicaMove(group, pair.from(), pair.to(), false));
+                moves.add(new ReplicaMove(group, pair.from(), pair.to(), Reason.BALANCE));
                 view.replicaCounts().move(pair.from(), pair.to());
                 bytes += group.sizeBytes();
+                movedUnits += units;
             }
         }
         return moves;

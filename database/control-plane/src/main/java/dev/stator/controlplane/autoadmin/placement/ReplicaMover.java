@@ -37,8 +37,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Changes the members of groups when nodes are drained or down ({@link SuccessorSelector}), fuller
- * than others in their zone ({@link Rebalancer}), or hotter ({@link HeatRebalancer}).
+ * Changes the members of groups when nodes are drained, down or slow ({@link SuccessorSelector}),
+ * fuller than others in their zone ({@link Rebalancer}), or hotter ({@link HeatRebalancer}).
  *
  * <p>A move is the list of members that a group should have, and a group has at most one. It is
  * sent to the group's leader repeatedly, until the leader reports these members with its route. If
@@ -203,7 +203,9 @@ public final class ReplicaMover {
         List<ClusterNode> eligible =
                 NodeList.with(NodeRole.STORAGE, liveness.all()).stream()
                         .filter(node ->
-                                !node.isDraining() && !context.failures().isDown(node.node()))
+                                !node.isDraining()
+                                        && !context.failures().isDown(node.node())
+                                        && !context.host().speeds().isSlow(node.node()))
                         .toList();
         List<HeatRebalancer.HotGroup> groups =
                 findings.groups().stream()
@@ -319,7 +321,7 @@ public final class ReplicaMover {
                                     .formatted(
                                             liveness.name(move.from()),
                                             liveness.name(move.to()),
-                                            move.isForSpace() ? "room on its disk" : "fewer"));
+                                            move.reason().advantage));
         }
     }
 
@@ -428,6 +430,9 @@ public final class ReplicaMover {
     }
 
     private void logUnreplaced(NodeId node) {
+        if (liveness.isSlow(node)) {
+            return; // It still votes.
+        }
         if (liveness.needsFailover(node) && unreplaced.add(node)) {
             context.eventLog()
                     .log(

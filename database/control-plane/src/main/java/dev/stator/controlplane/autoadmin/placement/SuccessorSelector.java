@@ -52,7 +52,8 @@ final class SuccessorSelector {
         List<ClusterNode> all();
 
         /**
-         * Returns whether the node's replicas must move for good: it is drained, or down for long.
+         * Returns whether the node's replicas must move for good: it is drained, or down or slow
+         * for long.
          */
         boolean isDeadOrDrained(NodeId node);
 
@@ -60,17 +61,25 @@ final class SuccessorSelector {
         boolean isDown(NodeId node);
 
         /**
-         * Returns whether the node has been down long enough for log replicas to take over its
-         * votes. It may still return.
+         * Returns whether the node has been down or slow long enough for log replicas to take over
+         * its votes. It may still return.
          */
         boolean needsFailover(NodeId node);
 
-        /** Returns whether the node may get replicas: it is not down, dead or drained. */
+        /**
+         * Returns whether the node may get replicas: it is not down, dead or drained, and needs no
+         * failover.
+         */
         boolean mayHost(NodeId node);
 
         /** Returns why the node's replicas must move, as operators see it. */
         default String replacementReason(NodeId node) {
             return "it is gone";
+        }
+
+        /** Returns the word for why a node needs a failover. */
+        default String failure(NodeId node) {
+            return "down";
         }
 
         default String name(NodeId node) {
@@ -220,8 +229,8 @@ final class SuccessorSelector {
                         isDeadOrDrained
                                 ? "the replica on node '%s' moves to another one: %s"
                                         .formatted(node, nodes.replacementReason(gone.node()))
-                                : "a log replica stands in for the one on node '%s', which is down"
-                                        .formatted(node)));
+                                : "a log replica stands in for the one on node '%s', which is %s"
+                                        .formatted(node, nodes.failure(gone.node()))));
     }
 
     /**

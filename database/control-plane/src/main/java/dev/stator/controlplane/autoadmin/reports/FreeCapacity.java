@@ -6,12 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A snapshot of how much disk space and processor time the nodes have left for more replicas.
+ * A snapshot of how much disk space, processor time and capacity the nodes have left for more
+ * replicas.
  *
  * @param usages the recent reports of the nodes; the map is never iterated
  * @param arePolled false below the feature level from which nodes report their usage
  */
-public record FreeCapacity(Map<NodeId, NodeUsage> usages, boolean arePolled) {
+public record FreeCapacity(
+        Map<NodeId, NodeUsage> usages, boolean arePolled, Provisioning provisioning) {
     public static final FreeCapacity NOT_POLLED = new FreeCapacity(Map.of(), false);
 
     /** A node with less free disk space is nearly full, and other nodes get replicas first. */
@@ -35,9 +37,14 @@ public record FreeCapacity(Map<NodeId, NodeUsage> usages, boolean arePolled) {
     /** The reasons against giving a node a replica, the weakest first. */
     public enum Pressure {
         NONE,
+        OVERPROVISIONED,
         BUSY,
         NEARLY_FULL,
         FULL
+    }
+
+    public FreeCapacity(Map<NodeId, NodeUsage> usages, boolean arePolled) {
+        this(usages, arePolled, Provisioning.NONE);
     }
 
     public Optional<NodeUsage> of(NodeId node) {
@@ -53,7 +60,10 @@ public record FreeCapacity(Map<NodeId, NodeUsage> usages, boolean arePolled) {
         if (!hasFreeSpace(node, 0)) {
             return isFull(node) ? Pressure.FULL : Pressure.NEARLY_FULL;
         }
-        return loadPercent(node) >= BUSY_PERCENT ? Pressure.BUSY : Pressure.NONE;
+        if (loadPercent(node) >= BUSY_PERCENT) {
+            return Pressure.BUSY;
+        }
+        return provisioning.freeUnits(node) < 0 ? Pressure.OVERPROVISIONED : Pressure.NONE;
     }
 
     public boolean isFull(NodeId node) {

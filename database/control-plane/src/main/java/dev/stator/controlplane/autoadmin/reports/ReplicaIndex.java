@@ -1,8 +1,10 @@
 package dev.stator.controlplane.autoadmin.reports;
 
 import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.SecondaryIndex;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
+import dev.stator.model.table.Throughput;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.partitions.Members;
 import dev.stator.replication.GroupId;
@@ -30,10 +32,22 @@ public final class ReplicaIndex {
      * @param route null as long as no leader has reported
      */
     public record Group(
-            GroupId id, TableId table, PartitionDescriptor partition, @Nullable GroupRoute route) {
+            GroupId id,
+            TableId table,
+            PartitionDescriptor partition,
+            ProvisionedShare share,
+            @Nullable GroupRoute route) {
         /** Returns the members that the leader has reported, or else those of the record. */
         public List<Member> members() {
             return route == null ? Members.of(partition) : route.members();
+        }
+
+        /** Returns the provisioned units that count for a member. */
+        public long provisionedOn(NodeId member) {
+            List<Member> members = members();
+            return members.contains(new Member(member, Member.Role.STORAGE))
+                    ? share.units(members.getFirst().node().equals(member))
+                    : 0;
         }
     }
 
@@ -43,11 +57,12 @@ public final class ReplicaIndex {
     private final GroupSet all = new GroupSet();
     private final GroupSet unreported = new GroupSet();
 
-    /** None of these three maps is iterated. */
+    /** None of these four maps is iterated. */
     private final Map<TableId, TableDescriptor> tables = new HashMap<>();
 
     private final Map<NodeId, GroupSet> byNode = new HashMap<>();
     private final Map<NodeId, Integer> leads = new HashMap<>();
+    private final Map<NodeId, Long> provisioned = new HashMap<>();
 
     /**
      * @param changed gets each group that is new, or has another record or route
@@ -64,14 +79,22 @@ public final class ReplicaIndex {
             gone.keySet().removeAll(table.partitionsByOwner().keySet());
             gone.values().forEach(this::removeAll);
         }
-        for (PartitionDescriptor partition : table.allPartitions()) {
+        put(table.id(), table.partitions(), table.settings().billing().throughput());
+        for (SecondaryIndex.Global index : table.schema().globalIndexes()) {
+            put(table.id(), index.placement().partitions(), index.throughput());
+        }
+    }
+
+    private void put(TableId table, List<PartitionDescriptor> partitions, Throughput throughput) {
+        for (PartitionDescriptor partition : partitions) {
             GroupId id = new GroupId(partition.groupId());
+            ProvisionedShare share = ProvisionedShare.of(throughput, partition.range());
             Group known = groups.get(id);
             if (known == null) {
-                add(new Group(id, table.id(), partition, routes.find(id).orElse(null)));
-            } else if (!known.partition.equals(partition)) {
+                add(new Group(id, table, partition, share, routes.find(id).orElse(null)));
+            } else if (!known.partition.equals(partition) || !known.share.equals(share)) {
                 uncount(known);
-                add(new Group(known.id, known.table, partition, known.route));
+                add(new Group(known.id, known.table, partition, share, known.route));
             }
         }
     }
@@ -87,7 +110,13 @@ public final class ReplicaIndex {
     public void reported(GroupId id) {
         find(id).ifPresent(known -> {
             uncount(known);
-            add(new Group(known.id, known.table, known.partition, routes.find(id).orElse(null)));
+            add(
+                    new Group(
+                            known.id,
+                            known.table,
+                            known.partition,
+                            known.share,
+                            routes.find(id).orElse(null)));
         });
     }
 
@@ -103,6 +132,7 @@ public final class ReplicaIndex {
     private void add(Group group) {
         groups.put(group.id, group);
         all.add(group.id);
+        countProvisioned(group, 1);
         for (Member member : group.members()) {
             byNode.computeIfAbsent(member.node(), _ -> new GroupSet()).add(group.id);
         }
@@ -114,7 +144,17 @@ public final class ReplicaIndex {
         changed.accept(group);
     }
 
+    private void countProvisioned(Group group, int sign) {
+        if (!group.share.equals(ProvisionedShare.NONE)) {
+            for (Member member : group.members()) {
+                provisioned.merge(
+                        member.node(), sign * group.provisionedOn(member.node()), Long::sum);
+            }
+        }
+    }
+
     private void uncount(Group group) {
+        countProvisioned(group, -1);
         group.members()
                 .forEach(member ->
                         Objects.requireNonNull(byNode.get(member.node())).remove(group.id));
@@ -147,5 +187,10 @@ public final class ReplicaIndex {
 
     public int ledBy(NodeId node) {
         return leads.getOrDefault(node, 0);
+    }
+
+    /** Returns the sum of {@link Group#provisionedOn}. */
+    public long provisionedOn(NodeId node) {
+        return provisioned.getOrDefault(node, 0L);
     }
 }

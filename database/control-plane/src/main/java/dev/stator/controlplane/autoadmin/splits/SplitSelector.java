@@ -30,6 +30,8 @@ final class SplitSelector {
     /** A wanted split, before its child has an identifier. */
     record SplitRequest(TableId table, GroupId parent, PlacementKey key, String reason) {}
 
+    private static final String HEAT = "its heat";
+
     /** The most partitions of all indexes of a table. One log entry has to name them all. */
     static final int INDEX_PARTITIONS_MAX = 1_024;
 
@@ -47,7 +49,7 @@ final class SplitSelector {
 
     Optional<SplitRequest> of(SplitFinding finding) {
         boolean isolates = finding.verdict() == SplitVerdict.HOT_KEY;
-        String reason = finding.verdict() == SplitVerdict.SPLIT_FOR_SIZE ? "its size" : "its heat";
+        String reason = finding.verdict() == SplitVerdict.SPLIT_FOR_SIZE ? "its size" : HEAT;
         return context.tables()
                 .tableOf(finding.group())
                 .filter(table -> !isolates || longBounds(table, finding.group()) < LONG_BOUNDS_MAX)
@@ -155,7 +157,7 @@ final class SplitSelector {
                                 request.parent(),
                                 child,
                                 request.key(),
-                                leastLeading(route, record),
+                                childLeader(route, record, request.reason().equals(HEAT)),
                                 request.reason()));
     }
 
@@ -167,9 +169,10 @@ final class SplitSelector {
 
     /**
      * Returns the member that leads the fewest of the table's partitions; a tie goes against the
-     * parent's leader.
+     * parent's leader. A slow member comes last. So does the leader of a hot parent, and the member
+     * to which that leadership will return, since both halves would otherwise heat one node.
      */
-    private NodeId leastLeading(GroupRoute parent, TableRecord record) {
+    private NodeId childLeader(GroupRoute parent, TableRecord record, boolean isHot) {
         Map<NodeId, Integer> leads = new HashMap<>();
         for (PartitionDescriptor partition : record.table().allPartitions()) {
             context.routes()
@@ -180,7 +183,12 @@ final class SplitSelector {
         return parent.members().stream()
                 .map(Member::node)
                 .min(
-                        Comparator.<NodeId>comparingInt(node -> leads.getOrDefault(node, 0))
+                        Comparator.<NodeId, Boolean>comparing(
+                                        node -> isHot && node.equals(parent.leader()))
+                                .thenComparing(context.host().speeds()::isSlow)
+                                .thenComparing(node ->
+                                        isHot && node.equals(parent.members().getFirst().node()))
+                                .thenComparingInt(node -> leads.getOrDefault(node, 0))
                                 .thenComparing(parent.leader()::equals))
                 .orElseThrow();
     }

@@ -3,6 +3,7 @@ package dev.stator.controlplane.autoadmin.tables;
 import dev.stator.controlplane.autoadmin.context.AdminContext;
 import dev.stator.controlplane.autoadmin.placement.Placement;
 import dev.stator.controlplane.autoadmin.records.Counters;
+import dev.stator.controlplane.autoadmin.reports.ProvisionedShare;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.InitialPartitions;
 import dev.stator.model.table.MemberDescriptor;
@@ -32,7 +33,9 @@ final class TableLayout {
         this.placement =
                 Placement.among(
                         context.records().nodes().nodes(),
-                        context.failures()::isDown,
+                        node ->
+                                context.failures().isDown(node)
+                                        || context.host().speeds().isSlow(node),
                         context.usage().freeCapacity());
         this.first = context.records().counters();
         this.shards = context.host().shardsOfEachTable();
@@ -62,7 +65,8 @@ final class TableLayout {
         for (KeyRange range : ranges) {
             long group = first.nextGroup() + groups++;
             List<MemberDescriptor> members = new ArrayList<>();
-            for (Member member : placement.members(group)) {
+            for (Member member :
+                    placement.members(group, ProvisionedShare.of(billing.throughput(), range))) {
                 members.add(Members.describe(member));
             }
             partitions.add(new PartitionDescriptor(group, range, group, members));

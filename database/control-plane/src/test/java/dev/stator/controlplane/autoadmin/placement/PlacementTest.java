@@ -3,6 +3,8 @@ package dev.stator.controlplane.autoadmin.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.controlplane.autoadmin.reports.FreeCapacity;
+import dev.stator.controlplane.autoadmin.reports.ProvisionedShare;
+import dev.stator.controlplane.autoadmin.reports.Provisioning;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeUsage;
 import dev.stator.replication.NodeId;
@@ -89,5 +91,30 @@ class PlacementTest {
         down.add(id(5));
         usages.put(id(6), new NodeUsage(0, 100, 100));
         assertThat(chosen()).hasSize(12);
+    }
+
+    @Test
+    void partitionsGoWhereTheSmallestPartOfTheCapacityIsProvisioned() {
+        Provisioning provisioning =
+                new Provisioning(
+                        node -> node.equals(id(4)) ? 90_000 : 30_000,
+                        node -> node.equals(id(1)) ? 29_000 : 0,
+                        (_, _) -> 0);
+        Placement placement =
+                Placement.among(
+                        NODES, down::contains, new FreeCapacity(usages, true, provisioning));
+
+        List<Long> inZoneA =
+                IntStream.range(0, 10)
+                        .mapToObj(turn -> placement.members(turn, new ProvisionedShare(0, 1_000)))
+                        .map(members ->
+                                members.stream()
+                                        .map(member -> member.node().low())
+                                        .sorted()
+                                        .toList()
+                                        .getFirst())
+                        .toList();
+
+        assertThat(inZoneA).containsExactlyInAnyOrder(2L, 2L, 3L, 3L, 4L, 4L, 4L, 4L, 4L, 4L);
     }
 }

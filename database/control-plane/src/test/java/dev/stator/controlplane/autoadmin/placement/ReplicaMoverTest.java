@@ -18,6 +18,7 @@ import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.model.admin.NodeCall.ReplaceNode;
 import dev.stator.model.table.TableDescriptor;
+import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminRequest.AddNode;
 import dev.stator.protocol.admin.AdminRequest.CreateTable;
 import dev.stator.protocol.admin.AdminRequest.DeleteTable;
@@ -40,11 +41,15 @@ import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeRole;
 import dev.stator.protocol.nodes.NodeRoles;
 import dev.stator.protocol.nodes.NodeUsage;
+import dev.stator.protocol.nodes.Slowness;
 import dev.stator.protocol.partitions.Members;
+import dev.stator.protocol.throttling.ThrottlingChange;
+import dev.stator.protocol.throttling.ThrottlingMode;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
 import dev.stator.replication.NodeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -509,5 +514,75 @@ class ReplicaMoverTest {
                         .toList();
         assertThat(EventList.NONE.adding(many, 5_000).events())
                 .isEqualTo(many.subList(5_000 - 2_048, 5_000));
+    }
+
+    private void slowDown(NodeId node) {
+        world.slow.put(node, new Slowness(Slowness.Cause.DISK, 10_000, 1_000));
+    }
+
+    @Test
+    void theReplicasOfANodeThatStaysSlowMoveToASpare() {
+        begin();
+        join();
+        world.run(10_000);
+        slowDown(NODE_A);
+        world.run(80_000);
+        assertThat(replicasOn(NODE_A)).isEqualTo(GROUPS / 2);
+
+        world.run(30_000);
+        assertThat(replicasOn(NODE_A)).isZero();
+        assertThat(events())
+                .contains(
+                        "gives up its leaderships, since its disk is slow",
+                        "it has been slow for long");
+    }
+
+    @Test
+    void aSlowNodeWithoutASpareKeepsItsReplicas() {
+        begin();
+        join();
+        world.run(10_000);
+        slowDown(NODE_C);
+        world.transmitted.clear();
+        world.run(120_000);
+
+        assertThat(sent(ChangeMembers.class)).isEmpty();
+    }
+
+    private void throttle() {
+        world.ask(
+                new AdminRequest.ChangeThrottling(
+                        new ThrottlingChange(
+                                Optional.of(ThrottlingMode.PROVISIONED),
+                                Optional.empty(),
+                                false,
+                                List.of())));
+    }
+
+    @Test
+    void withThrottlingReplicasLeaveANodeThatCannotServeThem() {
+        begin();
+        join();
+        world.host(NODE_A).capacityUnits = 100;
+        world.run(10_000);
+        assertThat(world.host(NODE_A).provisionedUnits).as("without throttling").isZero();
+
+        throttle();
+        world.run(60_000);
+        assertThat(world.host(NODE_A).provisionedUnits).isBetween(1L, 100L);
+        assertThat(events()).contains("which has capacity that is not provisioned");
+        world.transmitted.clear();
+        world.run(30_000);
+        assertThat(sent(ChangeMembers.class)).isEmpty();
+    }
+
+    @Test
+    void eachNodeLearnsWhatIsProvisionedOnIt() {
+        begin();
+        throttle();
+        world.run(3_000);
+
+        // A third of four tables' 9,000 read units, and three times each partition's 2 write units.
+        assertThat(world.host(NODE_C).provisionedUnits).isEqualTo(12_000 + 3 * 2 * GROUPS);
     }
 }

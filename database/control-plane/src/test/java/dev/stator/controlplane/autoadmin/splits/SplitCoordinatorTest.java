@@ -21,11 +21,13 @@ import dev.stator.protocol.messages.Message;
 import dev.stator.protocol.messages.SplitMessage.FindingsReported;
 import dev.stator.protocol.messages.SplitMessage.SplitDecided;
 import dev.stator.protocol.messages.SplitMessage.SplitPartition;
+import dev.stator.protocol.partitions.Members;
 import dev.stator.protocol.partitions.ReplicaDescriptor;
 import dev.stator.protocol.partitions.SplitFinding;
 import dev.stator.protocol.partitions.SplitVerdict;
 import dev.stator.protocol.tables.TableChange;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -161,5 +163,19 @@ class SplitCoordinatorTest {
 
         assertThat(record().streams()).hasSize(1);
         assertThat(record().isStreamConfirmed()).isFalse();
+    }
+
+    @Test
+    void theHalvesOfAHotPartitionAreLedFromDifferentNodes() {
+        world.lead(NODE_A);
+        world.run(500);
+        world.ask(new CreateTable(wanted("orders")));
+        NodeId leader = Members.of(record().table().partitions().getFirst()).getFirst().node();
+
+        for (long hash = 1_000; hash > 994; hash--) {
+            assertThat(splitsFirstPartition(SplitVerdict.SPLIT_FOR_HEAT, hash)).isTrue();
+            assertThat(Members.of(record().table().partitions().get(1)).getFirst().node())
+                    .isNotEqualTo(leader);
+        }
     }
 }

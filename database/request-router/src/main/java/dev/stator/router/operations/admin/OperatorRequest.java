@@ -68,6 +68,7 @@ public record OperatorRequest(Operation operation, OperatorCall<?> call) impleme
             case MonitorCall.DescribeAvailability describe ->
                     MonitorOperations.describe(describe, context);
             case MonitorCall.ListAlarms list -> AlarmListing.list(list, context);
+            case MonitorCall.ListSlowRequests list -> SlowRequestListing.list(list, context);
             case MonitorCall.DescribeNodeMetrics describe ->
                     MetricListing.describe(describe, context);
             case MonitorCall.DescribeTableMetrics describe ->

@@ -10,6 +10,7 @@ import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
+import dev.stator.router.routing.TimedCall;
 import dev.stator.router.routing.UsedRoute;
 import dev.stator.server.endpoint.json.ParseMemory;
 import dev.stator.server.security.signature.CallerIdentity;
@@ -226,6 +227,11 @@ public class ApiCall implements Router.Requester {
     @Override
     public void charge(long costNanos) {
         exchange.accounting().charge(costNanos);
+    }
+
+    @Override
+    public void called(TimedCall call) {
+        exchange.accounting().onCall(call);
     }
 
     @Override

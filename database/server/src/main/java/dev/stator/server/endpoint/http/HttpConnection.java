@@ -341,6 +341,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
     @Override
     public void onAdmitted() {
         Exchange exchange = Objects.requireNonNull(blocked);
+        exchange.accounting().onDequeued();
         HttpHead request = assembly.head();
         try {
             if (request == null || exchange.isOver()) {

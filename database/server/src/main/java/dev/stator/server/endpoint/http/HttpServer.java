@@ -5,6 +5,7 @@ import dev.stator.server.endpoint.json.ApiJson;
 import dev.stator.server.endpoint.requests.RequestLog;
 import dev.stator.server.monitoring.availability.Measurements;
 import dev.stator.server.monitoring.metrics.RequestMeter;
+import dev.stator.server.monitoring.slow.SlowRequestLog;
 import dev.stator.server.network.transport.SocketThreads;
 import dev.stator.server.network.transport.SocketTransport;
 import dev.stator.server.security.audit.AuditLog;
@@ -218,6 +219,11 @@ public final class HttpServer implements AutoCloseable {
      */
     public void countInto(int region, Measurements measurements) {
         loops.values().forEach(loop -> loop.countInto(region, measurements));
+    }
+
+    /** Has the slow requests of a region logged from now on. */
+    public void logSlowInto(int region, SlowRequestLog log) {
+        loops.values().forEach(loop -> loop.logSlowInto(region, log));
     }
 
     /** Has the requests of applications logged from now on. */

@@ -5,6 +5,7 @@ import dev.stator.server.monitoring.availability.ApplicationReports;
 import dev.stator.server.monitoring.availability.LoopCounts;
 import dev.stator.server.monitoring.availability.Measurements;
 import dev.stator.server.monitoring.metrics.RequestMeter;
+import dev.stator.server.monitoring.slow.SlowRequestLog;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ final class LoopContext {
     private final Set<HttpConnection> connections = new LinkedHashSet<>();
 
     private volatile @Nullable RequestLog requestLog;
+    private final Map<Integer, SlowRequestLog> slowLogs = new ConcurrentHashMap<>();
 
     LoopContext(int index, EventLoop eventLoop, int backlog, long roundTripNanos) {
         this.pauses = new LoopPauses(backlog, System.nanoTime());
@@ -89,6 +91,16 @@ final class LoopContext {
     /** Has the requests logged from now on. Any thread may call it. */
     void logInto(RequestLog log) {
         requestLog = log;
+    }
+
+    /** Any thread may call it. */
+    void logSlowInto(int region, SlowRequestLog log) {
+        slowLogs.put(region, log);
+    }
+
+    /** Returns null until the region's slow requests are logged. */
+    @Nullable SlowRequestLog slowLog(int region) {
+        return slowLogs.get(region);
     }
 
     /** Returns null unless requests are logged. */

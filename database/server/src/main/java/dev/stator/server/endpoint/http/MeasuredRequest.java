@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +85,15 @@ final class MeasuredRequest {
             }
             moreTables.add(tableName);
         }
+    }
+
+    /** Returns the first of the request's tables, as far as they are known. */
+    List<String> tables(int countMax) {
+        return Stream.concat(
+                        Stream.ofNullable(table),
+                        moreTables == null ? Stream.empty() : moreTables.stream())
+                .limit(countMax)
+                .toList();
     }
 
     /** Returns whether a client that has disconnected after this time has seen a failure. */

@@ -1,19 +1,25 @@
 package dev.stator.server.endpoint.http;
 
 import dev.stator.api.catalogue.Operation;
+import dev.stator.model.admin.MonitorCall;
 import dev.stator.model.error.ApiError;
 import dev.stator.router.admission.WaitingRequests;
 import dev.stator.router.metering.RequestOutcome;
 import dev.stator.router.operations.ApiRequest;
 import dev.stator.router.routing.Overload;
+import dev.stator.router.routing.TimedCall;
+import dev.stator.server.monitoring.slow.ProcessPauses;
+import dev.stator.server.monitoring.slow.RequestTimes;
+import dev.stator.server.monitoring.slow.SlowRequestLog;
 import io.netty.util.AsciiString;
+import java.time.Instant;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reports how one request ends: to the window of requests, in which it holds a permit, to the
- * metrics, and to the availability counts. The event loop owns it.
+ * metrics, to the availability counts, and to the log of slow requests. The event loop owns it.
  *
  * <p>A failure that an account has caused, by its own load or by a short timeout, counts only for
  * that account's alarm. After a pause of the event loop, no failure is attributed to an account.
@@ -31,6 +37,7 @@ final class RequestAccounting {
     private final RequestHead head;
     private final Times times;
     private final MeasuredRequest measured;
+    private final RequestTimes stages;
     private @Nullable String report;
     private byte region;
     private WaitingRequests<RequestScheduler.QueuedConnection>.@Nullable Permit permit;
@@ -60,6 +67,7 @@ final class RequestAccounting {
         this.connection = connection;
         this.head = head;
         this.times = times;
+        this.stages = new RequestTimes(times.receivedAtNanos);
     }
 
     /**
@@ -81,6 +89,15 @@ final class RequestAccounting {
 
     void setPermit(WaitingRequests<RequestScheduler.QueuedConnection>.Permit own) {
         permit = own;
+    }
+
+    /** The request leaves the queue, to begin or to be refused. */
+    void onDequeued() {
+        stages.onAdmitted(System.nanoTime());
+    }
+
+    void onCall(TimedCall call) {
+        stages.onCall(call, System.nanoTime());
     }
 
     void charge(long costNanos) {
@@ -109,6 +126,10 @@ final class RequestAccounting {
      * report counts only with a success, since the application sends it again otherwise.
      */
     void count(RequestOutcome outcome) {
+        count(outcome, outcome.name());
+    }
+
+    private void count(RequestOutcome outcome, String result) {
         long now = System.nanoTime();
         releasePermit(outcome, now);
         Operation operation = head.operation();
@@ -128,6 +149,38 @@ final class RequestAccounting {
                         isAccountFault && !followsPause(),
                         loop().counts(region));
             }
+            logIfSlow(operation, result, now);
+        }
+    }
+
+    /** Logs only the operations on items. The others wait for the control plane by their nature. */
+    private void logIfSlow(Operation operation, String result, long nowNanos) {
+        SlowRequestLog log = loop().slowLog(region);
+        if (log == null || !operation.metering().consumesCapacity()) {
+            return;
+        }
+        ProcessPauses pauses = ProcessPauses.ofProcess();
+        long unreadNanos = pauses.unreadNanos(times.headAtNanos, nowNanos);
+        if (times.notBeforeNanos.isPresent()) {
+            unreadNanos =
+                    Math.clamp(
+                            times.headAtNanos - times.notBeforeNanos.getAsLong(), 0, unreadNanos);
+        }
+        long totalNanos = unreadNanos + nowNanos - receivedAtNanos();
+        if (log.isSlow(totalNanos)) {
+            long pauseNanos = unreadNanos + pauses.pausedNanos(receivedAtNanos(), nowNanos);
+            log.add(
+                    new MonitorCall.SlowRequest(
+                            Instant.ofEpochMilli(System.currentTimeMillis()),
+                            log.node(),
+                            head.requestId().toString(),
+                            measured.account(),
+                            measured.tables(SlowRequestLog.TABLES_MAX),
+                            operation.wireName(),
+                            result,
+                            RequestTimes.millis(totalNanos),
+                            stages.slowestCall(),
+                            stages.stages(totalNanos, pauseNanos)));
         }
     }
 
@@ -144,7 +197,7 @@ final class RequestAccounting {
         if (cause != null && (cause != Overload.ROUTER || !connection.hasInputEnded())) {
             loop().meter().refused(cause);
         }
-        count(outcome);
+        count(outcome, error.getClass().getSimpleName());
     }
 
     /** The client has closed the connection, or its side of it. */
@@ -162,6 +215,9 @@ final class RequestAccounting {
         Operation operation = head.operation();
         if (operation != null) {
             measureAbandoned(operation, elapsedNanos());
+            if (!measured.isCanary()) {
+                logIfSlow(operation, "ClientLeft", System.nanoTime());
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import dev.stator.protocol.availability.RequestCounts;
 import dev.stator.protocol.availability.Subject;
 import dev.stator.server.monitoring.metrics.Metric;
 import dev.stator.server.monitoring.metrics.Scrape;
+import dev.stator.server.monitoring.slow.Stage;
 import java.util.List;
 
 /** Metrics of the availability counts and the alarms of a process. */
@@ -24,6 +25,9 @@ public final class AvailabilityMetrics {
                 all.add(Metric.AVAILABILITY_REQUESTS, total.of(access).requests(), labels);
                 all.add(Metric.AVAILABILITY_FAILURES, total.of(access).failed(), labels);
             }
+        }
+        for (Stage stage : Stage.values()) {
+            all.add(Metric.SLOW_REQUESTS, monitor.slowRequests().total(stage), Scrape.word(stage));
         }
         for (Alarm alarm : monitor.alarms().all()) {
             if (alarm.fires()) {

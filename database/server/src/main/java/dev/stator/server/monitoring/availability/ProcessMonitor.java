@@ -8,9 +8,12 @@ import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.messages.AdminMessage.AdminAnswer;
 import dev.stator.protocol.messages.AdminMessage.AdminCall;
 import dev.stator.protocol.messages.Envelope;
+import dev.stator.server.config.Settings;
+import dev.stator.server.monitoring.slow.SlowRequestLog;
 import dev.stator.server.network.transport.Transport;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,8 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The request counts, the availability history and the alarms of one process. It answers the
- * routers of all nodes directly, so it works even while its own node's roles do not.
+ * The request counts, the availability history, the slow requests and the alarms of one process. It
+ * answers the routers of all nodes directly, so it works even while its own node's roles do not.
  */
 public final class ProcessMonitor implements AutoCloseable {
     /** The directory of the history, within the data directory. */
@@ -49,6 +52,7 @@ public final class ProcessMonitor implements AutoCloseable {
     private final Measurements measurements = new Measurements();
     private final Alarms alarms = new Alarms(measurements);
     private final HistoryThread history;
+    private final SlowRequestLog slowRequests;
     private volatile Optional<Diagnostics> diagnostics = Optional.empty();
     private final List<AlarmWebhook> webhooks = new CopyOnWriteArrayList<>();
     private volatile BiConsumer<MonitorCall.AboutMetrics, Consumer<AdminResponse>> metrics =
@@ -59,7 +63,8 @@ public final class ProcessMonitor implements AutoCloseable {
      *
      * @param node names the process in answers and alarms
      */
-    public ProcessMonitor(String node) {
+    public ProcessMonitor(String node, Settings settings) {
+        this.slowRequests = new SlowRequestLog(node, settings);
         this.node = node;
         this.history = new HistoryThread(node, measurements);
         alarms.add(history::conditions);
@@ -72,6 +77,10 @@ public final class ProcessMonitor implements AutoCloseable {
 
     public Measurements measurements() {
         return measurements;
+    }
+
+    public SlowRequestLog slowRequests() {
+        return slowRequests;
     }
 
     public Alarms alarms() {
@@ -128,6 +137,9 @@ public final class ProcessMonitor implements AutoCloseable {
                     diagnostics.ifPresent(own -> own.answer(node, asked.equals(node), reply));
             case AdminRequest.DescribeHistory(var query) -> history.submit(query, reply);
             case ForwardedToMonitor(MonitorCall.AboutMetrics asked) -> metrics.accept(asked, reply);
+            case ForwardedToMonitor(MonitorCall.ListSlowRequests list) ->
+                    Thread.startVirtualThread(
+                            () -> reply.accept(slowRequests.list(list, Instant.now())));
             case ForwardedToMonitor(MonitorCall.ListAlarms _) ->
                     reply.accept(new AdminResponse.Alarms(node, alarms.all()));
         }

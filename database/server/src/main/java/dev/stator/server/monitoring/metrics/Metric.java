@@ -49,6 +49,10 @@ public enum Metric {
 
     // ---- Overload and its limits
 
+    SLOW_REQUESTS(
+            COUNTER,
+            "stator_slow_requests_total{stage}",
+            "Requests for items that took `slowRequestTime` or longer, by the stage that took most of it."),
     OVERLOAD_REFUSALS(
             COUNTER,
             "stator_overload_refusals_total{cause}",
@@ -459,6 +463,18 @@ public enum Metric {
             GAUGE,
             "stator_node_load{node}",
             "The share of about the last 10 s in which a node's shards were busy, from 0 to 1."),
+    NODE_LATENCY_SECONDS(
+            GAUGE,
+            "stator_node_latency_seconds{node,part}",
+            "The figures by which a node compares itself with the others, as medians of 3 s. The part is disk (a sync), network (a round trip to the nearest other zone) or processor (a small task, with the wait for a processor)."),
+    NODE_CAPACITY_UNITS(
+            GAUGE,
+            "stator_node_capacity_units{node}",
+            "The read units a second that a node can serve. A write unit counts as three."),
+    NODE_PROVISIONED_UNITS(
+            GAUGE,
+            "stator_node_provisioned_units{node}",
+            "The part of that which tables and indexes have provisioned; 0 while throttling is off."),
     NODE_PLACE(
             GAUGE,
             "stator_node_place{node,member,zone,rack}",

@@ -18,6 +18,7 @@ import dev.stator.protocol.scrub.ScrubReport;
 import dev.stator.protocol.store.StorePosition;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.server.monitoring.slow.SlowRequestLog;
 import dev.stator.server.network.transport.Transport;
 import dev.stator.server.roles.archive.ArchiveAccess;
 import dev.stator.server.roles.archive.ArchiverRunner;
@@ -34,6 +35,7 @@ import dev.stator.server.roles.runtime.NodeScrub;
 import dev.stator.server.roles.runtime.NodeSpool;
 import dev.stator.server.roles.runtime.OwnReplicas;
 import dev.stator.server.roles.runtime.ProcessMeter;
+import dev.stator.server.roles.runtime.ProvisionedGauge;
 import dev.stator.server.roles.runtime.RecordLog;
 import dev.stator.server.roles.runtime.ReplicaWalk;
 import dev.stator.server.roles.runtime.ScrubArchiveRunner;
@@ -112,6 +114,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
     private final Optional<NodeArchive> archive;
     private final FileScrub fileScrub;
     private final Optional<FreeSpace> freeSpace;
+    private final long shardCapacityUnits;
 
     /**
      * Opens the node's files, recovers their content, and creates its threads. Nothing is sent
@@ -131,6 +134,7 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
             throws IOException {
         this.plan = plan;
         this.files = files;
+        this.shardCapacityUnits = Math.ceilDiv(plan.capacityUnits(), plan.shards());
         this.freeSpace = files.freeSpace();
         this.transport = transport;
         this.onFailure = onFailure;
@@ -536,6 +540,35 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
     @Override
     public Throttling throttling() {
         return plan.throttling().get();
+    }
+
+    @Override
+    public long timedCallNanos() {
+        return SlowRequestLog.callThresholdNanos(plan.settings());
+    }
+
+    @Override
+    public long shardCapacityUnits() {
+        return shardCapacityUnits;
+    }
+
+    /** Returns the mean time of the clients' calls since it was last taken, or zero. */
+    public long takeCallNanos() {
+        return Math.round(
+                shards.stream()
+                        .mapToLong(ShardRunner::takeCallNanos)
+                        .filter(nanos -> nanos > 0)
+                        .average()
+                        .orElse(0));
+    }
+
+    /** See {@link RecordLog#takeSyncNanos}. A full disk is not written to only to time it. */
+    public long takeSyncNanos() {
+        return diskIsFull() ? 0 : log().takeSyncNanos();
+    }
+
+    public ProvisionedGauge provisioned() {
+        return control.provisioned();
     }
 
     public ProcessMeter meter() {

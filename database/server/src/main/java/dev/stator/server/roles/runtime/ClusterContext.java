@@ -3,6 +3,7 @@ package dev.stator.server.roles.runtime;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.storagenode.partition.MemoryState;
 import dev.stator.storagenode.shard.port.ShardPort;
 import java.util.Optional;
@@ -35,6 +36,9 @@ public interface ClusterContext {
     /** Whether the node fails its canaries, so that others should lead where they can. */
     boolean isWithdrawn();
 
+    /** Returns which nodes are slow or cold. */
+    NodeSpeeds speeds();
+
     /** The highest feature level that every node of the cluster offers at present. */
     int offeredLevel();
 
@@ -59,8 +63,8 @@ public interface ClusterContext {
     Optional<AccountClocks> accountClocks();
 
     /**
-     * The context of a cluster in one process. All nodes have one version and one clock, and no
-     * canaries.
+     * The context of a cluster in one process. All nodes have one version, one clock and one speed,
+     * and no canaries.
      */
     record OfOneProcess(
             IntConsumer onLevel, Optional<Memory> memory, Optional<AccountClocks> accountClocks)
@@ -88,6 +92,11 @@ public interface ClusterContext {
         @Override
         public boolean isWithdrawn() {
             return false;
+        }
+
+        @Override
+        public NodeSpeeds speeds() {
+            return NodeSpeeds.ALL_FAST;
         }
 
         @Override

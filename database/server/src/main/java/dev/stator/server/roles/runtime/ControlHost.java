@@ -10,6 +10,7 @@ import dev.stator.protocol.jobs.JobWorker;
 import dev.stator.protocol.messages.MetadataMessage.GroupRoute;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.nodes.NodeUsage;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.protocol.throttling.ThrottlingMode;
 import dev.stator.protocol.throttling.ThrottlingSetting;
 import dev.stator.server.config.JavaProperty;
@@ -23,6 +24,7 @@ record ControlHost(
         ClusterContext clusterContext,
         KnownThrottling throttling,
         UsageGauge gauge,
+        ProvisionedGauge provisioned,
         GroupChanges changes,
         OwnReplicas replicas,
         int partitionsMax,
@@ -108,5 +110,20 @@ record ControlHost(
     @Override
     public void nodesKnown(NodeList nodes) {
         clusterContext.nodesKnown(nodes);
+    }
+
+    @Override
+    public long capacityUnits() {
+        return provisioned.capacityUnits();
+    }
+
+    @Override
+    public void provisionedKnown(long units) {
+        provisioned.set(units);
+    }
+
+    @Override
+    public NodeSpeeds speeds() {
+        return clusterContext.speeds();
     }
 }

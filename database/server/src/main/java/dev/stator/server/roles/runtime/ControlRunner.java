@@ -41,6 +41,7 @@ public final class ControlRunner implements EventLoop.LoopOwner {
     private final MemDs memDs;
     private final AutoAdmin admin;
     private final UsageGauge usage;
+    private final ProvisionedGauge provisioned;
     private final GroupChanges changes;
     private final Optional<JobRunner> jobs;
 
@@ -60,6 +61,7 @@ public final class ControlRunner implements EventLoop.LoopOwner {
         this.loop = loop;
         this.clusterContext = plan.clusterContext();
         this.usage = usage;
+        this.provisioned = new ProvisionedGauge(plan.capacityUnits());
         this.incomingBytesMax = plan.memory().controlIncomingBytes();
         this.changes = new GroupChanges(plan.initialNodes());
         this.memDs =
@@ -83,6 +85,7 @@ public final class ControlRunner implements EventLoop.LoopOwner {
                                 plan.clusterContext(),
                                 plan.throttling(),
                                 usage,
+                                provisioned,
                                 changes,
                                 replicas,
                                 PARTITIONS_MAX,
@@ -122,6 +125,10 @@ public final class ControlRunner implements EventLoop.LoopOwner {
 
     public NodeUsage usage() {
         return usage.measure();
+    }
+
+    public ProvisionedGauge provisioned() {
+        return provisioned;
     }
 
     public GroupChanges changes() {

@@ -7,6 +7,7 @@ import dev.stator.model.policy.Decision;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.router.routing.Router;
+import dev.stator.router.routing.TimedCall;
 import dev.stator.router.routing.UsedRoute;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,9 @@ public record LocalRequester(Consumer<ApiResponse> answered, Consumer<ApiError> 
 
     @Override
     public void consumed(ConsumedUnits units) {}
+
+    @Override
+    public void called(TimedCall call) {}
 
     @Override
     public void charge(long costNanos) {}

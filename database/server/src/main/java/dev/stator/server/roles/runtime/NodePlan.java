@@ -43,6 +43,9 @@ public record NodePlan(
         ProcessMeter meter,
         VectorCache vectors) {
 
+    /** Somewhat less than one shard has served in the benchmarks. */
+    private static final int SHARD_CAPACITY_UNITS = 20_000;
+
     public NodePlan {
         initialNodes = List.copyOf(initialNodes);
     }
@@ -81,6 +84,11 @@ public record NodePlan(
                 settings.get(Setting.SCRUB_PERIOD).toMillis(),
                 (long) settings.get(Setting.SCRUB_RATE_MIB) << 20,
                 ScrubLimits.DEFAULT.rangeBytes());
+    }
+
+    /** Returns the read units a second that the node can serve. A write unit counts as three. */
+    public long capacityUnits() {
+        return settings.get(Setting.NODE_CAPACITY).orElse(SHARD_CAPACITY_UNITS * shards);
     }
 
     static SplitLimits splitLimits() {

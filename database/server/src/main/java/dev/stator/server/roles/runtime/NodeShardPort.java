@@ -5,6 +5,7 @@ import dev.stator.protocol.admission.Throttling;
 import dev.stator.protocol.format.ReplicaRecord;
 import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.protocol.store.ChainedReads;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StorePosition;
@@ -65,6 +66,7 @@ final class NodeShardPort implements ShardPort {
     private final ShardScans scans;
     private final Optional<ShardScrub> scrub;
     private final ShardCalls clientCalls;
+    private final ShardTiming timing;
     private final SplitLimits splitLimits = NodePlan.splitLimits();
 
     /** The messages of the current batch of tasks. The loop owns them. */
@@ -81,6 +83,7 @@ final class NodeShardPort implements ShardPort {
         this.loop = loop;
         this.shard = shard;
         this.clientCalls = clientCalls;
+        this.timing = new ShardTiming(clientCalls, node.timedCallNanos());
         this.gets = new ShardGets(node::store, node::readers, loop, node::fail);
         this.scans = new ShardScans(node::store, node::readers, loop, node::fail);
         this.scrub = node.scrub().map(shared -> new ShardScrub(node, shared, shard, this::copy));
@@ -317,6 +320,21 @@ final class NodeShardPort implements ShardPort {
     @Override
     public boolean isWithdrawn() {
         return node.clusterContext().isWithdrawn();
+    }
+
+    @Override
+    public NodeSpeeds speeds() {
+        return node.clusterContext().speeds();
+    }
+
+    @Override
+    public ShardTiming timing() {
+        return timing;
+    }
+
+    @Override
+    public long capacityUnits() {
+        return node.shardCapacityUnits();
     }
 
     @Override

@@ -41,6 +41,15 @@ public interface RecordLog extends Closeable {
      */
     default void shrink(long freeBytes) {}
 
+    /**
+     * Returns the mean time of the syncs since the last call, or the time of the sync in progress
+     * if that is longer. If there was none, it returns zero, and makes one for the next call. Any
+     * thread may call it.
+     */
+    default long takeSyncNanos() {
+        return 0;
+    }
+
     @Override
     void close();
 }

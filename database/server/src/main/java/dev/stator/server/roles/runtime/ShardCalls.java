@@ -22,6 +22,7 @@ final class ShardCalls implements EventLoop.CallSource {
     private final ClientCalls queue;
     private final Consumer<Envelope> shard;
     private volatile long refused;
+    private long queuedNanos;
 
     /**
      * @param bytesMax bounds all waiting calls. The queue refuses earlier, and by account, so that
@@ -69,10 +70,17 @@ final class ShardCalls implements EventLoop.CallSource {
             refused = queue.refused();
             return;
         }
+        queuedNanos = Math.max(0, queue.lastWaitNanos());
         shard.accept(call);
+        queuedNanos = 0;
         if (queue.measures()) {
             queue.took(System.nanoTime() - nowNanos);
         }
+    }
+
+    /** Returns how long the call that is being begun has waited; zero during any other event. */
+    long queuedNanos() {
+        return queuedNanos;
     }
 
     /** See {@link ClientCalls#onSend}. */

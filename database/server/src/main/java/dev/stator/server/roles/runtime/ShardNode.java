@@ -6,6 +6,7 @@ import dev.stator.server.network.transport.Transport;
 import dev.stator.storageengine.changelog.Backlog;
 import dev.stator.storageengine.changelog.ChangeLog;
 import dev.stator.storageengine.store.PartitionStore;
+import dev.stator.storagenode.shard.port.TimingPort;
 import dev.stator.storagenode.vector.VectorCache;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -54,6 +55,12 @@ public interface ShardNode extends Transport {
     boolean diskIsExhausted();
 
     Throttling throttling();
+
+    /** See {@link TimingPort#reportFromNanos}. */
+    long timedCallNanos();
+
+    /** Returns one shard's part of {@link NodePlan#capacityUnits}. */
+    long shardCapacityUnits();
 
     void itemExpired(TableId table);
 

@@ -97,6 +97,11 @@ public final class ShardRunner implements EventLoop.LoopOwner, Uploader.Shard {
         return shards.stream().mapToDouble(each -> each.clientLoad).max().orElse(0);
     }
 
+    /** Returns the mean time of the clients' calls since it was last taken, or zero. */
+    public long takeCallNanos() {
+        return port.timing().takeCallNanos();
+    }
+
     /** Returns how many calls of clients were refused because they had waited too long. */
     public long refusedCalls() {
         return clientCalls.refused();

@@ -3,6 +3,7 @@ package dev.stator.server.roles.runtime;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.protocol.format.ReplicaRecord;
 import dev.stator.protocol.format.ReplicaRecordCodec;
+import dev.stator.protocol.speed.MeanTime;
 import dev.stator.replication.GroupId;
 import dev.stator.storageengine.wal.SharedWal;
 import java.io.IOException;
@@ -51,6 +52,9 @@ public final class WalLoop implements RecordLog {
 
     private static final long NOT_REQUESTED = -1;
 
+    /** A larger batch counts as several syncs, so that a busy disk does not seem slow. */
+    private static final double TIMED_SYNC_BYTES = 256 << 10;
+
     private record Append(int shard, GroupId group, ReplicaRecord record) {}
 
     private final SharedWal wal;
@@ -64,6 +68,12 @@ public final class WalLoop implements RecordLog {
     private volatile boolean closed;
     private int syncsSinceReclaim;
     private int segmentsAtReclaim;
+    private final MeanTime syncs = new MeanTime();
+
+    /** When the sync in progress began; zero without one. */
+    private volatile long syncBeganNanos;
+
+    private volatile boolean isSyncWanted;
 
     /** The disk's free bytes at the pending request to shrink. */
     private final AtomicLong shrinkWithinBytes = new AtomicLong(NOT_REQUESTED);
@@ -105,6 +115,20 @@ public final class WalLoop implements RecordLog {
         parking.wake();
     }
 
+    @Override
+    public long takeSyncNanos() {
+        long beganNanos = syncBeganNanos;
+        long meanNanos = syncs.takeNanos();
+        if (beganNanos != 0) {
+            return Math.max(meanNanos, System.nanoTime() - beganNanos);
+        }
+        if (meanNanos == 0) {
+            isSyncWanted = true;
+            parking.wake();
+        }
+        return meanNanos;
+    }
+
     private void run() {
         try {
             List<Append> batch = new ArrayList<>();
@@ -115,7 +139,10 @@ public final class WalLoop implements RecordLog {
                 if (shrinkWithinBytes.get() != NOT_REQUESTED) {
                     shrinkWithin(shrinkWithinBytes.getAndSet(NOT_REQUESTED));
                 }
-                if (batch.isEmpty()) {
+                if (batch.isEmpty() && isSyncWanted) {
+                    wal.appendNothing();
+                    write(batch);
+                } else if (batch.isEmpty()) {
                     idle();
                 } else {
                     write(batch);
@@ -145,7 +172,10 @@ public final class WalLoop implements RecordLog {
     }
 
     private boolean hasNothingToDo() {
-        return appends.isEmpty() && !closed && shrinkWithinBytes.get() == NOT_REQUESTED;
+        return appends.isEmpty()
+                && !closed
+                && !isSyncWanted
+                && shrinkWithinBytes.get() == NOT_REQUESTED;
     }
 
     private void write(List<Append> batch) throws IOException {
@@ -155,13 +185,23 @@ public final class WalLoop implements RecordLog {
             recordsSynced[append.shard()]++;
             touched[append.shard()] = true;
         }
-        wal.sync();
+        sync();
         for (int shard = 0; shard < touched.length; shard++) {
             if (touched[shard]) {
                 listener.synced(shard, recordsSynced[shard]);
             }
         }
         reclaim();
+    }
+
+    private void sync() throws IOException {
+        isSyncWanted = false;
+        double count = Math.max(1, wal.unsyncedBytes() / TIMED_SYNC_BYTES);
+        long beganNanos = System.nanoTime();
+        syncBeganNanos = beganNanos;
+        wal.sync();
+        syncs.add((long) ((System.nanoTime() - beganNanos) / count));
+        syncBeganNanos = 0;
     }
 
     private void append(GroupId group, ReplicaRecord record) throws IOException {

@@ -30,6 +30,7 @@ import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
 import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
+import dev.stator.router.routing.TimedCall;
 import dev.stator.router.routing.UsedRoute;
 import dev.stator.server.config.ClientAccess;
 import dev.stator.server.endpoint.json.ApiJson;
@@ -240,6 +241,9 @@ public final class OfflineRouter {
 
         @Override
         public void consumed(ConsumedUnits units) {}
+
+        @Override
+        public void called(TimedCall call) {}
 
         @Override
         public void charge(long costNanos) {}

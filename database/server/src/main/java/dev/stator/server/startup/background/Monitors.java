@@ -5,6 +5,7 @@ import dev.stator.server.config.memory.MemoryBudget;
 import dev.stator.server.endpoint.ClientListener;
 import dev.stator.server.endpoint.Routers;
 import dev.stator.server.monitoring.ArchiveMetrics;
+import dev.stator.server.monitoring.CapacityMetrics;
 import dev.stator.server.monitoring.CertificateMetrics;
 import dev.stator.server.monitoring.FaultMonitor;
 import dev.stator.server.monitoring.HealthMonitor;
@@ -86,6 +87,7 @@ public final class Monitors {
     /** Adds the metrics that the rules of the alarms read too. */
     private void addFaults(Scrape all) {
         ScrubMetrics.addTo(all, monitored.nodes);
+        CapacityMetrics.addTo(all, monitored.nodes);
         monitored.archive.ifPresent(
                 archive -> ArchiveMetrics.addTo(all, monitored.nodes, archive.counts()));
         monitored.networkFaults.accept(all);

@@ -101,7 +101,7 @@ final class EmbeddedRegion {
         this.plan = plan;
         this.process = process;
         FunctionCatalog functions = new FunctionCatalog(process.settings);
-        monitor = new ProcessMonitor(plan.name().orElse(NAME));
+        monitor = new ProcessMonitor(plan.name().orElse(NAME), process.settings);
         outages = new OutageMonitor(monitor.measurements()::add);
         archive = ProcessArchive.ofEmbedded(process.settings, plan.data(), process.memory);
         throttling = new KnownThrottling(process.settings.get(Setting.THROTTLING));
@@ -284,6 +284,7 @@ final class EmbeddedRegion {
      */
     void startMonitor(ClientListener http, Endpoint bound, int index) {
         http.server().countInto(index, monitor.measurements());
+        http.server().logSlowInto(index, monitor.slowRequests());
         outages.start(health(), _ -> false, false);
         Objects.requireNonNull(monitors).registerAlarms(bound, startedNanos, monitorLoop);
         monitor.start(

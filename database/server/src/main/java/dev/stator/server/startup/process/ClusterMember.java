@@ -13,6 +13,7 @@ import dev.stator.protocol.messages.CanaryMessage;
 import dev.stator.protocol.messages.Compatibility;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.Message;
+import dev.stator.protocol.messages.SpeedMessage;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.relay.Relay;
@@ -89,6 +90,7 @@ final class ClusterMember {
     private final KnownThrottling throttling;
     private final Routers routers;
     private final RouterComparison comparison;
+    private final SpeedWatch speedWatch;
     private final List<Runnable> levelListeners = new CopyOnWriteArrayList<>();
     private volatile Optional<StartedRoles> started = Optional.empty();
 
@@ -149,6 +151,8 @@ final class ClusterMember {
                 new RelayingTransport(
                         self, direct, levels::inForce, network.failureDetector, callers);
         comparison = new RouterComparison(self, initialCluster.clusterId(), settings, direct);
+        speedWatch = new SpeedWatch(self, resources.config().name(), settings, direct);
+        routers.avoidSlowNodes(speedWatch::speeds);
     }
 
     /** Starts the relay's ticks, and returns what closes the connections to other nodes. */
@@ -164,7 +168,13 @@ final class ClusterMember {
     NodeRuntime openRuntime(NodeThreads threads) throws IOException {
         var clusterContext =
                 new NodeClusterContext(
-                        levels, direct, nodes, network.io.clocks(), throttling, this::isWithdrawn);
+                        levels,
+                        direct,
+                        nodes,
+                        network.io.clocks(),
+                        throttling,
+                        this::isWithdrawn,
+                        speedWatch);
         return new NodeRuntime(
                 new NodePlan(
                         resources.config().name(),
@@ -213,8 +223,10 @@ final class ClusterMember {
         started = Optional.of(roles);
         runtime.raise(levels.inForce()); // The level may have risen before the runtime existed.
         FailureDetector failures = network.failureDetector;
-        routers.hideFromClients(
-                other -> failures.isUnresponsive(other) || !failures.isReachable(other));
+        routers.hideFromClients(other ->
+                failures.isUnresponsive(other)
+                        || !failures.isReachable(other)
+                        || speedWatch.speeds().isSlow(other));
         nodes.subscribe(present -> setNodes(present, roles, entry));
         network.rpc.setShards(ShardCount.ofNode(initialCluster));
         network.rpc.onMessage(
@@ -243,6 +255,10 @@ final class ClusterMember {
 
     Optional<Canaries> canaries() {
         return started.flatMap(StartedRoles::canaries);
+    }
+
+    SpeedWatch speedWatch() {
+        return speedWatch;
     }
 
     boolean isWithdrawn() {
@@ -294,6 +310,7 @@ final class ClusterMember {
         }
         direct.setPeers(entry.addressesOfOthers(present, self));
         relaying.setNodes(present.nodes());
+        speedWatch.setNodes(present.nodes());
         routers.setNodes(present.nodes());
         roles.runtime.setNodes(present);
         roles.canaries.ifPresent(part -> part.setNodes(present.nodes()));
@@ -328,6 +345,8 @@ final class ClusterMember {
             routers.deliver(envelope);
         } else if (envelope.message() instanceof CanaryMessage message) {
             canaries().ifPresent(own -> own.receive(envelope.from().node(), message));
+        } else if (envelope.message() instanceof SpeedMessage message) {
+            speedWatch.receive(envelope.from().node(), message);
         } else if (envelope.message() instanceof Message.OfRouterSettings routerSettings) {
             comparison.receive(envelope.from().node(), routerSettings, System.nanoTime());
         } else if (ProcessMonitor.handles(envelope)) {

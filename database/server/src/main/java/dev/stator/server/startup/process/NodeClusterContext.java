@@ -2,6 +2,7 @@ package dev.stator.server.startup.process;
 
 import dev.stator.bootstrap.join.KnownNodes;
 import dev.stator.protocol.nodes.NodeList;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.server.network.rpc.AnnouncedLevels;
 import dev.stator.server.network.rpc.RpcTransport;
 import dev.stator.server.network.rpc.WallClocks;
@@ -21,11 +22,17 @@ record NodeClusterContext(
         KnownNodes nodes,
         WallClocks clocks,
         KnownThrottling throttling,
-        BooleanSupplier withdrawn)
+        BooleanSupplier withdrawn,
+        SpeedWatch speedWatch)
         implements ClusterContext {
     @Override
     public boolean isWithdrawn() {
         return withdrawn.getAsBoolean();
+    }
+
+    @Override
+    public NodeSpeeds speeds() {
+        return speedWatch.speeds();
     }
 
     @Override

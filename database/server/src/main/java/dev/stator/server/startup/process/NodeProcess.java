@@ -225,7 +225,10 @@ final class NodeProcess implements RunningServer {
                         background,
                         resources.archive(),
                         resources.memory(),
-                        all -> RpcMetrics.addTo(all, rpc, security.tls(), clocks));
+                        all -> {
+                            RpcMetrics.addTo(all, rpc, security.tls(), clocks);
+                            member.speedWatch().addTo(all);
+                        });
         var monitors = new Monitors(monitor, health, monitored);
         Endpoint bound = new Endpoint(config.self().http().host(), http.address().getPort());
         monitors.registerAlarms(bound, startedNanos, threads.rpc().next());
@@ -271,6 +274,8 @@ final class NodeProcess implements RunningServer {
         parts.push(rpc::drain);
         parts.push(runtime::transferLeaderships);
         parts.push(member.start(runtime, entry));
+        parts.push(member.speedWatch().start(threads.rpc().next(), runtime));
+        monitor.alarms().add(member.speedWatch()::conditions);
         return runtime;
     }
 
@@ -349,6 +354,7 @@ final class NodeProcess implements RunningServer {
             InitialCluster initialCluster,
             HealthMonitor health) {
         server.server().countInto(monitor.measurements());
+        server.server().logSlowInto(0, monitor.slowRequests());
         monitor.alarmOnOutages();
         boolean isRestart = files.incarnations().incarnation() > 1;
         parts.push(

@@ -37,7 +37,7 @@ record NodeResources(
                 config,
                 functions,
                 memory,
-                new ProcessMonitor(config.name()),
+                new ProcessMonitor(config.name(), settings),
                 Buckets.of(config),
                 ProcessArchive.ofNode(settings));
     }

@@ -3,6 +3,7 @@ package dev.stator.server.startup.process;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Envelope;
 import dev.stator.protocol.messages.RelayMessage;
+import dev.stator.protocol.messages.SpeedMessage;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.relay.Paths;
 import dev.stator.protocol.relay.Relay;
@@ -87,7 +88,10 @@ final class RelayingTransport implements Transport {
         NodeId from = envelope.from().node();
         // A process whose shards hang still answers probes, and one that receives nothing still
         // sends heartbeats. Both must count as unresponsive.
-        if (!(envelope.message() instanceof RelayMessage) && !paths.isUnreachable(from)) {
+        boolean isOfProcess =
+                envelope.message() instanceof RelayMessage
+                        || envelope.message() instanceof SpeedMessage;
+        if (!isOfProcess && !paths.isUnreachable(from)) {
             failureDetector.onContact(from);
         }
         return forRole;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.stator.protocol.alarms.Alarm;
 import dev.stator.protocol.availability.Subject;
+import dev.stator.server.config.Settings;
 import dev.stator.server.monitoring.availability.ProcessMonitor;
 import dev.stator.server.security.signature.SigV4Verifier;
 import io.netty.buffer.Unpooled;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CountedRequestsTest {
     private static final String LONG = "x".repeat(100_000);
 
-    private final ProcessMonitor monitor = new ProcessMonitor("alpha");
+    private final ProcessMonitor monitor = new ProcessMonitor("alpha", Settings.NONE);
     private final Queue<ApiCall> held = new ConcurrentLinkedQueue<>();
     private HttpServer server;
 

@@ -44,6 +44,7 @@ import dev.stator.router.routing.Caller;
 import dev.stator.router.routing.Router;
 import dev.stator.router.routing.RouterEnvironment;
 import dev.stator.router.routing.RouterLimits;
+import dev.stator.router.routing.TimedCall;
 import dev.stator.router.routing.UsedRoute;
 import java.io.IOException;
 import java.io.InputStream;
@@ -441,6 +442,9 @@ class OperationAuthorizationTest {
 
         @Override
         public void consumed(ConsumedUnits units) {}
+
+        @Override
+        public void called(TimedCall call) {}
 
         @Override
         public void charge(long costNanos) {}

@@ -114,6 +114,16 @@ class ShardRunnerTest {
         }
 
         @Override
+        public long timedCallNanos() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public long shardCapacityUnits() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
         public RecordLog log() {
             return wal;
         }

@@ -57,6 +57,8 @@ public final class ShardContext {
     private final TickScheduler scheduler = new TickScheduler();
     private final CallRate calls;
     private final ParkedReads parkedReads;
+    private final CallTimers timers;
+    private final SpareCapacity spareCapacity;
     private long lastCallId;
     private long nowNanos;
 
@@ -88,6 +90,8 @@ public final class ShardContext {
         this.walWrites = new WalWrites(port, backPressure);
         this.calls = new CallRate(nowNanos);
         this.parkedReads = new ParkedReads(nowNanos);
+        this.timers = new CallTimers(port, address);
+        this.spareCapacity = new SpareCapacity(port, address);
     }
 
     /** Sets the time of the event that the shard is about to handle. */
@@ -101,6 +105,14 @@ public final class ShardContext {
 
     public ParkedReads parkedReads() {
         return parkedReads;
+    }
+
+    public CallTimers timers() {
+        return timers;
+    }
+
+    public SpareCapacity spareCapacity() {
+        return spareCapacity;
     }
 
     public CallRate calls() {

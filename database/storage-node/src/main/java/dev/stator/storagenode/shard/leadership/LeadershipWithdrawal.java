@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Transfers the leaderships of a node that has withdrawn, or whose links flap. A group that has no
- * other member to lead it stays, since a bad leader is better than none.
+ * Transfers the leaderships of a node that has withdrawn, is slow, or whose links flap. A group
+ * that has no other member to lead it stays, since a bad leader is better than none.
  */
 final class LeadershipWithdrawal {
     static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);

@@ -1,6 +1,9 @@
 package dev.stator.storagenode.shard.leadership;
 
+import dev.stator.protocol.speed.NodeSpeeds;
+import dev.stator.replication.GroupId;
 import dev.stator.replication.GroupMessage;
+import dev.stator.replication.NodeId;
 import dev.stator.replication.Timing;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
 import dev.stator.storagenode.shard.context.FullDisks;
@@ -44,6 +47,7 @@ public final class ShardLeadership {
     private final SequencedSet<HostedReplica> newLeaders = new LinkedHashSet<>();
 
     private final LeadershipWithdrawal withdrawal = new LeadershipWithdrawal();
+    private final LeadershipReturn returns;
 
     private boolean isStopping;
     private long progressNanos;
@@ -56,6 +60,7 @@ public final class ShardLeadership {
         this.fullDisks = shard.fullDisks();
         this.replicas = replicas;
         this.timing = shard.timing();
+        this.returns = new LeadershipReturn(shard.nowNanos());
     }
 
     /** Gives up every leadership at once. */
@@ -81,6 +86,9 @@ public final class ShardLeadership {
     }
 
     public void onTick() {
+        NodeSpeeds speeds = shard.port().speeds();
+        shard.leases().setSlowNodes(speeds.slow().keySet());
+        returns.onTick(speeds, shard.nowNanos());
         if (fullDisks.onTick(shard.nowNanos())) {
             replicas.stream()
                     .filter(replica -> replica.leads() && isBetterLedElsewhere(replica))
@@ -92,10 +100,24 @@ public final class ShardLeadership {
             withdrawal.advance(replicas, _ -> true, shard.nowNanos());
         } else if (shard.leases().isFlapping(shard.nowNanos())) {
             withdrawal.advance(replicas, this::lacksStableQuorum, shard.nowNanos());
+        } else if (isSlow()) {
+            withdrawal.advance(replicas, this::hasFastSuccessor, shard.nowNanos());
         }
         if (!isEligible() && replicas.stream().anyMatch(HostedReplica::leads) && !waitsForSpace()) {
             resignAll();
         }
+    }
+
+    private boolean isSlow() {
+        return shard.port().speeds().isSlow(shard.address().node());
+    }
+
+    private boolean hasFastSuccessor(HostedReplica replica) {
+        return replica.group().hasFastSuccessor(shard.nowNanos());
+    }
+
+    private static NodeId preferredLeader(HostedReplica replica) {
+        return replica.group().members().getFirst().node();
     }
 
     private boolean lacksStableQuorum(HostedReplica replica) {
@@ -120,6 +142,14 @@ public final class ShardLeadership {
     }
 
     public void leadershipChanged(HostedReplica replica, boolean leads) {
+        // A transfer of the system group would move auto-admin.
+        if (leads
+                && !preferredLeader(replica).equals(shard.address().node())
+                && !replica.id().equals(GroupId.SYSTEM)) {
+            returns.add(LeadershipReturn.led(replica));
+        } else {
+            returns.remove(replica.id());
+        }
         if (!leads) {
             newLeaders.remove(replica);
             shard.port().servingChanged(replica.id(), false);
@@ -142,14 +172,17 @@ public final class ShardLeadership {
 
     /**
      * Accepts or passes on a leadership for which this node is the first successor. A replica that
-     * is damaged, or whose node has withdrawn, passes it on, unless only the resigned leader would
-     * be left.
+     * is damaged, or whose node has withdrawn or is slow, passes it on, unless only the resigned
+     * leader would be left.
      *
      * @return whether the replica should start an election at once
      */
     public boolean onTransfer(HostedReplica replica, GroupMessage.LeadershipTransfer transfer) {
+        if (transfer.ballot().owner().equals(preferredLeader(replica))) {
+            returns.onResigned(replica.id());
+        }
         boolean passesOn =
-                (replica.storage().isDamaged() || shard.port().isWithdrawn())
+                (replica.storage().isDamaged() || shard.port().isWithdrawn() || isSlow())
                         && transfer.successors().size() > 2;
         boolean wantsToLead =
                 mayStartElection()

@@ -56,6 +56,11 @@ public final class WalWrites {
         port.appendToWal(group, record);
     }
 
+    /** Returns how many records the shard has appended. */
+    public long appended() {
+        return synced + pending.size();
+    }
+
     /** Sends the answer once all that was written so far is durable. */
     public void answerWhenDurable(Envelope answer) {
         PendingRecord last = pending.pollLast();

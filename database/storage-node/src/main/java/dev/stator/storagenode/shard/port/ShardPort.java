@@ -5,6 +5,7 @@ import dev.stator.protocol.admission.Throttling;
 import dev.stator.protocol.format.ReplicaRecord;
 import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Envelope;
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.protocol.store.ChainedReads;
 import dev.stator.protocol.store.StoreBatch;
 import dev.stator.protocol.store.StoreRange;
@@ -262,6 +263,14 @@ public interface ShardPort {
 
     /** Returns whether this node fails its canaries, so that others should lead where they can. */
     boolean isWithdrawn();
+
+    /** Returns which nodes are slow or cold, this one included. */
+    NodeSpeeds speeds();
+
+    TimingPort timing();
+
+    /** Returns the read units a second that the shard can serve. A write unit counts as three. */
+    long capacityUnits();
 
     /** Returns whether this node may lead groups. */
     boolean mayLead();

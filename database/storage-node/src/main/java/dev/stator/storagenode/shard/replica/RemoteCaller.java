@@ -4,6 +4,7 @@ import dev.stator.protocol.items.Tenant;
 import dev.stator.protocol.messages.Address;
 import dev.stator.protocol.messages.Message.PartitionCall;
 import dev.stator.storagenode.partition.PartitionHost;
+import dev.stator.storagenode.shard.context.CallTimer;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ record RemoteCaller(
         long callId,
         Tenant tenant,
         long deadlineNanos,
+        CallTimer timer,
         ReplicaCaps.@Nullable ExaminedCall examined,
         BatchAnswers.@Nullable Slot slot)
         implements PartitionHost.Caller {
@@ -27,9 +29,11 @@ record RemoteCaller(
             PartitionCall call,
             ReplicaCaps.@Nullable ExaminedCall examined,
             BatchAnswers.@Nullable Slot slot,
-            long nowNanos) {
-        long deadlineNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(call.timeLeftMillis());
-        return new RemoteCaller(from, call.callId(), call.tenant(), deadlineNanos, examined, slot);
+            CallTimer timer) {
+        long deadlineNanos =
+                timer.arrivedNanos() + TimeUnit.MILLISECONDS.toNanos(call.timeLeftMillis());
+        return new RemoteCaller(
+                from, call.callId(), call.tenant(), deadlineNanos, timer, examined, slot);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.stator.model.codec.MalformedEncodingException;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admission.Throttling;
+import dev.stator.protocol.capacity.ConsumedUnits;
 import dev.stator.protocol.clock.ClockJumps;
 import dev.stator.protocol.format.CommandCodec;
 import dev.stator.protocol.format.PartitionState;
@@ -36,6 +37,7 @@ import dev.stator.storagenode.partition.PartitionHost.ScanEnd;
 import dev.stator.storagenode.partition.PartitionHost.Urgency;
 import dev.stator.storagenode.partition.StreamPageBuilder;
 import dev.stator.storagenode.partition.UnappliableEntryException;
+import dev.stator.storagenode.shard.context.CallTimer;
 import dev.stator.storagenode.shard.context.ShardContext;
 import dev.stator.storagenode.shard.port.ShardPort;
 import dev.stator.storagenode.shard.port.SplitLimits;
@@ -210,7 +212,7 @@ public final class ReplicaStorage implements PartitionHost {
             Address from, Message.PartitionCall call, BatchAnswers.@Nullable Slot slot) {
         host.onCall();
         shard.calls().count(call.tenant());
-        long arrivedNanos = shard.nowNanos();
+        CallTimer timer = shard.timers().begin(shard.nowNanos());
         Optional<TableId> index = indexToAwait(call.request());
         boolean waits =
                 index.isPresent()
@@ -218,9 +220,11 @@ public final class ReplicaStorage implements PartitionHost {
                                 .awaitIndex(
                                         index.get(),
                                         call.tenant(),
-                                        () -> handle(from, call, slot, arrivedNanos));
-        if (!waits) {
-            handle(from, call, slot, arrivedNanos);
+                                        () -> handle(from, call, slot, timer));
+        if (waits) {
+            timer.await(CallTimer.Wait.LOCK, shard.nowNanos());
+        } else {
+            handle(from, call, slot, timer);
         }
     }
 
@@ -246,11 +250,10 @@ public final class ReplicaStorage implements PartitionHost {
             Address from,
             Message.PartitionCall call,
             BatchAnswers.@Nullable Slot slot,
-            long arrivedNanos) {
+            CallTimer timer) {
+        timer.await(CallTimer.Wait.DISK, shard.nowNanos());
         if (!replica.isUsable()) {
-            answer(
-                    RemoteCaller.of(from, call, null, slot, arrivedNanos),
-                    new PartitionResponse.NotHere());
+            answer(RemoteCaller.of(from, call, null, slot, timer), new PartitionResponse.NotHere());
             return;
         }
         Throttling throttling = shard.port().throttling();
@@ -258,7 +261,7 @@ public final class ReplicaStorage implements PartitionHost {
                 throttling.mode() == ThrottlingMode.OFF
                         ? null
                         : caps(throttling).examine(throttling, partition, call, shard.nowNanos());
-        RemoteCaller caller = RemoteCaller.of(from, call, examined, slot, arrivedNanos);
+        RemoteCaller caller = RemoteCaller.of(from, call, examined, slot, timer);
         if (examined != null && examined.isThrottled()) {
             accessed(examined.key(), examined.writes());
             answer(caller, PartitionResponse.Refused.THROTTLED);
@@ -315,6 +318,7 @@ public final class ReplicaStorage implements PartitionHost {
             spool.sink().submit(id(), descriptor.tableId(), entry, replica.leads());
         }
         shard.port().applyToStore(batch);
+        shard.spareCapacity().onApplied(batch, shard.nowNanos());
         if (batch.logged().isPresent()) {
             changes.appended(entry.lsn());
         }
@@ -647,6 +651,20 @@ public final class ReplicaStorage implements PartitionHost {
     }
 
     @Override
+    public void onLockWait(Caller caller) {
+        if (caller instanceof RemoteCaller remote) {
+            remote.timer().await(CallTimer.Wait.LOCK, shard.nowNanos());
+        }
+    }
+
+    @Override
+    public void onProposed(Caller caller) {
+        if (caller instanceof RemoteCaller remote) {
+            shard.timers().onProposed(remote.timer(), shard.nowNanos());
+        }
+    }
+
+    @Override
     public void answer(Caller caller, PartitionResponse response) {
         if (caller instanceof InternalCaller own) {
             own.answered(response);
@@ -667,11 +685,26 @@ public final class ReplicaStorage implements PartitionHost {
         shard.calls().countWork(caller.account(), response);
         ReplicaCaps.ExaminedCall examined = remote.examined();
         if (examined != null && caps != null) {
+            shard.spareCapacity()
+                    .onAnswer(
+                            remote.address(),
+                            ConsumedUnits.of(examined.request(), sent),
+                            shard.nowNanos());
             sent = caps.answer(examined, sent, heat, shard.nowNanos());
         }
         BatchAnswers.Slot slot = remote.slot();
         PartitionResponse combined = slot == null ? sent : slot.fill(sent);
         if (combined != null) {
+            if (!(response
+                    instanceof PartitionResponse.ToReadChanges)) { // These may wait by request.
+                shard.timers()
+                        .end(
+                                remote.timer(),
+                                remote.address(),
+                                remote.callId(),
+                                remote.tenant(),
+                                shard.nowNanos());
+            }
             shard.send(remote.address(), new Message.PartitionAnswer(remote.callId(), combined));
         }
     }

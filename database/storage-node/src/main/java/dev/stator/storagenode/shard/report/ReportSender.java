@@ -219,8 +219,8 @@ public final class ReportSender {
                         .toList());
     }
 
-    /** Sends the reports of this second, and returns the routes of its page. */
-    public List<GroupRoute> sendPage(Source source) {
+    /** Sends the reports of this second. */
+    public void sendPage(Source source) {
         if (routes.beginsPass()) {
             memDsTurn += MEMDS_NODES_MAX;
         }
@@ -241,7 +241,6 @@ public final class ReportSender {
         routes.find(GroupId.SYSTEM)
                 .ifPresent(route -> sendTo(nodes, new PushRoutes(List.of(route))));
         new TreeMap<>(catchingUp).forEach((node, after) -> sendPart(node, after, source));
-        return page.routes();
     }
 
     /**

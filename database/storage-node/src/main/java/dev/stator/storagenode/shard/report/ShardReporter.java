@@ -16,7 +16,6 @@ import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import dev.stator.storagenode.shard.context.ShardContext;
-import dev.stator.storagenode.shard.leadership.LeadershipReturn;
 import dev.stator.storagenode.shard.port.ShardPort;
 import dev.stator.storagenode.shard.replica.HostedReplica;
 import java.util.ArrayList;
@@ -25,7 +24,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
@@ -33,7 +31,7 @@ import java.util.TreeMap;
 
 /**
  * Reports a shard's groups to MemDS and auto-admin: changes at once, and one page of everything
- * each second. The groups of that page are also candidates for a {@link LeadershipReturn}.
+ * each second.
  */
 public final class ShardReporter {
     private static final long REPORT_NANOS = 1_000_000_000L;
@@ -45,7 +43,7 @@ public final class ShardReporter {
     private final ReportSender sender;
     private final RouteReporter routes;
     private final ItemCountScan itemCounts;
-    private final LeadershipReturn leaderships = new LeadershipReturn();
+
     private final Map<GroupId, SplitFinding> findings = new TreeMap<>();
     private long nextNanos;
 
@@ -118,11 +116,8 @@ public final class ShardReporter {
         itemCounts.onTick(replicas, CountedReplica::new, nowNanos);
         if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + REPORT_NANOS;
-            List<GroupRoute> page = sender.sendPage(new ReplicaSource(replicas));
-
+            sender.sendPage(new ReplicaSource(replicas));
             sendFindings();
-            leaderships.check(
-                    led(page, replicas).stream().map(LeadershipReturn::led).toList(), nowNanos);
         }
     }
 
@@ -136,19 +131,6 @@ public final class ShardReporter {
         if (!reported.isEmpty() && shard.port().featureLevel() >= FeatureLevel.SPLITS) {
             sender.sendToAdmins(new SplitMessage.FindingsReported(reported));
         }
-    }
-
-    /**
-     * Returns the replicas of a page. It omits the system group, whose leadership transfer would
-     * move auto-admin.
-     */
-    private static List<HostedReplica> led(
-            List<GroupRoute> page, Map<GroupId, HostedReplica> replicas) {
-        return page.stream()
-                .filter(route -> !route.group().equals(GroupId.SYSTEM))
-                .map(route -> replicas.get(route.group()))
-                .filter(Objects::nonNull)
-                .toList();
     }
 
     private final class ReplicaSource implements ReportSender.Source {

@@ -2,56 +2,107 @@ package dev.stator.storagenode.shard.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.stator.protocol.speed.NodeSpeeds;
 import dev.stator.replication.GroupId;
+import dev.stator.replication.NodeId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
 class LeadershipReturnTest {
-    private final List<Long> transferred = new ArrayList<>();
-    private final LeadershipReturn leaderships = new LeadershipReturn();
+    private static final NodeId PREFERRED = new NodeId(0, 1);
+    private static final long SECOND = LeadershipReturn.CHECK_NANOS;
 
-    private record Led(GroupId id, boolean leadsForFirst, List<Long> transferred)
+    private final List<Long> transferred = new ArrayList<>();
+    private final LeadershipReturn leaderships = new LeadershipReturn(0);
+    private long nowNanos;
+
+    private record Led(GroupId id, boolean isReady, LongConsumer onTransfer)
             implements LeadershipReturn.LedGroup {
         @Override
+        public NodeId preferredLeader() {
+            return PREFERRED;
+        }
+
+        @Override
         public boolean isPreferredLeaderReady(long nowNanos) {
-            return leadsForFirst;
+            return isReady;
         }
 
         @Override
         public void transferLeadership(long nowNanos) {
-            transferred.add(id.value());
+            onTransfer.accept(id.value());
         }
     }
 
-    private List<Led> groups(long first, long last, boolean leadsForFirst) {
-        return LongStream.rangeClosed(first, last)
-                .mapToObj(id -> new Led(new GroupId(id), leadsForFirst, transferred))
-                .toList();
+    private void lead(long first, long last, boolean isReady) {
+        for (long id = first; id <= last; id++) {
+            leaderships.add(new Led(new GroupId(id), isReady, transferred::add));
+        }
+    }
+
+    private void pass(long nanos, NodeSpeeds speeds) {
+        for (long end = nowNanos + nanos; nowNanos < end; ) {
+            nowNanos += SECOND;
+            leaderships.onTick(speeds, nowNanos);
+        }
+    }
+
+    private static NodeSpeeds takingBack(int percent) {
+        return new NodeSpeeds(new TreeMap<>(), new TreeMap<>(Map.of(PREFERRED, percent)));
     }
 
     @Test
-    void fewGroupsAtATimeGoBackToTheirFirstMembers() {
-        List<Led> all = new ArrayList<>(groups(1, 5, false));
-        all.addAll(groups(6, 11, true));
+    void fewGroupsAtATimeGoBackToTheirPreferredLeaders() {
+        lead(1, 5, false);
+        lead(6, 6 + ShardLeadership.GROUPS_MAX, true);
 
-        leaderships.check(all, 0);
-        assertThat(transferred).containsExactly(6L, 7L, 8L, 9L);
+        pass(SECOND, NodeSpeeds.ALL_FAST);
+        assertThat(transferred).hasSize(ShardLeadership.GROUPS_MAX).allMatch(id -> id >= 6);
 
-        leaderships.check(all, 1);
-        assertThat(transferred).containsExactly(6L, 7L, 8L, 9L, 10L, 11L);
+        pass(SECOND, NodeSpeeds.ALL_FAST);
+        assertThat(transferred).hasSize(ShardLeadership.GROUPS_MAX + 1).doesNotHaveDuplicates();
     }
 
     @Test
-    void aGroupThatComesBackIsLeftAloneForAWhile() {
-        List<Led> one = groups(1, 1, true);
-        leaderships.check(one, 0);
+    void aColdNodeGetsOnlyItsShare() {
+        lead(1, 100, true);
 
-        leaderships.check(one, LeadershipReturn.RETRY_NANOS - 1);
+        pass(8 * SECOND, takingBack(0));
+        assertThat(transferred).isEmpty();
+
+        pass(8 * SECOND, takingBack(25));
+        assertThat(transferred).hasSizeBetween(23, 27);
+
+        pass(8 * SECOND, NodeSpeeds.ALL_FAST);
+        assertThat(transferred).hasSize(100).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aGroupThatKeepsComingBackIsLeftAloneForLongerEachTime() {
+        lead(1, 1, true);
+
+        pass(LeadershipReturn.RETRY_NANOS_MIN, NodeSpeeds.ALL_FAST);
         assertThat(transferred).hasSize(1);
 
-        leaderships.check(one, LeadershipReturn.RETRY_NANOS);
+        pass(4 * LeadershipReturn.RETRY_NANOS_MIN, NodeSpeeds.ALL_FAST);
+        assertThat(transferred).hasSize(2);
+
+        pass(SECOND, NodeSpeeds.ALL_FAST);
+        assertThat(transferred).hasSize(3);
+    }
+
+    @Test
+    void aGroupThatItsPreferredLeaderGaveAwayGoesBackWithoutAPause() {
+        lead(1, 1, true);
+        pass(SECOND, NodeSpeeds.ALL_FAST);
+
+        leaderships.onResigned(new GroupId(1));
+        pass(SECOND, NodeSpeeds.ALL_FAST);
+
         assertThat(transferred).hasSize(2);
     }
 }
