@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -26,8 +27,12 @@ class SlowNodeTest {
     @TempDir private Path directory;
     private ThreeProcesses cluster;
 
-    private void start(String settings) throws IOException {
+    @BeforeEach
+    void configure() throws IOException {
         cluster = new ThreeProcesses(directory);
+    }
+
+    private void start(String settings) throws IOException {
         for (String name : ThreeProcesses.NAMES) {
             cluster.startWith(
                     name,

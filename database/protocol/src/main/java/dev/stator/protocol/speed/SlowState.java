@@ -26,7 +26,9 @@ final class SlowState {
 
     static final long RELAPSE_NANOS = TimeUnit.SECONDS.toNanos(90);
     private static final int HOLD_GROWTH = 4;
-    private static final int HOLD_FACTOR_MAX = 64;
+
+    /** The longest hold ends long before a slow node's replicas move. */
+    private static final int HOLD_FACTOR_MAX = 16;
 
     private boolean isSuspect;
     private long suspectSinceNanos;

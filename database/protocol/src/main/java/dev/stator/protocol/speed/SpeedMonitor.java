@@ -48,7 +48,7 @@ public final class SpeedMonitor {
     static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** A process is not judged for this long after its start, while its code is interpreted. */
-    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long START_TICKS = 10_000 / TICK_MILLIS;
 
     private static final int OTHERS_MIN = 2;
 
@@ -74,7 +74,7 @@ public final class SpeedMonitor {
     private record Received(SpeedReport report, long atNanos) {}
 
     private final Setup setup;
-    private final long startedNanos;
+
     private final Consumer<Envelope> send;
     private final Map<NodeId, ClusterNode> nodes = new TreeMap<>();
     private final Map<NodeId, Received> reports = new TreeMap<>();
@@ -87,6 +87,7 @@ public final class SpeedMonitor {
     private final ReturnSteps steps;
     private List<NodeId> others = List.of();
     private int nextReceiver;
+    private long ticks;
 
     /** The shortest round trip to another zone since the last tick, or zero. */
     private long roundTripNanos;
@@ -99,7 +100,7 @@ public final class SpeedMonitor {
      */
     public SpeedMonitor(Setup setup, Consumer<Envelope> send, long nowNanos) {
         this.setup = setup;
-        this.startedNanos = nowNanos;
+
         this.send = send;
 
         this.steps = new ReturnSteps(nowNanos);
@@ -155,6 +156,7 @@ public final class SpeedMonitor {
 
     /** Call it every {@link #TICK_MILLIS}, once the feature level allows the messages. */
     public void tick(Sample sample, long nowNanos) {
+        ticks++;
         long roundNanos =
                 TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS) * others.size() / RECEIVERS_MAX;
         reports.values().removeIf(it -> nowNanos - it.atNanos() >= FRESH_NANOS + 2 * roundNanos);
@@ -182,7 +184,7 @@ public final class SpeedMonitor {
         state.update(
                 Arrays.stream(Slowness.Cause.values())
                         .flatMap(cause -> slowness(cause, turnMicros).stream())
-                        .filter(_ -> setup.maySlow() && nowNanos - startedNanos >= START_NANOS)
+                        .filter(_ -> setup.maySlow() && ticks >= START_TICKS)
                         .findFirst(),
                 nowNanos);
         if (state.slowness().isPresent()) {
@@ -229,8 +231,9 @@ public final class SpeedMonitor {
                 .toArray();
     }
 
-    private static long median(long[] sorted) {
-        return sorted[sorted.length / 2];
+    /** Returns the upper median of all nodes, if the own figure were the highest. */
+    private static long median(long[] ofOthers) {
+        return ofOthers[Math.min((ofOthers.length + 1) / 2, ofOthers.length - 1)];
     }
 
     private void report(long nowNanos) {

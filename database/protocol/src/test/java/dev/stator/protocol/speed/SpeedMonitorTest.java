@@ -24,10 +24,10 @@ class SpeedMonitorTest {
     private static final long TICK = SpeedMonitor.TICK_MILLIS * MILLI;
     private static final Sample USUAL = new Sample(MILLI, MILLI / 10, MILLI, 2 * MILLI);
     private static final Sample SLOW_DISK = new Sample(MILLI, MILLI / 10, 10 * MILLI, 2 * MILLI);
-    private static final List<NodeId> NODES =
-            List.of(new NodeId(0, 1), new NodeId(0, 2), new NodeId(0, 3));
-    private static final NodeId FIRST = NODES.getFirst();
+    private static final NodeId FIRST = new NodeId(0, 1);
 
+    private final List<NodeId> nodes =
+            new ArrayList<>(List.of(FIRST, new NodeId(0, 2), new NodeId(0, 3)));
     private final Map<NodeId, SpeedMonitor> monitors = new TreeMap<>();
     private final Map<NodeId, Sample> samples = new HashMap<>();
     private final Deque<Envelope> network = new ArrayDeque<>();
@@ -35,14 +35,14 @@ class SpeedMonitorTest {
     private long nowNanos;
 
     private void start(long zoneRoundTrip, boolean maySlow) {
-        for (NodeId node : NODES) {
+        for (NodeId node : nodes) {
             var monitor =
                     new SpeedMonitor(
                             new SpeedMonitor.Setup(node, zoneRoundTrip, maySlow),
                             network::add,
                             nowNanos);
             monitor.setNodes(
-                    NODES.stream()
+                    nodes.stream()
                             .map(each -> new ClusterNode(each, "zone" + each.low()))
                             .toList());
             monitors.put(node, monitor);
@@ -74,7 +74,7 @@ class SpeedMonitorTest {
     }
 
     private NodeSpeeds seenByOther() {
-        return Objects.requireNonNull(monitors.get(NODES.getLast())).speeds();
+        return Objects.requireNonNull(monitors.get(nodes.getLast())).speeds();
     }
 
     private int returnPercent() {
@@ -131,12 +131,23 @@ class SpeedMonitorTest {
         startWarm();
         samples.put(FIRST, SLOW_DISK);
         run(1);
-        samples.put(NODES.get(1), SLOW_DISK);
+        samples.put(nodes.get(1), SLOW_DISK);
 
         for (int second = 0; second < 20; second++) {
             run(1);
             assertThat(seenByOther().slow()).isEmpty();
         }
+    }
+
+    @Test
+    void nobodyIsSlowWhereTwoOfFourAre() {
+        nodes.add(new NodeId(0, 4));
+        startWarm();
+        samples.put(FIRST, SLOW_DISK);
+        samples.put(nodes.get(1), SLOW_DISK);
+        run(20);
+
+        assertThat(seenByOther().slow()).isEmpty();
     }
 
     @Test
@@ -221,7 +232,7 @@ class SpeedMonitorTest {
 
     @Test
     void aColdNodeOfAnIdleClusterGetsAllAtOnce() {
-        NODES.forEach(node -> samples.put(node, new Sample(MILLI, MILLI / 10, MILLI, 0)));
+        nodes.forEach(node -> samples.put(node, new Sample(MILLI, MILLI / 10, MILLI, 0)));
         start(0, true);
         run(9);
 

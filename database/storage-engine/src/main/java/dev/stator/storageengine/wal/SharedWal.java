@@ -186,11 +186,10 @@ public final class SharedWal implements AutoCloseable {
 
     /**
      * Gives the next {@link #sync} something to write that means nothing, so that the disk can be
-     * timed while no group writes. All records must be durable.
+     * timed while no group writes. A sync point would not do: the last one may not be durable yet.
      */
     public void appendNothing() throws IOException {
-        Invariants.check(unsyncedBytes() == 0, "a sync point follows only what is durable");
-        append(FrameKind.SYNC_POINT, 0, NO_PAYLOAD, 0);
+        append(FrameKind.TRUNCATE, oldest, NO_PAYLOAD, 0);
     }
 
     /** Voids every earlier record of a group that leaves this node; durable as a record is. */

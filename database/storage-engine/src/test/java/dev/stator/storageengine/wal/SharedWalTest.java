@@ -54,22 +54,23 @@ class SharedWalTest {
     }
 
     @Test
-    void syncsOfNothingLeaveTheRecordsAsTheyAre() throws IOException {
-        try (SharedWal wal = created()) {
+    void aPowerFailureInASyncOfNothingLeavesTheRecordsAsTheyAre() throws IOException {
+        WalOptions options = new WalOptions(1 << 13, 1 << 12, 1 << 12);
+        for (int seed = 0; seed < 2_000; seed++) {
+            SimulatedDisk own = new SimulatedDisk();
+            SharedWal wal = SharedWal.create(own.open(), NODE, options);
             wal.append(1, true, payload(1));
-            wal.sync();
-            for (int i = 0; i < 100; i++) {
-                wal.appendNothing();
-                assertThat(wal.unsyncedBytes()).isPositive();
+            for (int syncs = seed % 250; syncs >= 0; syncs--) {
                 wal.sync();
+                wal.appendNothing();
             }
-            wal.append(1, false, payload(2));
-            wal.sync();
-        }
-        disk.crashLosingUnsynced();
+            wal.writeSyncPoint();
+            own.crash(new SplittableRandom(seed));
 
-        assertThat(WalHistory.replay(disk, SMALL))
-                .containsExactly(new Entry(1, true, 1), new Entry(1, false, 2));
+            assertThat(WalHistory.replay(own, options))
+                    .as("seed %d", seed)
+                    .containsExactly(new Entry(1, true, 1));
+        }
     }
 
     @Test

@@ -141,9 +141,14 @@ final class HeatRebalancer {
         return load(node) - before.loadOn(node) + after.loadOn(node);
     }
 
-    private static Optional<HotGroup> withLeaderTransferred(
-            HotGroup group, NodeId from, NodeId to) {
-        return group.members().getFirst().node().equals(from) && group.has(to)
+    private Optional<HotGroup> withLeaderTransferred(HotGroup group, NodeId from, NodeId to) {
+        Provisioning provisioning = freeCapacity.provisioning();
+        return group.members().getFirst().node().equals(from)
+                        && group.has(to)
+                        && provisioning.fits(
+                                to,
+                                provisioning.units(group.id(), from)
+                                        - provisioning.units(group.id(), to))
                 ? Optional.of(
                         group.with(
                                 group.members().stream()

@@ -70,13 +70,18 @@ final class NodeLiveness implements SuccessorSelector.NodeStates {
     }
 
     /** Returns whether the node is up, and is being replaced for its slowness. */
-    boolean isSlow(NodeId node) {
+    boolean isReplacedAsSlow(NodeId node) {
         return slow.replaced().contains(node);
     }
 
     @Override
+    public boolean isSlow(NodeId node) {
+        return context.host().speeds().isSlow(node);
+    }
+
+    @Override
     public String failure(NodeId node) {
-        return isSlow(node) ? "slow" : "down";
+        return isReplacedAsSlow(node) ? "slow" : "down";
     }
 
     @Override
@@ -131,13 +136,13 @@ final class NodeLiveness implements SuccessorSelector.NodeStates {
     /** A dead or drained node needs a failover as soon as it is down. */
     @Override
     public boolean needsFailover(NodeId node) {
-        return isSlow(node)
+        return isReplacedAsSlow(node)
                 || isDownFor(
                         node, isDeadOrDrained(node) ? 0 : context.periods().logReplicaAfterNanos());
     }
 
     @Override
     public boolean mayHost(NodeId node) {
-        return !isDown(node) && !isSlow(node) && !isDeadOrDrained(node);
+        return !isDown(node) && !isReplacedAsSlow(node) && !isDeadOrDrained(node);
     }
 }

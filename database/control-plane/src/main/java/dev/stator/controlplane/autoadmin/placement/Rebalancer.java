@@ -129,6 +129,7 @@ final class Rebalancer {
                 .filter(node -> !degradedZones.contains(node.zone()))
                 .filter(node ->
                         view.nodes().mayHost(node.node())
+                                && !view.nodes().isSlow(node.node())
                                 && view.freeCapacity().isKnown(node.node()))
                 .sorted(view.replicaCounts().fewestFirst(storing))
                 .toList();

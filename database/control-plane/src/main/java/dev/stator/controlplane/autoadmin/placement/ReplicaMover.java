@@ -205,7 +205,7 @@ public final class ReplicaMover {
                         .filter(node ->
                                 !node.isDraining()
                                         && !context.failures().isDown(node.node())
-                                        && !context.host().speeds().isSlow(node.node()))
+                                        && !liveness.isSlow(node.node()))
                         .toList();
         List<HeatRebalancer.HotGroup> groups =
                 findings.groups().stream()
@@ -430,7 +430,7 @@ public final class ReplicaMover {
     }
 
     private void logUnreplaced(NodeId node) {
-        if (liveness.isSlow(node)) {
+        if (liveness.isReplacedAsSlow(node)) {
             return; // It still votes.
         }
         if (liveness.needsFailover(node) && unreplaced.add(node)) {

@@ -77,6 +77,11 @@ final class SuccessorSelector {
             return "it is gone";
         }
 
+        /** Returns whether the node is slow, so that it gets replicas only if no other can. */
+        default boolean isSlow(NodeId node) {
+            return false;
+        }
+
         /** Returns the word for why a node needs a failover. */
         default String failure(NodeId node) {
             return "down";
@@ -363,6 +368,7 @@ final class SuccessorSelector {
                 gone.map(Member::node).filter(nodes::isDown).flatMap(this::find);
         return Comparator.<ClusterNode, Boolean>comparing(
                         node -> !freeCapacity.hasFreeSpace(node.node(), 0))
+                .thenComparing(node -> nodes.isSlow(node.node()))
                 .thenComparing(node -> failed.filter(node::sharesRackWith).isPresent())
                 .thenComparing(node -> freeCapacity.pressure(node.node()))
                 .thenComparing(replicaCounts.fewestFirst(nodes.all()));

@@ -585,4 +585,14 @@ class ReplicaMoverTest {
         // A third of four tables' 9,000 read units, and three times each partition's 2 write units.
         assertThat(world.host(NODE_C).provisionedUnits).isEqualTo(12_000 + 3 * 2 * GROUPS);
     }
+
+    @Test
+    void aSlowNodeGetsNoReplicasForBalance() {
+        begin();
+        slowDown(NODE_D);
+        join();
+        world.run(10_000);
+
+        assertThat(replicasOn(NODE_D)).isZero();
+    }
 }

@@ -24,6 +24,10 @@ final class LeadershipReturn {
     static final long RETRY_NANOS_MIN = TimeUnit.SECONDS.toNanos(30);
 
     static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+    /** A leader that is unfit resigns sooner than this after it has got a leadership. */
+    static final long SETTLED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final int RETRY_GROWTH = 4;
     private static final int CHECKED_MAX = 1_024;
 
@@ -85,10 +89,12 @@ final class LeadershipReturn {
     }
 
     /**
-     * The preferred leader has led the group and has resigned, so the last attempt has not failed.
+     * The preferred leader has resigned. If it has led for a while, the last attempt has not
+     * failed.
      */
-    void onResigned(GroupId group) {
-        attempts.remove(group);
+    void onResigned(GroupId group, long nowNanos) {
+        attempts.computeIfPresent(
+                group, (_, last) -> nowNanos - last.atNanos() >= SETTLED_NANOS ? null : last);
     }
 
     void onTick(NodeSpeeds speeds, long nowNanos) {

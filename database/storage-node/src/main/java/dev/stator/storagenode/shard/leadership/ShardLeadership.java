@@ -179,7 +179,7 @@ public final class ShardLeadership {
      */
     public boolean onTransfer(HostedReplica replica, GroupMessage.LeadershipTransfer transfer) {
         if (transfer.ballot().owner().equals(preferredLeader(replica))) {
-            returns.onResigned(replica.id());
+            returns.onResigned(replica.id(), shard.nowNanos());
         }
         boolean passesOn =
                 (replica.storage().isDamaged() || shard.port().isWithdrawn() || isSlow())

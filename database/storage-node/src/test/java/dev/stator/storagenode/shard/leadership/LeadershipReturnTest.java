@@ -96,13 +96,15 @@ class LeadershipReturnTest {
     }
 
     @Test
-    void aGroupThatItsPreferredLeaderGaveAwayGoesBackWithoutAPause() {
+    void onlyAPreferredLeaderThatResignsSoonHasFailedAgain() {
         lead(1, 1, true);
-        pass(SECOND, NodeSpeeds.ALL_FAST);
-
-        leaderships.onResigned(new GroupId(1));
-        pass(SECOND, NodeSpeeds.ALL_FAST);
-
+        pass(LeadershipReturn.RETRY_NANOS_MIN + SECOND, NodeSpeeds.ALL_FAST);
+        leaderships.onResigned(new GroupId(1), nowNanos);
+        pass(LeadershipReturn.SETTLED_NANOS, NodeSpeeds.ALL_FAST);
         assertThat(transferred).hasSize(2);
+
+        leaderships.onResigned(new GroupId(1), nowNanos);
+        pass(SECOND, NodeSpeeds.ALL_FAST);
+        assertThat(transferred).hasSize(3);
     }
 }
