@@ -280,6 +280,31 @@ test('the tile of availability counts an outage in which no request failed', asy
   await page.unroute(`${SITE}/`, answer);
 });
 
+test('a slow request is shown with its stages, and its table stays text', async () => {
+  const real = await api('StatorAdmin_20261221.ListSlowRequests', { Limit: 1 });
+  const request = {
+    Time: '2027-01-04T12:00:00Z',
+    Node: real.Nodes[0].Name,
+    RequestId: 'THE-ID',
+    Account: '000000000000',
+    Tables: [MARKUP],
+    Operation: 'PutItem',
+    Outcome: 'SUCCESS',
+    Millis: 120,
+    Stages: [{ Stage: 'NODE_QUEUE', Millis: 110 }],
+  };
+  const json = { ...real, Requests: [request], SlowestStages: [{ Stage: 'NODE_QUEUE', Requests: 1 }] };
+  const answer = (route) =>
+    route.request().headers()['x-amz-target']?.endsWith('ListSlowRequests')
+      ? route.fulfill({ json })
+      : route.continue();
+  await page.route(`${SITE}/`, answer);
+  await visit(page, 'slow-requests');
+  await see(page, 'THE-ID');
+  await see(page, /node queue 110/i);
+  await page.unroute(`${SITE}/`, answer);
+});
+
 test('the policy stops inline scripts, and another origin can call only the API', async () => {
   const ran = await page.evaluate(() => {
     document.head.append(Object.assign(document.createElement('script'), { text: 'window.ran = true' }));

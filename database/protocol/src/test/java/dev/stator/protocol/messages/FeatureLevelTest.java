@@ -55,7 +55,9 @@ class FeatureLevelTest {
                             + " ChangeReplicas ListGroupsOf ListPartitionsOf ListGlobalTables IsGlobal AdminResponse.GlobalTables DisassociationProtection"
                             + " DescribeNodeMetrics DescribeTableMetrics AdminResponse.NodeMetrics AdminResponse.TableMetrics",
                     "ObjectImport StreamWithEnds AuditSettings CheckArchive ArchiveChecked AskArchiveSettings ArchiveSettingsReported"
-                            + " Probe ProbeAnswer RelayTo RelayedFrom NotRelayed ClearAccount AccountCleared");
+                            + " Probe ProbeAnswer RelayTo RelayedFrom NotRelayed ClearAccount AccountCleared"
+                            + " SpeedReport SpeedAnswer CallTimed ListSlowRequests AdminResponse.SlowRequests"
+                            + " NoSpareCapacity PushProvisioned CapacityReported");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);

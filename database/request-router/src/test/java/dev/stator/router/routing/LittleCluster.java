@@ -85,6 +85,12 @@ final class LittleCluster {
 
         boolean hasLeft;
         boolean awaitsLeader;
+        final List<TimedCall> calls = new ArrayList<>();
+
+        @Override
+        public void called(TimedCall call) {
+            calls.add(call);
+        }
 
         @Override
         public boolean reserve(long bytes) {

@@ -18,6 +18,7 @@ import dev.stator.storagenode.shard.port.IncomingFile;
 import dev.stator.storagenode.shard.port.ShardPort;
 import dev.stator.storagenode.shard.port.SnapshotView;
 import dev.stator.storagenode.shard.port.StreamRepairPort;
+import dev.stator.storagenode.shard.port.TimingPort;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -128,6 +129,7 @@ public final class ShardEffects implements PlainShardPort {
     public final List<ReplicaRecord> logged = new ArrayList<>();
     public int featureLevel = FeatureLevel.HIGHEST;
     public Throttling throttling = Throttling.OFF;
+    public TimingPort timing = TimingPort.NONE;
     public long records;
     public boolean storeKeepsUp = true;
     public boolean diskIsFull;
@@ -170,6 +172,11 @@ public final class ShardEffects implements PlainShardPort {
     @Override
     public Throttling throttling() {
         return throttling;
+    }
+
+    @Override
+    public TimingPort timing() {
+        return timing;
     }
 
     @Override
