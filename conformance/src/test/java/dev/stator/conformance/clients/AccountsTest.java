@@ -296,6 +296,7 @@ class AccountsTest {
                     ConfigureThrottling | {}                       | "Mode":"off"
                     DescribeAvailability | {}                      | "Points":[
                     ListAlarms     | {}                            | "Alarms":[
+                    ListSlowRequests | {}                          | "SlowestStages":[
                     DescribeNodeMetrics | {"NodeName":"b"}         | "UptimeSeconds":
                     DescribeNodeMetrics | {"NodeName":"x"}         | No node is called 'x'
                     DescribeNodeMetrics | {"NodeName":""}          | NodeName must not be empty

@@ -58,8 +58,12 @@ class CapacityTest {
         assertThat(Arrays.stream(table.outcomes().series(10, 20, it -> it.throttled)).sum())
                 .isGreaterThan(50);
         assertThat(table.table().partitions()).hasSizeGreaterThan(partitions);
-        assertThat(Arrays.stream(table.outcomes().series(42, 50, it -> it.throttled)).sum())
-                .isLessThan(10);
+        // Keys are random, so a half still passes its cap now and then.
+        assertThat(
+                        Arrays.stream(table.outcomes().series(32, 50, it -> it.throttled))
+                                .average()
+                                .orElseThrow())
+                .isLessThan(1.25);
     }
 
     private static LoadedTable onePartitionOfTenUnits() {
