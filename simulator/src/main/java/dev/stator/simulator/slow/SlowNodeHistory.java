@@ -14,6 +14,7 @@ import dev.stator.storagenode.shard.ReplicaStatus;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -112,7 +113,8 @@ public final class SlowNodeHistory {
         moves.allowMemberChanges(false);
         load.setRate(MEASURED_RATE);
         long usualNanos = load.measureP99Nanos(MEASURED_NANOS);
-        Set<GroupId> led = ledBySlowNode();
+        Set<GroupId> led = new TreeSet<>(ledBySlowNode());
+        led.remove(GroupId.SYSTEM); // It does not return, since auto-admin would move with it.
 
         Runnable end = slowdown.begin(cluster, slow);
         moves.allowMemberChanges(slowdown.hasSpare());
@@ -131,7 +133,7 @@ public final class SlowNodeHistory {
             end.run();
             moves.allowTransfers(node -> !node.equals(slow.id()));
             await(
-                    () -> ledBySlowNode().equals(led),
+                    () -> ledBySlowNode().containsAll(led),
                     RETURN_NANOS_MAX,
                     "its leaderships have not returned after its recovery");
         }
