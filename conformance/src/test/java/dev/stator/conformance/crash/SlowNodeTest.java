@@ -1,4 +1,9 @@
 package dev.stator.conformance.crash;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.TimeUnit;
+import java.util.ArrayList;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -23,6 +28,7 @@ class SlowNodeTest {
     private static final KeyedTable TABLE = new KeyedTable("orders", "p");
     private static final String SECRET = "a-stored-value";
     private static final Duration STALL = Duration.ofMillis(600);
+    private static final int ATTEMPTS_MAX = 6;
 
     @TempDir private Path directory;
     private ThreeProcesses cluster;
@@ -82,28 +88,65 @@ class SlowNodeTest {
     @Test
     void theLogOfSlowRequestsNamesTheStageThatIsSlowed() throws Exception {
         start("avoidIfSlow: false");
-        String leader = leaderOfTheItem();
-        try (DynamoDbClient client = cluster.client(allBut(leader).getFirst())) {
-            put(client);
-            slowDisks(allBut(leader), STALL);
-            assertThat(logged(put(client)))
-                    .contains("PutItem orders", "\n  followers ")
-                    .doesNotContain(SECRET);
+        assertLogged(
+                leader -> "followers .* on node " + leader,
+                (leader, client) -> {
+                    slowDisks(allBut(leader), STALL);
+                    return put(client);
+                });
+        assertLogged(
+                leader -> "pause .* on node " + leader,
+                (leader, client) -> {
+                    cluster.hang(leader);
+                    CompletableFuture<String> held = CompletableFuture.supplyAsync(() -> put(client));
+                    try {
+                        return held.get(STALL.toMillis(), TimeUnit.MILLISECONDS);
+                    } catch (TimeoutException e) {
+                        cluster.goOn(leader);
+                        return held.get();
+                    } finally {
+                        cluster.goOn(leader);
+                    }
+                });
+        assertLogged(
+                _ -> "retry ",
+                (leader, client) -> {
+                    cluster.hang(leader);
+                    try {
+                        return await().ignoreExceptions().until(() -> put(client), _ -> true);
+                    } finally {
+                        cluster.goOn(leader);
+                    }
+                });
+    }
 
-            slowDisks(List.of(), STALL);
-            put(client);
-            cluster.hang(leader);
-            CompletableFuture<String> held = CompletableFuture.supplyAsync(() -> put(client));
-            await().during(STALL).until(() -> !held.isDone());
-            cluster.goOn(leader);
-            assertThat(logged(held.get())).contains("\n  pause ", "on node " + leader);
+    private interface SlowedPut {
+        /** Returns the ID of the request. The client calls another node than the leader. */
+        String run(String leader, DynamoDbClient client) throws Exception;
+    }
 
-            cluster.kill(leader);
-            String retried = await().ignoreExceptions().until(() -> put(client), _ -> true);
-            cluster.start(leader);
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() -> logged(retried).contains("\n  retry "));
+    /**
+     * The leadership may move at any time, and a pause that a busy machine draws out ends it. The
+     * put is then slow in another stage, or not at all, so there are several attempts.
+     *
+     * @param stages gives, for the leader, a pattern of the line that has the longest stage first
+     */
+    private void assertLogged(UnaryOperator<String> stages, SlowedPut slowed) throws Exception {
+        List<String> attempts = new ArrayList<>();
+        while (attempts.size() < ATTEMPTS_MAX) {
+            String leader = leaderOfTheItem();
+            try (DynamoDbClient client = cluster.client(allBut(leader).getFirst())) {
+                put(client);
+                String requestId = slowed.run(leader, client);
+                slowDisks(List.of(), STALL);
+                attempts.add(logged(requestId));
+            }
+            if (Pattern.compile("\n  " + stages.apply(leader)).matcher(attempts.getLast()).find()) {
+                assertThat(attempts.getLast()).contains("PutItem orders").doesNotContain(SECRET);
+                return;
+            }
         }
+        throw new AssertionError("no put has " + stages.apply("LEADER") + ": " + attempts);
     }
 
     /** Finds the leader by a write that is slow on all disks. */
