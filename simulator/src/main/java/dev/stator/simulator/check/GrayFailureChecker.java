@@ -93,7 +93,9 @@ public final class GrayFailureChecker {
     private final List<FlappingCall> flappingCalls = new ArrayList<>();
 
     /**
-     * A call for a client to a leader whose links all flap. Its deadline identifies the request.
+     * A call for a client to a leader whose links all flap. Its deadline identifies the request. It
+     * need not leave its node: if the cuts have the period of the probes, the leader seems
+     * unreachable.
      */
     private record FlappingCall(NodeId router, long deadlineNanos) {}
 
@@ -282,6 +284,12 @@ public final class GrayFailureChecker {
         } else if (envelope.message()
                 instanceof Message.Replication(GroupId id, GroupMessage.Prepare prepare)) {
             prepared(group(id), prepare.ballot());
+        } else if (envelope.message() instanceof Message.PartitionCall call
+                && call.tenant().isClient()
+                && failure.separates(from, cluster.node(envelope.to().node()))
+                && isLedInFlappingZone(groups.get(call.group()))) {
+            long leftNanos = TimeUnit.MILLISECONDS.toNanos(call.tenant().timeLeftMillis());
+            flappingCalls.add(new FlappingCall(from.id(), nowNanos() + leftNanos));
         }
     }
 
@@ -292,13 +300,6 @@ public final class GrayFailureChecker {
                 failure.separates(cluster.node(envelope.from().node()), via)
                         || failure.separates(via, cluster.node(envelope.to().node()));
         writes.routed(envelope, next, usesFaultyLink, nowNanos());
-        if (usesFaultyLink
-                && envelope.message() instanceof Message.PartitionCall call
-                && call.tenant().isClient()
-                && isLedInFlappingZone(groups.get(call.group()))) {
-            long leftNanos = TimeUnit.MILLISECONDS.toNanos(call.tenant().timeLeftMillis());
-            flappingCalls.add(new FlappingCall(envelope.from().node(), nowNanos() + leftNanos));
-        }
     }
 
     private boolean isLedInFlappingZone(@Nullable GroupLeaders group) {
