@@ -47,7 +47,7 @@ set "TUNING=-XX:+UseSerialGC"
 goto run
 
 :server
-set "TUNING=-XX:+UseG1GC -XX:MaxTenuringThreshold=1 -XX:MinHeapFreeRatio=65 -XX:G1PeriodicGCInterval=300000 -XX:+ExplicitGCInvokesConcurrent -XX:-ClassUnloadingWithConcurrentMark -XX:MaxInlineLevel=9"
+set "TUNING=-XX:+UseG1GC -XX:MaxTenuringThreshold=1 -XX:MinHeapFreeRatio=65 -XX:MaxHeapFreeRatio=100 -XX:+ExplicitGCInvokesConcurrent -XX:-ClassUnloadingWithConcurrentMark -XX:MaxInlineLevel=9"
 if not defined STORAGE if defined CONFIG if exist "%CONFIG%" call :read_config
 if defined FOR_TESTS if "%STORAGE%"=="memory" set "TUNING=-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms96m -Xmn32m -XX:MarkSweepDeadRatio=0 -XX:-ShrinkHeapInSteps"
 call :size_heap

@@ -21,7 +21,7 @@ final class Program {
 
     /** The same flags as in {@code bin/programs}. */
     static final String TUNING =
-            "-XX:+UseG1GC -XX:MaxTenuringThreshold=1 -XX:MinHeapFreeRatio=65 -XX:G1PeriodicGCInterval=300000"
+            "-XX:+UseG1GC -XX:MaxTenuringThreshold=1 -XX:MinHeapFreeRatio=65 -XX:MaxHeapFreeRatio=100"
                     + " -XX:+ExplicitGCInvokesConcurrent -XX:-ClassUnloadingWithConcurrentMark -XX:MaxInlineLevel=9";
 
     static final String TUNING_FOR_TESTS =

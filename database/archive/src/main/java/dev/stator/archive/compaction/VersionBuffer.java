@@ -17,13 +17,36 @@ final class VersionBuffer {
     private static final int OVERHEAD_BYTES = 128;
 
     /**
+     * Items are copied into chunks, which double up to this size. G1 does not move so large an
+     * array. It would copy items that stand alone, twice, while the process pauses. The room for
+     * the array's header saves a region of the heap.
+     */
+    private static final int CHUNK_BYTES_MAX = (4 << 20) - 64;
+
+    private static final byte[] NO_CHUNK = {};
+
+    /**
      * A buffered version. Table and hash decide nearly every comparison without reading the key.
      */
+    @SuppressWarnings("ArrayRecordComponent") // Rows are compared by key and rank.
     private record Row(
-            long table, long hash, Bytes key, long rank, long timestampMicros, Bytes item) {}
+            long table,
+            long hash,
+            Bytes key,
+            long rank,
+            long timestampMicros,
+            byte[] chunk,
+            int itemAt,
+            int itemBytes) {
+        Bytes item() {
+            return Bytes.copyOf(chunk, itemAt, itemAt + itemBytes);
+        }
+    }
 
     private List<Row> rows = new ArrayList<>();
     private long sizeBytes;
+    private byte[] chunk = NO_CHUNK;
+    private int chunkUsedBytes;
 
     long sizeBytes() {
         return sizeBytes;
@@ -35,6 +58,7 @@ final class VersionBuffer {
             ItemVersion version = versions.get(i);
             Bytes key = SortedRunKey.of(table, version.key());
             Bytes item = Objects.requireNonNullElse(version.item(), Bytes.EMPTY);
+            int itemAt = copyToChunk(item);
             rows.add(
                     new Row(
                             table.value(),
@@ -42,9 +66,22 @@ final class VersionBuffer {
                             key,
                             rank,
                             version.timestampMicros(),
-                            item));
+                            chunk,
+                            itemAt,
+                            item.size()));
             sizeBytes += OVERHEAD_BYTES + key.size() + item.size();
         }
+    }
+
+    /** Returns where the item begins in the chunk that is now the current one. */
+    private int copyToChunk(Bytes item) {
+        if (item.size() > chunk.length - chunkUsedBytes) {
+            chunk = new byte[Math.max(item.size(), (int) Math.min(sizeBytes, CHUNK_BYTES_MAX))];
+            chunkUsedBytes = 0;
+        }
+        System.arraycopy(item.unsafeArray(), 0, chunk, chunkUsedBytes, item.size());
+        chunkUsedBytes += item.size();
+        return chunkUsedBytes - item.size();
     }
 
     /** Empties the buffer if it succeeds. A repeated call writes the same bytes. */
@@ -63,6 +100,8 @@ final class VersionBuffer {
         SortedRun sortedRun = writer.finish(nowMicros);
         rows = new ArrayList<>();
         sizeBytes = 0;
+        chunk = NO_CHUNK;
+        chunkUsedBytes = 0;
         return sortedRun;
     }
 

@@ -37,7 +37,7 @@ public final class SortedRunWriter {
     private final List<SortedRun.RunFile> files = new ArrayList<>();
     private final BinaryWriter block = new BinaryWriter();
     private final BinaryWriter index = new BinaryWriter();
-    private BinaryWriter file = new BinaryWriter();
+    private final BinaryWriter file = new BinaryWriter();
     private String name;
     private Bytes firstKey = Bytes.EMPTY;
     private Bytes lastKey = Bytes.EMPTY;
@@ -201,7 +201,7 @@ public final class SortedRunWriter {
                             tables,
                             Optional.empty()));
             finished.add(new FinishedFile(files.getLast(), file.toBytes()));
-            file = new BinaryWriter();
+            file.reset();
             oldestMicros = Long.MAX_VALUE;
             tables = new TreeMap<>();
             name = epoch.nameOf(id, files.size());
