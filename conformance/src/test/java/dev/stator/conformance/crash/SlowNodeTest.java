@@ -1,9 +1,4 @@
 package dev.stator.conformance.crash;
-import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.TimeUnit;
-import java.util.ArrayList;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,9 +8,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,7 +98,8 @@ class SlowNodeTest {
                 leader -> "pause .* on node " + leader,
                 (leader, client) -> {
                     cluster.hang(leader);
-                    CompletableFuture<String> held = CompletableFuture.supplyAsync(() -> put(client));
+                    CompletableFuture<String> held =
+                            CompletableFuture.supplyAsync(() -> put(client));
                     try {
                         return held.get(STALL.toMillis(), TimeUnit.MILLISECONDS);
                     } catch (TimeoutException e) {

@@ -15,6 +15,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
 import dev.stator.protocol.format.ArchiveRecord;
 import dev.stator.replication.NodeId;
+import dev.stator.storageengine.background.BackgroundWork;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -165,6 +166,7 @@ final class LogCompaction {
         }
         LogObjectReader records = reading.records();
         while (!isFull()) {
+            BackgroundWork.yieldIfDue();
             ArchiveRecord record = records.next();
             if (record == null) {
                 reading = null;

@@ -3,6 +3,7 @@ package dev.stator.archive.objects;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.github.luben.zstd.ZstdException;
+import dev.stator.storageengine.background.BackgroundWork;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -93,6 +94,7 @@ public final class BlockSeal {
     }
 
     public byte[] seal(String name, long position, byte[] plain, int offset, int length) {
+        BackgroundWork.yieldIfDue();
         try (Compressor compressor = Compressor.borrow()) {
             ByteBuffer compressed = compressor.compress(plain, offset, length, zstdLevel);
             return frame(
@@ -137,6 +139,7 @@ public final class BlockSeal {
      */
     public byte[] open(String name, long position, ByteBuffer sealed, int plainBytesMax)
             throws IOException {
+        BackgroundWork.yieldIfDue();
         int end = sealed.remaining() - CHECKSUM_BYTES;
         if (end < HEAD_BYTES) {
             throw damaged(name, position, "is cut short");

@@ -1,6 +1,7 @@
 package dev.stator.storageengine.store;
 
 import dev.stator.protocol.store.StoreWrite;
+import dev.stator.storageengine.background.BackgroundWork;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -94,6 +95,7 @@ final class RocksStoreFile implements StoreFile {
             for (StoreWrite row : rows) {
                 StoreWrite.Put put = (StoreWrite.Put) row;
                 target.put(scratch.key(put.key()), scratch.checksummed(put.key(), put.value()));
+                BackgroundWork.yieldIfDue();
             }
         } catch (RocksDBException e) {
             throw new StoreException("cannot write " + path + ": " + e.getMessage(), e);

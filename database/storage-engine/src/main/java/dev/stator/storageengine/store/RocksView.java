@@ -4,6 +4,7 @@ import static dev.stator.storageengine.store.RocksFailures.failure;
 
 import dev.stator.protocol.store.StorePosition;
 import dev.stator.protocol.store.StoreRange;
+import dev.stator.storageengine.background.BackgroundWork;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -70,7 +71,14 @@ final class RocksView implements StoreView {
     public void scan(StoreRange range, ItemVisitor visitor) throws IOException {
         guard.enter();
         try (ReadOptions options = scanOptions()) {
-            store.scan(range, true, options, visitor);
+            store.scan(
+                    range,
+                    true,
+                    options,
+                    (key, value) -> {
+                        BackgroundWork.yieldIfDue();
+                        return visitor.visit(key, value);
+                    });
         } finally {
             guard.leave();
         }

@@ -1,6 +1,7 @@
 package dev.stator.storageengine.store;
 
 import dev.stator.protocol.store.StoreRange;
+import dev.stator.storageengine.background.BackgroundWork;
 import dev.stator.storageengine.disk.FileDisk;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -68,6 +69,7 @@ final class TableFileCheck {
                 iterator.seek(range.from());
                 while (iterator.isValid()) {
                     iterator.next();
+                    BackgroundWork.yieldIfDue();
                 }
                 iterator.status();
             }

@@ -1,6 +1,7 @@
 package dev.stator.server.roles.archive;
 
 import dev.stator.protocol.admission.Pacer;
+import dev.stator.storageengine.background.BackgroundWork;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,7 @@ public final class PacedStep implements StepThread.BlockingStep {
     public long run() throws IOException {
         double load = clientLoad.getAsDouble();
         long pauseNanos = pacer.pauseNanos(load, System.nanoTime());
+        BackgroundWork.setYielding(load > 0);
         if (load < LOAD_MIN) {
             return step.run();
         }

@@ -11,6 +11,7 @@ import dev.stator.server.roles.runtime.StoreLoop;
 import dev.stator.server.roles.runtime.StoreReaders;
 import dev.stator.server.roles.runtime.WalLoop;
 import dev.stator.server.startup.directory.NodeFiles;
+import dev.stator.storageengine.background.BackgroundWork;
 import dev.stator.storageengine.changelog.Backlog;
 import dev.stator.storageengine.changelog.ChangeLog;
 import dev.stator.storageengine.store.PartitionStore;
@@ -123,7 +124,11 @@ final class NodeStorage {
         this.copiers =
                 Executors.newFixedThreadPool(
                         COPIERS,
-                        Thread.ofPlatform().daemon().name(plan.name() + "-copy-", 0).factory());
+                        BackgroundWork.threads(
+                                Thread.ofPlatform()
+                                        .daemon()
+                                        .name(plan.name() + "-copy-", 0)
+                                        .factory()));
     }
 
     private RecordLog openLog() throws IOException {

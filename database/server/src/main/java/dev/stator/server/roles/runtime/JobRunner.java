@@ -17,6 +17,7 @@ import dev.stator.server.roles.archive.ArchiveAccess;
 import dev.stator.server.roles.archive.OldArchiveRunner;
 import dev.stator.server.roles.archive.PacedStep;
 import dev.stator.server.roles.archive.StepThread;
+import dev.stator.storageengine.background.BackgroundWork;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -65,15 +66,16 @@ final class JobRunner implements AutoCloseable {
                                         onFailure));
         pool =
                 Executors.newCachedThreadPool(
-                        Thread.ofPlatform()
-                                .daemon()
-                                .name(plan.name() + "-jobs")
-                                .uncaughtExceptionHandler((_, e) -> {
-                                    if (!isClosed) {
-                                        onFailure.accept(e);
-                                    }
-                                })
-                                .factory());
+                        BackgroundWork.threads(
+                                Thread.ofPlatform()
+                                        .daemon()
+                                        .name(plan.name() + "-jobs")
+                                        .uncaughtExceptionHandler((_, e) -> {
+                                            if (!isClosed) {
+                                                onFailure.accept(e);
+                                            }
+                                        })
+                                        .factory()));
         ItemSource source = sourceOf(plan, old);
         worker =
                 new ArchiveWorker(

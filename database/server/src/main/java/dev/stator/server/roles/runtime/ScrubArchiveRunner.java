@@ -7,6 +7,7 @@ import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.replication.GroupId;
 import dev.stator.server.roles.archive.ArchiveAccess;
+import dev.stator.storageengine.background.BackgroundWork;
 import dev.stator.storagenode.partition.PartitionHost.Collector;
 import dev.stator.storagenode.shard.port.ArchiveCopy;
 import dev.stator.storagenode.shard.port.ArchiveCopy.Outcome;
@@ -63,7 +64,8 @@ public final class ScrubArchiveRunner implements AutoCloseable {
                         IDLE_SECONDS,
                         TimeUnit.SECONDS,
                         new LinkedBlockingQueue<>(),
-                        Thread.ofPlatform().daemon().name(name + "-witness").factory(),
+                        BackgroundWork.threads(
+                                Thread.ofPlatform().daemon().name(name + "-witness").factory()),
                         new ThreadPoolExecutor.DiscardPolicy());
     }
 
