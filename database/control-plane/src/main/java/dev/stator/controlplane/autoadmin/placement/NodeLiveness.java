@@ -69,14 +69,14 @@ final class NodeLiveness implements SuccessorSelector.NodeStates {
                         .toList());
     }
 
-    /** Returns whether the node is up, and is being replaced for its slowness. */
+    /** Returns whether the node is being replaced for its slowness. */
     boolean isReplacedAsSlow(NodeId node) {
         return slow.replaced().contains(node);
     }
 
     @Override
     public boolean isSlow(NodeId node) {
-        return context.host().speeds().isSlow(node);
+        return slow.contains(node) || context.host().speeds().isSlow(node);
     }
 
     @Override

@@ -2,13 +2,15 @@ package dev.stator.controlplane.autoadmin.placement;
 
 import dev.stator.controlplane.autoadmin.context.AdminContext;
 import dev.stator.protocol.nodes.ClusterNode;
-import dev.stator.protocol.speed.NodeSpeeds;
+import dev.stator.protocol.nodes.Slowness;
 import dev.stator.replication.NodeId;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -22,12 +24,29 @@ final class SlowNodes {
     /** A slow node keeps its votes this many times as long as one that is down. */
     private static final int PATIENCE = 3;
 
+    /**
+     * A node stays slow here until it has been up and fast for this long. A stall or a restart
+     * interrupts its verdicts, and a new process judges itself only after a while.
+     */
+    private static final long RECOVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final AdminContext context;
 
     /** The node that has been slow longest comes first. */
-    private final SequencedMap<NodeId, Long> sinceNanos = new LinkedHashMap<>();
+    private final SequencedMap<NodeId, SlowPeriod> periods = new LinkedHashMap<>();
 
     private final Set<NodeId> replaced = new TreeSet<>();
+
+    /** The time from a node's first verdict until it has recovered. */
+    private static final class SlowPeriod {
+        private final long firstVerdictNanos;
+        private long lastVerdictNanos;
+        private long lastSlowOrDownNanos;
+
+        SlowPeriod(long nowNanos) {
+            firstVerdictNanos = nowNanos;
+        }
+    }
 
     SlowNodes(AdminContext context) {
         this.context = context;
@@ -39,45 +58,58 @@ final class SlowNodes {
      * @param hasFailover whether a node that has replicas is down, and needs a failover
      */
     void update(boolean hasFailover) {
-        NodeSpeeds speeds = context.host().speeds();
-        for (NodeId node : List.copyOf(sinceNanos.keySet())) {
-            if (!speeds.isSlow(node)) {
-                sinceNanos.remove(node);
-                if (!context.failures().isDown(node)) {
-                    context.eventLog()
-                            .log("node '%s' is no longer slow".formatted(context.name(node)));
-                }
-            }
-        }
-        speeds.slow()
-                .forEach((node, slowness) -> {
-                    if (sinceNanos.putIfAbsent(node, context.nowNanos()) == null) {
-                        context.eventLog()
-                                .log(
-                                        "node '%s' gives up its leaderships, since %s"
-                                                .formatted(
-                                                        context.name(node),
-                                                        slowness.description()));
-                    }
-                });
+        context.host().speeds().slow().forEach(this::onVerdict);
+        List.copyOf(periods.keySet()).forEach(this::endIfRecovered);
         replaced.clear();
         List<ClusterNode> slow =
-                sinceNanos.keySet().stream()
+                periods.keySet().stream()
                         .flatMap(node -> context.records().nodes().find(node).stream())
                         .toList();
         for (ClusterNode node : hasFailover ? List.<ClusterNode>of() : slow) {
             if (node.zone().equals(slow.getFirst().zone())
                     && isSlowFor(node.node(), PATIENCE * context.periods().logReplicaAfterNanos())
-                    && !context.failures().isDown(node.node())
                     && hasSpare(node)) {
                 replaced.add(node.node());
             }
         }
     }
 
+    private void onVerdict(NodeId node, Slowness slowness) {
+        SlowPeriod period = periods.get(node);
+        if (period == null) {
+            period = new SlowPeriod(context.nowNanos());
+            periods.put(node, period);
+            context.eventLog()
+                    .log(
+                            "node '%s' gives up its leaderships, since %s"
+                                    .formatted(context.name(node), slowness.description()));
+        }
+        period.lastVerdictNanos = context.nowNanos();
+        period.lastSlowOrDownNanos = context.nowNanos();
+    }
+
+    private void endIfRecovered(NodeId node) {
+        SlowPeriod period = Objects.requireNonNull(periods.get(node));
+        if (context.nowNanos() - period.lastVerdictNanos
+                        >= context.periods().replaceAfterNanos() + RECOVERY_NANOS
+                || context.records().nodes().find(node).isEmpty()) {
+            periods.remove(node); // It is dead or gone, and must not hold up nodes of other zones.
+        } else if (context.failures().isDown(node)) {
+            period.lastSlowOrDownNanos = context.nowNanos();
+        } else if (context.nowNanos() - period.lastSlowOrDownNanos >= RECOVERY_NANOS) {
+            periods.remove(node);
+            context.eventLog().log("node '%s' is no longer slow".formatted(context.name(node)));
+        }
+    }
+
+    /** Returns whether the node is slow, or has not recovered from that yet. */
+    boolean contains(NodeId node) {
+        return periods.containsKey(node);
+    }
+
     private boolean isSlowFor(NodeId node, long nanos) {
-        Long since = sinceNanos.get(node);
-        return since != null && context.nowNanos() - since >= nanos;
+        SlowPeriod period = periods.get(node);
+        return period != null && period.lastVerdictNanos - period.firstVerdictNanos >= nanos;
     }
 
     /**
@@ -89,7 +121,7 @@ final class SlowNodes {
                         .filter(node ->
                                 node.roles().hostReplicas()
                                         && !node.isDraining()
-                                        && !sinceNanos.containsKey(node.node())
+                                        && !contains(node.node())
                                         && !context.failures().isDown(node.node()))
                         .map(ClusterNode::zone)
                         .collect(Collectors.toSet());

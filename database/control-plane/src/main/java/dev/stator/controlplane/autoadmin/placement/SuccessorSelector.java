@@ -22,7 +22,7 @@ import java.util.Optional;
  * <pre>
  * STORAGE, down for a while  becomes ABSENT, and a log replica gets its vote (failover)
  * STORAGE, drained           is replaced by a storage replica on another node
- * ABSENT, back               becomes STORAGE, and the log replica is removed
+ * ABSENT, back and not slow  becomes STORAGE, and the log replica is removed
  * ABSENT, dead               is removed; the log replica or another node gets the items.
  *                            This happens early if only one member has the items
  * </pre>
@@ -162,7 +162,7 @@ final class SuccessorSelector {
     /** Restores an ABSENT member that has returned, or removes one that is dead or drained. */
     private Optional<MemberChange> endFailover(List<Member> current) {
         for (Member down : absentMembers(current)) {
-            boolean isBack = nodes.mayHost(down.node());
+            boolean isBack = nodes.mayHost(down.node()) && !isBetterAbsent(down, current);
             if (isBack || nodes.isDeadOrDrained(down.node())) {
                 Optional<Member> logReplica = logReplicaFor(down, current);
                 Optional<NodeId> next =
@@ -185,6 +185,20 @@ final class SuccessorSelector {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * A slow member gets its vote back only if its log replica is no better, or that node may be
+     * needed for a member of another zone.
+     */
+    private boolean isBetterAbsent(Member absent, List<Member> current) {
+        return nodes.isSlow(absent.node())
+                && logReplicaFor(absent, current)
+                        .filter(log -> nodes.mayHost(log.node()) && !nodes.isSlow(log.node()))
+                        .filter(log ->
+                                zone(log).equals(zone(absent))
+                                        || current.stream().noneMatch(this::needsLogReplica))
+                        .isPresent();
     }
 
     /**

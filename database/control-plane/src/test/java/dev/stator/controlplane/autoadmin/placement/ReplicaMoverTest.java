@@ -538,6 +538,34 @@ class ReplicaMoverTest {
     }
 
     @Test
+    void shortGapsInTheVerdictsDoNotBeginTheWaitAnew() {
+        begin();
+        join();
+        world.run(10_000);
+        for (int i = 0; i < 4; i++) {
+            slowDown(NODE_A);
+            world.run(20_000);
+            world.slow.clear();
+            world.run(12_000);
+        }
+        assertThat(replicasOn(NODE_A)).isZero();
+        assertThat(events()).doesNotContain("no longer slow");
+    }
+
+    @Test
+    void aNodeThatHasRecoveredIsNotReplaced() {
+        begin();
+        join();
+        world.run(10_000);
+        slowDown(NODE_A);
+        world.run(80_000);
+        world.slow.clear();
+        world.run(60_000);
+        assertThat(events()).contains("no longer slow").doesNotContain("slow for long");
+        assertThat(replicasOn(NODE_A)).isEqualTo(GROUPS / 2);
+    }
+
+    @Test
     void aSlowNodeWithoutASpareKeepsItsReplicas() {
         begin();
         join();

@@ -50,6 +50,7 @@ class SuccessorSelectorTest {
     private final Map<NodeId, NodeUsage> usages = new HashMap<>();
     private final Set<NodeId> down = new HashSet<>();
     private final Set<NodeId> downForLong = new HashSet<>();
+    private final Set<NodeId> slow = new HashSet<>();
     private List<Member> present = List.of(storing(A), storing(B), storing(C1));
 
     private static Member storing(NodeId node) {
@@ -83,6 +84,11 @@ class SuccessorSelectorTest {
                     public boolean mayHost(NodeId node) {
                         return !needsFailover(node);
                     }
+
+                    @Override
+                    public boolean isSlow(NodeId node) {
+                        return slow.contains(node);
+                    }
                 };
         present =
                 new SuccessorSelector(
@@ -109,6 +115,24 @@ class SuccessorSelectorTest {
         assertThat(next()).as("nothing new").isEqualTo(awaiting(C1, C2));
         down.clear();
         assertThat(next()).isEqualTo(first);
+    }
+
+    @Test
+    void aSlowMemberGetsItsVoteBackOnlyFromALogReplicaThatIsNoBetter() {
+        List<Member> first = present;
+        present = awaiting(C1, C2);
+        slow.add(C1);
+        assertThat(next()).isEqualTo(awaiting(C1, C2));
+        slow.add(C2);
+        assertThat(next()).isEqualTo(first);
+    }
+
+    @Test
+    void besideAFailedMemberTheLogReplicaOfASlowOneGetsTheItems() {
+        present = awaiting(C1, C2);
+        slow.add(C1);
+        down.add(A);
+        assertThat(next()).containsExactly(storing(A), storing(B), storing(C2));
     }
 
     @Test
