@@ -331,8 +331,7 @@ public final class ReplicaMover {
      */
     private Stream<Rebalancer.SizedGroup> coldestFirst(NodeId node) {
         GroupSet groups = context.replicas().on(node);
-        ToLongFunction<GroupId> load =
-                group -> findings.groups().contains(group) ? findings.of(group).load() : 0;
+        ToLongFunction<GroupId> load = findings::expectedLoad;
         return Stream.concat(
                         groups.after(ReplicaIndex.START)
                                 .filter(group -> load.applyAsLong(group) == 0),

@@ -230,7 +230,7 @@ public final class SplitCoordinator {
                                                         split, answer.lsn(), context.wallMillis())),
                 () -> recording.remove(answer.child()));
         if (answer.lsn() != 0) {
-            findings.forget(answer.group());
+            findings.onSplit(answer.group(), answer.child(), context.nowNanos());
             declined.remove(answer.group());
             context.descriptions().halve(answer.group(), answer.child(), context.nowNanos());
             context.eventLog()

@@ -7,6 +7,7 @@ import dev.stator.replication.NodeId;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
@@ -38,6 +39,9 @@ public final class SplitFindings {
                             .thenComparing(ReplicaFinding::node));
 
     private final SortedMap<GroupId, SplitFinding> wanted = new TreeMap<>();
+
+    /** The halves of recent splits, with the time of the split. */
+    private final Map<GroupId, Long> splitAtNanos = new TreeMap<>();
 
     void add(NodeId node, SplitFinding finding, long nowNanos) {
         if (finding.key().isPresent() && wanted.size() < WANTED_MAX) {
@@ -76,6 +80,7 @@ public final class SplitFindings {
                 .filter(reported -> nowNanos - reported.atNanos >= FRESH_NANOS)
                 .toList()
                 .forEach(this::drop);
+        splitAtNanos.values().removeIf(atNanos -> nowNanos - atNanos >= FRESH_NANOS);
         List<SplitFinding> taken =
                 wanted.values().stream()
                         .sorted(Comparator.comparingLong(SplitFinding::load).reversed())
@@ -109,8 +114,21 @@ public final class SplitFindings {
                 Optional.empty());
     }
 
+    /**
+     * Returns the requests of a group. A half of a recent split counts as the hottest, since it may
+     * not have reported yet.
+     */
+    public long expectedLoad(GroupId group) {
+        if (splitAtNanos.containsKey(group)) {
+            return Long.MAX_VALUE;
+        }
+        return heat.containsKey(group) ? of(group).load() : 0;
+    }
+
     /** Forgets the findings of a group that was split, since they describe its former range. */
-    void forget(GroupId group) {
+    void onSplit(GroupId group, GroupId child, long nowNanos) {
+        splitAtNanos.put(group, nowNanos);
+        splitAtNanos.put(child, nowNanos);
         List.copyOf(heat.getOrDefault(group, Collections.emptySortedMap()).values())
                 .forEach(this::drop);
         wanted.remove(group);

@@ -45,6 +45,22 @@ class SplitFindingsTest {
     }
 
     @Test
+    void bothHalvesOfASplitCountAsHotUntilTheyCanHaveReported() {
+        GroupId parent = new GroupId(7);
+        GroupId child = new GroupId(8);
+        findings.add(NODE_A, reads(7, 5_000), 0);
+        findings.add(NODE_A, reads(9, 9_000), 0);
+        findings.onSplit(parent, child, 0);
+        assertThat(findings.expectedLoad(parent)).isGreaterThan(9_000);
+        assertThat(findings.expectedLoad(child)).isGreaterThan(9_000);
+
+        findings.add(NODE_A, reads(8, 2_500), 1);
+        findings.takeWanted(SplitFindings.FRESH_NANOS);
+        assertThat(findings.expectedLoad(parent)).isZero();
+        assertThat(findings.expectedLoad(child)).isEqualTo(2_500);
+    }
+
+    @Test
     void requestsForSplitsAreBounded() {
         Optional<PlacementKey> key = Optional.of(PlacementKey.atHash(1));
         for (int group = 2; group < SplitFindings.WANTED_MAX + 3; group++) {
