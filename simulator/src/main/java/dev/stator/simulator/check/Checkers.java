@@ -323,6 +323,9 @@ public final class Checkers implements ClusterObserver {
 
     @Override
     public void storageEvent(SimulatedNode node, List<ReplicaStatus> replicas) {
+        replicas.stream()
+                .filter(ReplicaStatus::stopped)
+                .forEach(replica -> replicaStopped(node, replica.group(), "its status says so"));
         serving.check(node, replicas);
         roles.check(node, replicas);
         throttling.observed(replicas);
@@ -371,11 +374,9 @@ public final class Checkers implements ClusterObserver {
 
     @Override
     public void replicaStopped(SimulatedNode node, GroupId group, String reason) {
-        if (!reason.equals("dropped")) {
-            violations.add(
-                    Property.INVARIANTS,
-                    "the replica of %s on %s stopped: %s".formatted(group, node.name(), reason));
-        }
+        violations.add(
+                Property.INVARIANTS,
+                "the replica of %s on %s stopped: %s".formatted(group, node.name(), reason));
     }
 
     @Override

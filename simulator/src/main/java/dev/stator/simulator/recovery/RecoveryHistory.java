@@ -126,12 +126,9 @@ public final class RecoveryHistory {
 
         @Override
         public void replicaStopped(SimulatedNode node, GroupId group, String reason) {
-            if (!reason.equals("dropped")) {
-                violations.add(
-                        Property.INVARIANTS,
-                        "the replica of %s on %s stopped: %s"
-                                .formatted(group, node.name(), reason));
-            }
+            violations.add(
+                    Property.INVARIANTS,
+                    "the replica of %s on %s stopped: %s".formatted(group, node.name(), reason));
         }
 
         @Override

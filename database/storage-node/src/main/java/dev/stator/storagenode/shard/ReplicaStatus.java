@@ -22,6 +22,7 @@ import java.util.SequencedMap;
  * @param serves whether it leads, has applied its log and holds a lease
  * @param leaderBallot NONE if it knows no leader
  * @param configuration the members, as far as it knows
+ * @param stopped whether it has stopped after an error
  * @param hasItems whether it has its items and has not stopped
  * @param damaged whether it knows of damage in its items that is not repaired yet, or its store is
  *     being salvaged
@@ -94,7 +95,7 @@ public record ReplicaStatus(
                 group.committedLsn(),
                 group.lastLsn(),
                 group.configuration(),
-                replica.stopped(),
+                replica.hasFailed(),
                 replica.isUsable(),
                 replica.storage().mayBeDamaged(),
                 lacksRecords,

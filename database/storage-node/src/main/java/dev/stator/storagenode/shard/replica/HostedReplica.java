@@ -58,6 +58,7 @@ public final class HostedReplica
 
     private boolean wantsFlush;
     private boolean stopped;
+    private boolean hasFailed;
 
     private HostedReplica(
             ShardContext shard,
@@ -227,6 +228,16 @@ public final class HostedReplica
             shard.wake(this); // The followers must learn of the truncation.
         }
         return freedBytes;
+    }
+
+    /** Stops the replica because of a defect. One that has only been removed has not failed. */
+    public void fail() {
+        hasFailed = true;
+        stop();
+    }
+
+    public boolean hasFailed() {
+        return hasFailed;
     }
 
     /** Stops the replica for good: it neither votes nor answers. The group goes on without it. */

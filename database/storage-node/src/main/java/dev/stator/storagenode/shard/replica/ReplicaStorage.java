@@ -406,7 +406,7 @@ public final class ReplicaStorage implements PartitionHost {
         String found = defect;
         defect = null;
         if (found != null && !replica.stopped()) {
-            replica.stop();
+            replica.fail();
             shard.port().replicaStopped(descriptor.group(), found);
         }
     }
