@@ -88,6 +88,7 @@ class SlowNodeTest {
     @Test
     void theLogOfSlowRequestsNamesTheStageThatIsSlowed() throws Exception {
         start("avoidIfSlow: false");
+        assertThat(logged("UNKNOWN")).contains("no slow request in the log matches");
         assertLogged(
                 leader -> "followers .* on node " + leader,
                 (leader, client) -> {

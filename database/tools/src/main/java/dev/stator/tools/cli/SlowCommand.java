@@ -9,9 +9,12 @@ import dev.stator.tools.report.SlowRequestTable;
 import java.io.IOException;
 import java.util.Objects;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code stator admin slow}. */
 final class SlowCommand extends AdminSubcommand {
+    private static final int LIMIT_MAX = 1_000;
+
     private final OptionSpec table =
             Flags.text("--table", "NAME", "Show only the requests for this table.").build();
     private final OptionSpec requestId =
@@ -31,6 +34,7 @@ final class SlowCommand extends AdminSubcommand {
     private final OptionSpec limit =
             OptionSpec.builder("--limit")
                     .type(int.class)
+                    .converters(SlowCommand::limit)
                     .paramLabel("N")
                     .defaultValue("20")
                     .description("List the newest N requests, 1,000 at most.")
@@ -49,16 +53,29 @@ final class SlowCommand extends AdminSubcommand {
                 "A node has not answered, so the list may lack requests.");
     }
 
+    private static int limit(String text) {
+        int limit = text.matches("[0-9]{1,4}") ? Integer.parseInt(text) : 0;
+        if (limit < 1 || limit > LIMIT_MAX) {
+            throw new TypeConversionException(
+                    "'" + text + "' is not a number from 1 to " + LIMIT_MAX);
+        }
+        return limit;
+    }
+
     @Override
     int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
         Answered<SlowRequests> answered =
                 client.call(
                         new ListSlowRequests(
-                                Objects.requireNonNullElse(table.getValue(), ""),
+                                Objects.requireNonNullElse(table.<String>getValue(), "")
+                                        .replaceFirst("^arn:[^/]*:table/", ""),
                                 Objects.requireNonNullElse(requestId.getValue(), ""),
                                 Math.clamp(since.<Long>getValue(), 1, Integer.MAX_VALUE),
                                 limit.getValue()));
-        SlowRequestTable listed = new SlowRequestTable(answered.answer());
+        SlowRequestTable listed =
+                new SlowRequestTable(
+                        answered.answer(),
+                        table.getValue() != null || requestId.getValue() != null);
         out.println(asJson ? answered.json() : listed.asText());
         return listed.isComplete() ? ToolsCommand.OK : ToolsCommand.FAILED;
     }

@@ -9,8 +9,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Formats the response of ListSlowRequests: two lines for each request, and then the sums. */
-public record SlowRequestTable(SlowRequests answer) {
+/**
+ * Formats the response of ListSlowRequests: two lines for each request, and then the sums.
+ *
+ * @param isSelection whether only some tables or requests were asked for
+ */
+public record SlowRequestTable(SlowRequests answer, boolean isSelection) {
     /** Returns whether every node has answered. */
     public boolean isComplete() {
         return answer.nodes().stream().allMatch(node -> node.answer().equals("ANSWERED"));
@@ -34,6 +38,8 @@ public record SlowRequestTable(SlowRequests answer) {
                                                                     words(each.stage()),
                                                                     each.requests()))
                                             .collect(Collectors.joining(", "))));
+        } else if (isSelection) {
+            lines.add("no slow request in the log matches");
         } else {
             lines.add(
                     isComplete() && answer.dropped() == 0
