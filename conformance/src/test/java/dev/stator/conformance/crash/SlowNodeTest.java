@@ -27,6 +27,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 class SlowNodeTest {
     private static final KeyedTable TABLE = new KeyedTable("orders", "p");
     private static final String SECRET = "a-stored-value";
+    private static final Map<String, AttributeValue> ITEM =
+            Map.of("p", AttributeValue.fromS(SECRET));
     private static final Duration STALL = Duration.ofMillis(600);
     private static final int ATTEMPTS_MAX = 6;
 
@@ -70,8 +72,14 @@ class SlowNodeTest {
     }
 
     private static String put(DynamoDbClient client) {
-        return client.putItem(put ->
-                        put.tableName(TABLE.name()).item(Map.of("p", AttributeValue.fromS(SECRET))))
+        return client.putItem(put -> put.tableName(TABLE.name()).item(ITEM))
+                .responseMetadata()
+                .requestId();
+    }
+
+    /** A router repeats a read that gets no answer, and leaves a write to the client. */
+    private static String get(DynamoDbClient client) {
+        return client.getItem(get -> get.tableName(TABLE.name()).key(ITEM).consistentRead(true))
                 .responseMetadata()
                 .requestId();
     }
@@ -115,25 +123,25 @@ class SlowNodeTest {
                 (leader, client) -> {
                     cluster.hang(leader);
                     try {
-                        return await().ignoreExceptions().until(() -> put(client), _ -> true);
+                        return await().ignoreExceptions().until(() -> get(client), _ -> true);
                     } finally {
                         cluster.goOn(leader);
                     }
                 });
     }
 
-    private interface SlowedPut {
+    private interface SlowedRequest {
         /** Returns the ID of the request. The client calls another node than the leader. */
         String run(String leader, DynamoDbClient client) throws Exception;
     }
 
     /**
      * The leadership may move at any time, and a pause that a busy machine draws out ends it. The
-     * put is then slow in another stage, or not at all, so there are several attempts.
+     * request is then slow in another stage, or not at all, so there are several attempts.
      *
      * @param stages gives, for the leader, a pattern of the line that has the longest stage first
      */
-    private void assertLogged(UnaryOperator<String> stages, SlowedPut slowed) throws Exception {
+    private void assertLogged(UnaryOperator<String> stages, SlowedRequest slowed) throws Exception {
         List<String> attempts = new ArrayList<>();
         while (attempts.size() < ATTEMPTS_MAX) {
             String leader = leaderOfTheItem();
@@ -144,11 +152,13 @@ class SlowNodeTest {
                 attempts.add(logged(requestId));
             }
             if (Pattern.compile("\n  " + stages.apply(leader)).matcher(attempts.getLast()).find()) {
-                assertThat(attempts.getLast()).contains("PutItem orders").doesNotContain(SECRET);
+                assertThat(attempts.getLast())
+                        .containsPattern("(Put|Get)Item orders")
+                        .doesNotContain(SECRET);
                 return;
             }
         }
-        throw new AssertionError("no put has " + stages.apply("LEADER") + ": " + attempts);
+        throw new AssertionError("no request has " + stages.apply("LEADER") + ": " + attempts);
     }
 
     /** Finds the leader by a write that is slow on all disks. */
