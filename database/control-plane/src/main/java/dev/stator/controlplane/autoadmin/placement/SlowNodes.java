@@ -7,6 +7,7 @@ import dev.stator.replication.NodeId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
@@ -18,7 +19,7 @@ import java.util.stream.Collectors;
  *
  * <p>A slow member still votes and has the items, so it is better than none. It is replaced only
  * while a spare node exists, no other node needs its own replacement, and no node of another zone
- * has been slow for longer.
+ * has been waiting for it longer.
  */
 final class SlowNodes {
     /** A slow node keeps its votes this many times as long as one that is down. */
@@ -39,12 +40,14 @@ final class SlowNodes {
 
     /** The time from a node's first verdict until it has recovered. */
     private static final class SlowPeriod {
-        private final long firstVerdictNanos;
+        /** A gap in the verdicts counts only as far as a recovery would have lasted. */
+        private long slowNanos;
+
         private long lastVerdictNanos;
         private long lastSlowOrDownNanos;
 
         SlowPeriod(long nowNanos) {
-            firstVerdictNanos = nowNanos;
+            lastVerdictNanos = nowNanos;
         }
     }
 
@@ -64,14 +67,21 @@ final class SlowNodes {
         List<ClusterNode> slow =
                 periods.keySet().stream()
                         .flatMap(node -> context.records().nodes().find(node).stream())
+                        .filter(node -> !hasFailover && hasSpare(node))
                         .toList();
-        for (ClusterNode node : hasFailover ? List.<ClusterNode>of() : slow) {
-            if (node.zone().equals(slow.getFirst().zone())
-                    && isSlowFor(node.node(), PATIENCE * context.periods().logReplicaAfterNanos())
-                    && hasSpare(node)) {
+        Optional<String> zone =
+                slow.stream().filter(this::hasReplicas).map(ClusterNode::zone).findFirst();
+        for (ClusterNode node : slow) {
+            if ((!hasReplicas(node) || zone.equals(Optional.of(node.zone())))
+                    && isSlowFor(
+                            node.node(), PATIENCE * context.periods().logReplicaAfterNanos())) {
                 replaced.add(node.node());
             }
         }
+    }
+
+    private boolean hasReplicas(ClusterNode node) {
+        return context.replicas().on(node.node()).size() > 0;
     }
 
     private void onVerdict(NodeId node, Slowness slowness) {
@@ -84,6 +94,7 @@ final class SlowNodes {
                             "node '%s' gives up its leaderships, since %s"
                                     .formatted(context.name(node), slowness.description()));
         }
+        period.slowNanos += Math.min(RECOVERY_NANOS, context.nowNanos() - period.lastVerdictNanos);
         period.lastVerdictNanos = context.nowNanos();
         period.lastSlowOrDownNanos = context.nowNanos();
     }
@@ -109,7 +120,7 @@ final class SlowNodes {
 
     private boolean isSlowFor(NodeId node, long nanos) {
         SlowPeriod period = periods.get(node);
-        return period != null && period.lastVerdictNanos - period.firstVerdictNanos >= nanos;
+        return period != null && period.slowNanos >= nanos;
     }
 
     /**

@@ -188,27 +188,29 @@ final class SuccessorSelector {
     }
 
     /**
-     * A slow member gets its vote back only if its log replica is no better, or that node may be
-     * needed for a member of another zone.
+     * A slow member stays without a vote only while all voters are well, and two have the items.
      */
     private boolean isBetterAbsent(Member absent, List<Member> current) {
         return nodes.isSlow(absent.node())
+                && healthyStorageMembers(current) == Placement.REPLICAS - 1
                 && logReplicaFor(absent, current)
                         .filter(log -> nodes.mayHost(log.node()) && !nodes.isSlow(log.node()))
-                        .filter(log ->
-                                zone(log).equals(zone(absent))
-                                        || current.stream().noneMatch(this::needsLogReplica))
                         .isPresent();
     }
 
     /**
      * Adds a log replica. This precedes every step that copies items: a log replica votes within
      * seconds, and a node that has lost its disk is not rebuilt while a voter is unresponsive. The
-     * last storage member gets none, since no member could lead afterwards.
+     * last storage member gets none, since no member could lead afterwards. One that is only slow
+     * gets none while another is ABSENT.
      */
     private Optional<MemberChange> addLogReplica(List<Member> current) {
         return current.stream()
                 .filter(this::needsLogReplica)
+                .filter(member ->
+                        member.role() == Role.LOG
+                                || nodes.isDown(member.node())
+                                || absentMembers(current).isEmpty())
                 .flatMap(member -> replaceMember(current, member, false).stream())
                 .filter(change ->
                         change.members().stream().anyMatch(member -> member.role() == Role.STORAGE))
@@ -256,11 +258,14 @@ final class SuccessorSelector {
      * Returns whether only one reachable member has the items, so one more failure would lose them.
      */
     private boolean isStoredOnce(List<Member> current) {
+        return healthyStorageMembers(current) == 1;
+    }
+
+    private long healthyStorageMembers(List<Member> current) {
         return current.stream()
-                        .filter(member -> member.role() == Role.STORAGE)
-                        .filter(member -> !nodes.needsFailover(member.node()))
-                        .count()
-                == 1;
+                .filter(member -> member.role() == Role.STORAGE)
+                .filter(member -> !nodes.needsFailover(member.node()))
+                .count();
     }
 
     /** Turns a log replica into a storage replica, although the ABSENT member may still return. */

@@ -577,6 +577,19 @@ class ReplicaMoverTest {
         assertThat(sent(ChangeMembers.class)).isEmpty();
     }
 
+    @Test
+    void aSlowNodeWithoutASpareDoesNotHoldUpAnother() {
+        begin();
+        join();
+        world.run(10_000);
+        slowDown(NODE_C);
+        world.run(5_000);
+        slowDown(NODE_A);
+        world.run(120_000);
+
+        assertThat(replicasOn(NODE_A)).isZero();
+    }
+
     private void throttle() {
         world.ask(
                 new AdminRequest.ChangeThrottling(

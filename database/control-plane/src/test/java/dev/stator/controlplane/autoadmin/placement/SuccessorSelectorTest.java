@@ -51,6 +51,7 @@ class SuccessorSelectorTest {
     private final Set<NodeId> down = new HashSet<>();
     private final Set<NodeId> downForLong = new HashSet<>();
     private final Set<NodeId> slow = new HashSet<>();
+    private final Set<NodeId> slowForLong = new HashSet<>();
     private List<Member> present = List.of(storing(A), storing(B), storing(C1));
 
     private static Member storing(NodeId node) {
@@ -67,7 +68,7 @@ class SuccessorSelectorTest {
 
                     @Override
                     public boolean isDown(NodeId node) {
-                        return needsFailover(node);
+                        return down.contains(node) || isDeadOrDrained(node);
                     }
 
                     @Override
@@ -77,7 +78,7 @@ class SuccessorSelectorTest {
 
                     @Override
                     public boolean needsFailover(NodeId node) {
-                        return down.contains(node) || isDeadOrDrained(node);
+                        return isDown(node) || slowForLong.contains(node);
                     }
 
                     @Override
@@ -128,11 +129,27 @@ class SuccessorSelectorTest {
     }
 
     @Test
-    void besideAFailedMemberTheLogReplicaOfASlowOneGetsTheItems() {
+    void aSlowMemberGetsItsVoteBackWhenAnotherFails() {
+        List<Member> first = present;
         present = awaiting(C1, C2);
         slow.add(C1);
         down.add(A);
-        assertThat(next()).containsExactly(storing(A), storing(B), storing(C2));
+        assertThat(next()).isEqualTo(first);
+    }
+
+    @Test
+    void twoSlowMembersAreNeverBothWithoutAVote() {
+        List<Member> first = present;
+        present = awaiting(C1, C2);
+        slow.addAll(List.of(B, C1));
+        slowForLong.add(B);
+        assertThat(next()).isEqualTo(first);
+        assertThat(next())
+                .containsExactly(
+                        storing(A),
+                        new Member(B2, Role.LOG),
+                        storing(C1),
+                        new Member(B, Role.ABSENT));
     }
 
     @Test
