@@ -323,7 +323,7 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             30,
             new Help(
                     "Throttling is on, and tables have provisioned more capacity on the node than it can serve. Requests may be slow or refused although their tables stay within their capacity.",
-                    "Stator moves replicas to nodes of the zone that have capacity left. If the alarm stays, [add nodes](../operate/nodes.md) or lower the tables' capacity. If the node can serve more, [raise `nodeCapacity`](../use/capacity.md#what-the-nodes-can-serve).")),
+                    "Stator moves leaderships and replicas to nodes that have capacity left. If the alarm stays, [add nodes](../operate/nodes.md) or lower the tables' capacity. If the node can serve more, [raise `nodeCapacity`](../use/capacity.md#what-the-nodes-can-serve).")),
     DISK_LOW(
             "DiskLow",
             Severity.WARNING,

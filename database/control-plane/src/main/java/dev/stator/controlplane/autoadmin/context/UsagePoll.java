@@ -74,7 +74,7 @@ public final class UsagePoll {
     }
 
     /** A node that has not answered yet counts as being like this one. */
-    private Provisioning provisioning() {
+    public Provisioning provisioning() {
         ReplicaIndex replicas = context.replicas();
         return countsProvisioned()
                 ? new Provisioning(

@@ -149,13 +149,7 @@ final class HeatRebalancer {
                                 to,
                                 provisioning.units(group.id(), from)
                                         - provisioning.units(group.id(), to))
-                ? Optional.of(
-                        group.with(
-                                group.members().stream()
-                                        .sorted(
-                                                Comparator.comparing(
-                                                        member -> !member.node().equals(to)))
-                                        .toList()))
+                ? Optional.of(group.with(LeadershipRebalancer.ledBy(to, group.members())))
                 : Optional.empty();
     }
 

@@ -21,6 +21,7 @@ import dev.stator.replication.NodeId;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -38,7 +39,8 @@ import java.util.stream.Stream;
 
 /**
  * Changes the members of groups when nodes are drained, down or slow ({@link SuccessorSelector}),
- * fuller than others in their zone ({@link Rebalancer}), or hotter ({@link HeatRebalancer}).
+ * fuller than others in their zone ({@link Rebalancer}), hotter ({@link HeatRebalancer}), or have
+ * more provisioned than they can serve ({@link LeadershipRebalancer}, and then {@link Rebalancer}).
  *
  * <p>A move is the list of members that a group should have, and a group has at most one. It is
  * sent to the group's leader repeatedly, until the leader reports these members with its route. If
@@ -129,6 +131,9 @@ public final class ReplicaMover {
             endMoves();
             unreplaced.removeIf(node -> !liveness.needsFailover(node));
             withoutSuccessor.removeIf(node -> !liveness.isDeadOrDrained(node));
+            if (moves.isEmpty()) {
+                rebalanceLeaderships();
+            }
             if (mayMove()) {
                 checkGroups();
             } else {
@@ -196,17 +201,39 @@ public final class ReplicaMover {
         return wanted.stream().anyMatch(member -> context.failures().isDown(member.node()));
     }
 
+    private Stream<ClusterNode> healthyStorageNodes() {
+        return NodeList.with(NodeRole.STORAGE, liveness.all()).stream()
+                .filter(node ->
+                        !node.isDraining()
+                                && !context.failures().isDown(node.node())
+                                && !liveness.isSlow(node.node()));
+    }
+
+    private void rebalanceLeaderships() {
+        new LeadershipRebalancer(
+                        healthyStorageNodes()
+                                .map(ClusterNode::node)
+                                .collect(Collectors.toCollection(LinkedHashSet::new)),
+                        context.usage().provisioning(),
+                        this::coldestFirst)
+                .plan()
+                .ifPresent(move -> {
+                    moves.put(move.group().id(), move.members());
+                    context.eventLog()
+                            .logGroup(
+                                    move.group().id(),
+                                    "the leadership on node '%s' moves to node '%s', which has %s"
+                                            .formatted(
+                                                    liveness.name(move.from()),
+                                                    liveness.name(move.to()),
+                                                    Rebalancer.Reason.CAPACITY.advantage));
+                });
+    }
+
     private void rebalanceHeat() {
         if (findings.groups().isEmpty()) {
             return;
         }
-        List<ClusterNode> eligible =
-                NodeList.with(NodeRole.STORAGE, liveness.all()).stream()
-                        .filter(node ->
-                                !node.isDraining()
-                                        && !context.failures().isDown(node.node())
-                                        && !liveness.isSlow(node.node()))
-                        .toList();
         List<HeatRebalancer.HotGroup> groups =
                 findings.groups().stream()
                         .flatMap(this::reported)
@@ -217,7 +244,7 @@ public final class ReplicaMover {
                                         group.sizeBytes(),
                                         findings.of(group.id())))
                         .toList();
-        new HeatRebalancer(eligible, context.usage().freeCapacity(), groups)
+        new HeatRebalancer(healthyStorageNodes().toList(), context.usage().freeCapacity(), groups)
                 .plan()
                 .ifPresent(move -> {
                     moves.put(move.group().id(), move.group().members());

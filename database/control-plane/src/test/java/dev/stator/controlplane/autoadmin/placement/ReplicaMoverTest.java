@@ -618,6 +618,33 @@ class ReplicaMoverTest {
     }
 
     @Test
+    void leadershipsLeaveANodeThatCannotServeTheirReadsAlsoWithoutASpare() {
+        begin();
+        world.host(NODE_C).capacityUnits = 7_000;
+        throttle();
+        world.run(20_000);
+
+        assertThat(world.host(NODE_C).provisionedUnits).isEqualTo(6_000 + 3 * 2 * GROUPS);
+        assertThat(replicasOn(NODE_C)).isEqualTo(GROUPS);
+        world.transmitted.clear();
+        world.run(30_000);
+        assertThat(sent(ChangeMembers.class)).isEmpty();
+    }
+
+    @Test
+    void noLeadershipMovesToANodeThatCannotServeItsReads() {
+        begin();
+        world.host(NODE_A).capacityUnits = 14_000;
+        world.host(NODE_B).capacityUnits = 14_000;
+        world.host(NODE_C).capacityUnits = 7_000;
+        throttle();
+        world.transmitted.clear();
+        world.run(20_000);
+
+        assertThat(sent(ChangeMembers.class)).isEmpty();
+    }
+
+    @Test
     void eachNodeLearnsWhatIsProvisionedOnIt() {
         begin();
         throttle();
