@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 final class ScrubbedHistory {
     private static final long REPAIR_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
+    /** Short enough to see a new replica before its snapshot has begun. */
+    private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
+
     private final SimulatedCluster cluster;
     private final Simulation simulation;
     private final Violations violations;
@@ -98,7 +101,9 @@ final class ScrubbedHistory {
         WrongRow row = wrong;
         if (row != null) {
             simulation.runUntil(
-                    () -> isRepaired(row) || hasLeft(row) || mayBeCopied(row), REPAIR_NANOS_MAX);
+                    () -> isRepaired(row) || hasLeft(row) || mayBeCopied(row),
+                    REPAIR_NANOS_MAX,
+                    POLL_NANOS);
             if (isRepaired(row)) {
                 simulation.happened(RareEvent.SCRUB_HEALED);
             } else if (mayBeCopied(row)) {

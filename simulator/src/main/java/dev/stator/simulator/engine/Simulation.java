@@ -84,9 +84,13 @@ public final class Simulation {
      * Runs until the condition holds or the time is up. The condition is polled ten times a second.
      */
     public void runUntil(BooleanSupplier reached, long nanosMax) {
+        runUntil(reached, nanosMax, STEP_NANOS);
+    }
+
+    public void runUntil(BooleanSupplier reached, long nanosMax, long stepNanos) {
         long end = nowNanos + nanosMax;
         while (!stopped && !reached.getAsBoolean() && nowNanos < end) {
-            runFor(STEP_NANOS);
+            runFor(stepNanos);
         }
     }
 
