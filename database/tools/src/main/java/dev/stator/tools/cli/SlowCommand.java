@@ -16,7 +16,8 @@ final class SlowCommand extends AdminSubcommand {
     private static final int LIMIT_MAX = 1_000;
 
     private final OptionSpec table =
-            Flags.text("--table", "NAME", "Show only the requests for this table.").build();
+            Flags.text("--table", "NAME", "Show only the requests for tables of this name.")
+                    .build();
     private final OptionSpec requestId =
             Flags.text(
                             "--request-id",

@@ -67,11 +67,12 @@ public record SlowRequestTable(SlowRequests answer, boolean isSelection) {
         return List.of(
                 String.format(
                         Locale.ROOT,
-                        "%s  %.1f ms  %s %s  %s  at node %s  request %s",
+                        "%s  %.1f ms  %s %s%s  %s  at node %s  request %s",
                         request.time(),
                         request.millis(),
                         request.operation(),
                         ClusterRestorePlan.sanitize(tables),
+                        request.account().isEmpty() ? "" : " of account " + request.account(),
                         request.outcome().equals("SUCCESS") ? "ok" : request.outcome(),
                         request.node(),
                         request.requestId()),
