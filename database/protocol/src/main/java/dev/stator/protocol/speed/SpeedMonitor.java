@@ -25,7 +25,8 @@ import java.util.function.ToLongFunction;
  * <p>Each node that hosts replicas reports its {@link NodeSpeed}, and judges only itself, so all
  * nodes act on one verdict. A figure is too high if it is {@link #FACTOR} times the median of the
  * other nodes, and {@link #EXCESS_MICROS} above it. Of two others the slower counts. So nobody is
- * slow where all are, or where half of them are.
+ * slow where all are, or where half of them are. While fewer than two others report, no node
+ * becomes slow, and a slow one is compared with their last median.
  *
  * <p>The figures do not grow with a node's share of the requests. Otherwise a hot partition would
  * make one node after the other seem slow.
@@ -203,10 +204,16 @@ public final class SpeedMonitor {
     /** A sync and a round trip include waits of the own threads, which the cause must exceed. */
     private Optional<Slowness> slowness(Slowness.Cause cause, long turnMicros) {
         long[] ofOthers = figuresOfOthers(other -> other.micros(cause));
-        if (ofOthers.length < OTHERS_MIN) {
+        long usual =
+                ofOthers.length >= OTHERS_MIN
+                        ? median(ofOthers)
+                        : state.slowness()
+                                .filter(it -> it.cause() == cause)
+                                .map(Slowness::usualMicros)
+                                .orElse(0L);
+        if (usual == 0) {
             return Optional.empty();
         }
-        long usual = median(ofOthers);
         long explained =
                 switch (cause) {
                     case PROCESSOR -> 0;

@@ -182,6 +182,20 @@ class SpeedMonitorTest {
     }
 
     @Test
+    void besideASilentNodeASlowOneStaysSlowUntilItIsWell() {
+        startWarm();
+        samples.put(FIRST, SLOW_DISK);
+        run(5);
+        monitors.remove(nodes.get(1));
+        run(60);
+        assertOnlyFirstIsSlow(Slowness.Cause.DISK);
+
+        samples.clear();
+        run(15);
+        assertThat(seenByOther().slow()).isEmpty();
+    }
+
+    @Test
     void theVerdictOfASilentNodeEnds() {
         startWarm();
         samples.put(FIRST, SLOW_DISK);
