@@ -45,6 +45,10 @@ final class ChecksAtRest {
     private static final long SETTLING_NANOS_MAX = 90 * SECOND;
 
     private static final int WAITS_MAX = 10;
+
+    /** A node that was slow gets its votes back 30 seconds after its last verdict. */
+    private static final int RECOVERY_WAITS = 2;
+
     private static final int DISKS_REPLACED_ONE_IN = 2;
 
     private final Scenario scenario;
@@ -230,10 +234,19 @@ final class ChecksAtRest {
             if (configurationLsns() == before
                     && entriesBehind() >= behind
                     && intactReplicas() <= intact
-                    && records == recordsBefore) {
+                    && records == recordsBefore
+                    && !(waits < RECOVERY_WAITS && hasAbsentMember())) {
                 return;
             }
         }
+    }
+
+    private boolean hasAbsentMember() {
+        return cluster.nodes().stream()
+                .flatMap(node -> node.replicas().stream())
+                .filter(ReplicaStatus::leads)
+                .flatMap(replica -> replica.configuration().all().stream())
+                .anyMatch(member -> member.role() == Member.Role.ABSENT);
     }
 
     /** Returns the sum, over all groups, of the entries by which the slowest replica lags. */
