@@ -34,6 +34,7 @@ final class SpeedProcess implements TimingPort {
     private final MeanTime waits = new MeanTime();
     private final MeanTime syncs = new MeanTime();
     private final MeanTime calls = new MeanTime();
+    private long longestWaitNanos;
 
     /**
      * @param level supplies the feature level that is in force
@@ -78,6 +79,7 @@ final class SpeedProcess implements TimingPort {
                 () -> {
                     long nowNanos = process.simulation().nowNanos();
                     waits.add(nowNanos - dueNanos);
+                    longestWaitNanos = Math.max(longestWaitNanos, nowNanos - dueNanos);
                     process.after(
                             process.conditions().sync().draw(random),
                             () -> syncs.add(process.simulation().nowNanos() - nowNanos));
@@ -93,8 +95,10 @@ final class SpeedProcess implements TimingPort {
                             WORK_NANOS + waitNanos,
                             waitNanos,
                             syncs.takeNanos(),
-                            calls.takeNanos()),
+                            calls.takeNanos(),
+                            longestWaitNanos),
                     process.clockNanos());
+            longestWaitNanos = 0;
         }
         process.after(process.clock().realNanos(TICK_NANOS), this::tick);
     }

@@ -69,8 +69,10 @@ public final class SpeedMonitor {
      * See {@link NodeSpeed}.
      *
      * @param turnNanos until the thread of the connections begins a task, its other work included
+     * @param stallNanos not a mean, but the longest wait for a processor
      */
-    public record Sample(long processorNanos, long turnNanos, long syncNanos, long callNanos) {}
+    public record Sample(
+            long processorNanos, long turnNanos, long syncNanos, long callNanos, long stallNanos) {}
 
     private record Received(SpeedReport report, long atNanos) {}
 
@@ -80,6 +82,7 @@ public final class SpeedMonitor {
     private final Map<NodeId, ClusterNode> nodes = new TreeMap<>();
     private final Map<NodeId, Received> reports = new TreeMap<>();
     private final RecentMedian processor = new RecentMedian();
+    private final RecentStalls stalls = new RecentStalls();
     private final RecentMedian turn = new RecentMedian();
     private final RecentMedian disk = new RecentMedian();
     private final RecentMedian network = new RecentMedian();
@@ -176,7 +179,8 @@ public final class SpeedMonitor {
     private void judge(Sample sample, long nowNanos) {
         speed =
                 new NodeSpeed(
-                        processor.add(sample.processorNanos(), nowNanos),
+                        processor.add(sample.processorNanos(), nowNanos)
+                                + stalls.add(sample.stallNanos(), nowNanos),
                         disk.add(sample.syncNanos(), nowNanos),
                         network.add(roundTripNanos, nowNanos),
                         calls.add(sample.callNanos(), nowNanos));

@@ -22,8 +22,9 @@ import org.junit.jupiter.api.Test;
 class SpeedMonitorTest {
     private static final long MILLI = 1_000_000;
     private static final long TICK = SpeedMonitor.TICK_MILLIS * MILLI;
-    private static final Sample USUAL = new Sample(MILLI, MILLI / 10, MILLI, 2 * MILLI);
-    private static final Sample SLOW_DISK = new Sample(MILLI, MILLI / 10, 10 * MILLI, 2 * MILLI);
+    private static final Sample USUAL = new Sample(MILLI, MILLI / 10, MILLI, 2 * MILLI, MILLI / 10);
+    private static final Sample SLOW_DISK =
+            new Sample(MILLI, MILLI / 10, 10 * MILLI, 2 * MILLI, MILLI / 10);
     private static final NodeId FIRST = new NodeId(0, 1);
 
     private final List<NodeId> nodes =
@@ -56,19 +57,22 @@ class SpeedMonitorTest {
 
     private void run(int seconds) {
         for (long end = nowNanos + seconds * 1_000L * MILLI; nowNanos < end; ) {
-            nowNanos += TICK;
-            monitors.forEach(
-                    (node, monitor) -> monitor.tick(samples.getOrDefault(node, USUAL), nowNanos));
-            for (Envelope next = network.poll(); next != null; next = network.poll()) {
-                boolean isOfFirst =
-                        next.from().node().equals(FIRST) || next.to().node().equals(FIRST);
-                SpeedMonitor receiver = monitors.get(next.to().node());
-                if (receiver != null) {
-                    receiver.receive(
-                            next.from().node(),
-                            (SpeedMessage) next.message(),
-                            nowNanos + (isOfFirst ? roundTripOfFirst : MILLI));
-                }
+            tick();
+        }
+    }
+
+    private void tick() {
+        nowNanos += TICK;
+        monitors.forEach(
+                (node, monitor) -> monitor.tick(samples.getOrDefault(node, USUAL), nowNanos));
+        for (Envelope next = network.poll(); next != null; next = network.poll()) {
+            boolean isOfFirst = next.from().node().equals(FIRST) || next.to().node().equals(FIRST);
+            SpeedMonitor receiver = monitors.get(next.to().node());
+            if (receiver != null) {
+                receiver.receive(
+                        next.from().node(),
+                        (SpeedMessage) next.message(),
+                        nowNanos + (isOfFirst ? roundTripOfFirst : MILLI));
             }
         }
     }
@@ -107,7 +111,7 @@ class SpeedMonitorTest {
     @Test
     void aStarvedProcessorIsTheCauseOfTheSyncsAndRoundTripsThatItDelays() {
         startWarm();
-        samples.put(FIRST, new Sample(40 * MILLI, 40 * MILLI, 40 * MILLI, 90 * MILLI));
+        samples.put(FIRST, new Sample(40 * MILLI, 40 * MILLI, 40 * MILLI, 90 * MILLI, 40 * MILLI));
         roundTripOfFirst = 40 * MILLI;
         run(5);
 
@@ -153,10 +157,43 @@ class SpeedMonitorTest {
     @Test
     void aStallOfASecondIsNoSlowness() {
         startWarm();
-        samples.put(FIRST, new Sample(900 * MILLI, 900 * MILLI, 900 * MILLI, 900 * MILLI));
+        samples.put(
+                FIRST, new Sample(900 * MILLI, 900 * MILLI, 900 * MILLI, 900 * MILLI, 900 * MILLI));
+        tick();
+        samples.put(FIRST, new Sample(900 * MILLI, 900 * MILLI, 900 * MILLI, 900 * MILLI, MILLI));
         run(1);
         samples.clear();
         run(3);
+
+        assertThat(seenByOther()).isEqualTo(NodeSpeeds.ALL_FAST);
+    }
+
+    /** Stalls the first node once a second. */
+    private void stall(int times, long nanos) {
+        for (int i = 0; i < times; i++) {
+            samples.put(FIRST, new Sample(nanos / 10, nanos / 10, MILLI, 2 * MILLI, nanos));
+            tick();
+            samples.clear();
+            tick();
+            tick();
+            tick();
+        }
+    }
+
+    @Test
+    void stallsThatComeAgainAndAgainAreASlowProcessor() {
+        startWarm();
+        stall(6, 300 * MILLI);
+        assertOnlyFirstIsSlow(Slowness.Cause.PROCESSOR);
+
+        run(20);
+        assertThat(seenByOther().slow()).isEmpty();
+    }
+
+    @Test
+    void theCollectionsOfABusyNodeAreNoSlowness() {
+        startWarm();
+        stall(30, 40 * MILLI);
 
         assertThat(seenByOther()).isEqualTo(NodeSpeeds.ALL_FAST);
     }
@@ -236,7 +273,7 @@ class SpeedMonitorTest {
     @Test
     void aColdNodeWhoseLatencyDoesNotHoldGetsAllWithinSeventySeconds() {
         start(0, true);
-        samples.put(FIRST, new Sample(MILLI, MILLI / 10, MILLI, 50 * MILLI));
+        samples.put(FIRST, new Sample(MILLI, MILLI / 10, MILLI, 50 * MILLI, MILLI / 10));
         run(30);
         assertThat(returnPercent()).isEqualTo(12);
 
@@ -246,7 +283,8 @@ class SpeedMonitorTest {
 
     @Test
     void aColdNodeOfAnIdleClusterGetsAllAtOnce() {
-        nodes.forEach(node -> samples.put(node, new Sample(MILLI, MILLI / 10, MILLI, 0)));
+        nodes.forEach(
+                node -> samples.put(node, new Sample(MILLI, MILLI / 10, MILLI, 0, MILLI / 10)));
         start(0, true);
         run(9);
 

@@ -33,6 +33,7 @@ final class ProcessorProbe {
     private volatile long threadId;
 
     private long workResult = 1;
+    private long longestWaitNanos;
 
     ProcessorProbe(Executor thread) {
         this.thread = thread;
@@ -61,7 +62,9 @@ final class ProcessorProbe {
         long workedNanos =
                 usedNanos < 0 ? turnNanos : threads.getCurrentThreadCpuTime() - usedNanos;
         turns.add(turnNanos);
-        waits.add(lateNanos + Math.max(0, turnNanos - workedNanos));
+        long waitNanos = lateNanos + Math.max(0, turnNanos - workedNanos);
+        waits.add(waitNanos);
+        longestWaitNanos = Math.max(longestWaitNanos, waitNanos);
         threadId = Thread.currentThread().threadId();
         isTaskPending.set(false);
     }
@@ -82,5 +85,12 @@ final class ProcessorProbe {
     /** See {@link SpeedMonitor.Sample#turnNanos}. */
     long takeTurnNanos() {
         return turns.takeNanos();
+    }
+
+    /** See {@link SpeedMonitor.Sample#stallNanos}. The measured thread calls it. */
+    long takeStallNanos() {
+        long nanos = longestWaitNanos;
+        longestWaitNanos = 0;
+        return nanos;
     }
 }

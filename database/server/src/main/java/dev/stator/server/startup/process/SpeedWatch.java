@@ -65,7 +65,8 @@ final class SpeedWatch {
                             probe.takeProcessorNanos(),
                             probe.takeTurnNanos(),
                             runtime.takeSyncNanos(),
-                            runtime.takeCallNanos());
+                            runtime.takeCallNanos(),
+                            probe.takeStallNanos());
             monitor.tick(sample, System.nanoTime());
             speeds = monitor.speeds();
         }
