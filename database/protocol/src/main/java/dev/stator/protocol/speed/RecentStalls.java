@@ -4,33 +4,53 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
- * What repeated stalls add to the mean wait of a task. They fall into few samples, so a {@link
- * RecentMedian} misses them.
+ * What repeated stalls add to the mean of a figure. They fall into few samples, so a {@link
+ * RecentMedian} misses them. Long samples in a row are one stall.
  */
 final class RecentStalls {
-    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long STALL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** The longest stalls are left out, since a healthy node has one now and then. */
+    /** The worst stalls are left out, since a healthy node has one now and then. */
     private static final int IGNORED = 2;
 
-    private record Stall(long atNanos, long nanos) {}
+    /**
+     * @param stall the number of the stall to which it belongs
+     */
+    private record Sample(long atNanos, long nanos, long stall) {
+        /** A task meets a stall in proportion to its length, and then waits for half of it. */
+        double meanWaitNanos() {
+            return (double) nanos / WINDOW_NANOS * nanos / 2;
+        }
+    }
 
-    private final Deque<Stall> stalls = new ArrayDeque<>();
+    private final Deque<Sample> samples = new ArrayDeque<>();
+    private long stall;
 
-    /** Adds the longest wait since the last call, and returns the mean wait in microseconds. */
+    /**
+     * Adds a sample, and returns the addition to the mean in microseconds.
+     *
+     * @param nanos zero if nothing was measured
+     */
     long add(long nanos, long nowNanos) {
-        stalls.removeIf(stall -> nowNanos - stall.atNanos() >= WINDOW_NANOS);
-        stalls.add(new Stall(nowNanos, nanos));
-        // A task meets a stall in proportion to its length, and then waits for half of it.
-        double waitNanos =
-                stalls.stream()
-                        .map(Stall::nanos)
-                        .sorted(Comparator.reverseOrder())
-                        .skip(IGNORED)
-                        .mapToDouble(length -> (double) length / WINDOW_NANOS * length / 2)
-                        .sum();
-        return (long) (waitNanos / 1_000);
+        samples.removeIf(sample -> nowNanos - sample.atNanos() >= WINDOW_NANOS);
+        if (nanos >= STALL_NANOS_MIN) {
+            samples.add(new Sample(nowNanos, nanos, stall));
+        } else if (nanos > 0) {
+            stall++;
+        }
+        return samples.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                Sample::stall, Collectors.summingDouble(Sample::meanWaitNanos)))
+                .values()
+                .stream()
+                .sorted(Comparator.reverseOrder())
+                .skip(IGNORED)
+                .mapToLong(waitNanos -> (long) (waitNanos / 1_000))
+                .sum();
     }
 }

@@ -82,11 +82,13 @@ public final class SpeedMonitor {
     private final Map<NodeId, ClusterNode> nodes = new TreeMap<>();
     private final Map<NodeId, Received> reports = new TreeMap<>();
     private final RecentMedian processor = new RecentMedian();
-    private final RecentStalls stalls = new RecentStalls();
     private final RecentMedian turn = new RecentMedian();
     private final RecentMedian disk = new RecentMedian();
     private final RecentMedian network = new RecentMedian();
     private final RecentMedian calls = new RecentMedian();
+    private final RecentStalls processorStalls = new RecentStalls();
+    private final RecentStalls diskStalls = new RecentStalls();
+    private final RecentStalls networkStalls = new RecentStalls();
     private final SlowState state = new SlowState();
     private final ReturnSteps steps;
     private List<NodeId> others = List.of();
@@ -177,15 +179,17 @@ public final class SpeedMonitor {
     }
 
     private void judge(Sample sample, long nowNanos) {
+        long stallMicros = add(processorStalls, sample.stallNanos(), nowNanos);
         speed =
                 new NodeSpeed(
-                        processor.add(sample.processorNanos(), nowNanos)
-                                + stalls.add(sample.stallNanos(), nowNanos),
-                        disk.add(sample.syncNanos(), nowNanos),
-                        network.add(roundTripNanos, nowNanos),
+                        processor.add(sample.processorNanos(), nowNanos) + stallMicros,
+                        disk.add(sample.syncNanos(), nowNanos)
+                                + add(diskStalls, sample.syncNanos(), nowNanos),
+                        network.add(roundTripNanos, nowNanos)
+                                + add(networkStalls, roundTripNanos, nowNanos),
                         calls.add(sample.callNanos(), nowNanos));
         roundTripNanos = 0;
-        long turnMicros = turn.add(sample.turnNanos(), nowNanos);
+        long turnMicros = turn.add(sample.turnNanos(), nowNanos) + stallMicros;
         state.update(
                 Arrays.stream(Slowness.Cause.values())
                         .flatMap(cause -> slowness(cause, turnMicros).stream())
@@ -203,6 +207,11 @@ public final class SpeedMonitor {
                                 <= COLD_FACTOR * median(ofOthers) + COLD_EXCESS_MICROS;
         boolean isIdle = ofOthers.length == 0 && speed.callMicros() == 0;
         steps.advance(holds && !state.isSuspect(), isIdle, nowNanos);
+    }
+
+    /** The stalls of a process that starts do not count against it later. */
+    private long add(RecentStalls stalls, long nanos, long nowNanos) {
+        return ticks < START_TICKS ? 0 : stalls.add(nanos, nowNanos);
     }
 
     /** A sync and a round trip include waits of the own threads, which the cause must exceed. */

@@ -159,8 +159,6 @@ class SpeedMonitorTest {
         startWarm();
         samples.put(
                 FIRST, new Sample(900 * MILLI, 900 * MILLI, 900 * MILLI, 900 * MILLI, 900 * MILLI));
-        tick();
-        samples.put(FIRST, new Sample(900 * MILLI, 900 * MILLI, 900 * MILLI, 900 * MILLI, MILLI));
         run(1);
         samples.clear();
         run(3);
@@ -186,7 +184,42 @@ class SpeedMonitorTest {
         stall(6, 300 * MILLI);
         assertOnlyFirstIsSlow(Slowness.Cause.PROCESSOR);
 
-        run(20);
+        run(25);
+        assertThat(seenByOther().slow()).isEmpty();
+    }
+
+    @Test
+    void aNetworkThatIsSlowForASecondInThreeIsSlow() {
+        startWarm();
+        for (int i = 0; i < 6; i++) {
+            roundTripOfFirst = 100 * MILLI;
+            run(1);
+            roundTripOfFirst = MILLI;
+            run(2);
+        }
+
+        assertOnlyFirstIsSlow(Slowness.Cause.NETWORK);
+    }
+
+    @Test
+    void aDiskThatIsSlowForASecondInThreeIsSlow() {
+        startWarm();
+        for (int i = 0; i < 6; i++) {
+            samples.put(FIRST, new Sample(MILLI, MILLI / 10, 100 * MILLI, 2 * MILLI, MILLI));
+            run(1);
+            samples.clear();
+            run(2);
+        }
+
+        assertOnlyFirstIsSlow(Slowness.Cause.DISK);
+    }
+
+    @Test
+    void theStallsOfAStartDoNotCountLater() {
+        start(0, true);
+        stall(9, 300 * MILLI);
+        run(6);
+
         assertThat(seenByOther().slow()).isEmpty();
     }
 
