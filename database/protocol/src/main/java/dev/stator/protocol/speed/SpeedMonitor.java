@@ -26,7 +26,8 @@ import java.util.function.ToLongFunction;
  * nodes act on one verdict. A figure is too high if it is {@link #FACTOR} times the median of the
  * other nodes, and {@link #EXCESS_MICROS} above it. Of two others the slower counts. So nobody is
  * slow where all are, or where half of them are. While fewer than two others report, no node
- * becomes slow, and a slow one is compared with their last median.
+ * becomes slow, and a slow one is compared with their last median, or with the one that is left if
+ * that is higher.
  *
  * <p>The figures do not grow with a node's share of the requests. Otherwise a hot partition would
  * make one node after the other seem slow.
@@ -217,15 +218,13 @@ public final class SpeedMonitor {
     /** A sync and a round trip include waits of the own threads, which the cause must exceed. */
     private Optional<Slowness> slowness(Slowness.Cause cause, long turnMicros) {
         long[] ofOthers = figuresOfOthers(other -> other.micros(cause));
-        long usual =
-                ofOthers.length >= OTHERS_MIN
-                        ? median(ofOthers)
-                        : state.slowness()
-                                .filter(it -> it.cause() == cause)
-                                .map(Slowness::usualMicros)
-                                .orElse(0L);
-        if (usual == 0) {
-            return Optional.empty();
+        long usual = ofOthers.length == 0 ? 0 : median(ofOthers);
+        if (ofOthers.length < OTHERS_MIN) {
+            Optional<Slowness> verdict = state.slowness().filter(it -> it.cause() == cause);
+            if (verdict.isEmpty()) {
+                return Optional.empty();
+            }
+            usual = Math.max(usual, verdict.get().usualMicros());
         }
         long explained =
                 switch (cause) {

@@ -266,6 +266,18 @@ class SpeedMonitorTest {
     }
 
     @Test
+    void aNodeIsNotSlowOnceTheOnlyOtherOneIsAsSlow() {
+        startWarm();
+        samples.put(FIRST, SLOW_DISK);
+        run(5);
+        monitors.remove(nodes.get(1));
+        samples.put(nodes.getLast(), SLOW_DISK);
+        run(20);
+
+        assertThat(seenByOther().slow()).isEmpty();
+    }
+
+    @Test
     void theVerdictOfASilentNodeEnds() {
         startWarm();
         samples.put(FIRST, SLOW_DISK);
