@@ -1,6 +1,6 @@
 // Generated from the records of OperatorCall. Do not edit.
 
-interface Nodes {
+interface Nodes extends Partial<Level> {
   Nodes: Array<ListedNode>;
   HeardBy?: string;
 }
@@ -16,6 +16,7 @@ interface ListedNode extends Partial<Disk>, Partial<CountedReplicas> {
   ClientUrl?: string;
   LoadPercent?: number;
   Answers?: boolean;
+  Build?: Build;
 }
 
 interface Disk {
@@ -26,6 +27,18 @@ interface Disk {
 interface CountedReplicas {
   WholeReplicas: number;
   DamagedReplicas: number;
+}
+
+interface Build {
+  Version: string;
+  Commit?: string;
+  HighestLevel: number;
+  OfferedLevel: number;
+}
+
+interface Level {
+  FeatureLevel: number;
+  RolloutAccounts: Array<string>;
 }
 
 interface Groups {

@@ -91,7 +91,7 @@ async function listNodes(signal, partial) {
   let isWaiting = true;
   const timer = setTimeout(() => asHeard().then(showEarly, () => {}), EARLY_MILLIS);
   try {
-    return await callAsOperator('ListNodes', {}, signal);
+    return await callAsOperator('ListNodes', { WithBuilds: true }, signal);
   } catch (error) {
     if (isError(error, 'NoAnswer')) {
       throw error;

@@ -74,14 +74,21 @@ export const lackingReplicas = (node) =>
 /** @param {ListedNode} node */
 export const nodeStatus = (node) => (node.Answers && node.State !== 'AWAY' ? status(node.State) : badge('Down', 'bad'));
 
+/** @param {Build} build */
+const offeredLevel = ({ OfferedLevel, HighestLevel }) =>
+  OfferedLevel < HighestLevel ? `${OfferedLevel} of ${HighestLevel}, held by its configuration` : `${OfferedLevel}`;
+
 /** @param {ListedNode} node @returns {[string, View][]} */
 export function nodeFacts(node) {
+  const { Build } = node;
   const lacking = lackingReplicas(node);
   const replicas = html`${count(node.Replicas)} ${lacking > 0 && badge(`${count(lacking)} unhealthy`, 'warn')}`;
   return [
     ['Roles', node.Roles.join(', ') + (node.Rack ? ` in rack ${node.Rack}` : '')],
     ['Replicas', node.Answers || lacking > 0 ? replicas : '–'],
     ['Leader of', node.Answers ? counted(node.Leads, 'partition') : '–'],
+    ['Build', Build ? Build.Version + (Build.Commit ? ` (${Build.Commit})` : '') : '–'],
+    ['Offers level', Build ? offeredLevel(Build) : '–'],
   ];
 }
 

@@ -2,7 +2,7 @@ import { h } from 'preact';
 import { bytes, words } from '../ui/format.js';
 import { listing } from '../ui/grid.js';
 import { html } from '../ui/html.js';
-import { badge, bar, card, facts, heading, notice, shown } from '../ui/parts.js';
+import { badge, bar, card, facts, heading, manualLink, notice, shown } from '../ui/parts.js';
 import { nodeLink, ownerName, useListing, useNodes } from './calls.js';
 import { nodeFacts, NodePage, nodeStatus } from './node.js';
 
@@ -62,10 +62,21 @@ function UnhealthyPartitions() {
   );
 }
 
+/** @param {OperatorCallAnswers['ListNodes']} answer */
+function levelNotice({ Nodes: all, FeatureLevel: level = Infinity, RolloutAccounts: rollouts = [] }) {
+  const isBehind = all.some((node) => (node.Build?.HighestLevel ?? 0) > level);
+  const hold = rollouts.length > 0 ? 'A rollout holds the cluster at' : 'The cluster is still at';
+  return (
+    (isBehind || rollouts.length > 0) &&
+    notice(html`${hold} feature level ${level}. ${manualLink('operate/upgrade', 'Finish the upgrade')}.`, 'warn')
+  );
+}
+
 function NodeList() {
   const nodes = useNodes();
   return html`${heading('Nodes', 'Each partition has a replica in each of three zones. Choose a node for its metrics.')}
-  ${shown(nodes, ({ Nodes: all, HeardBy }) => [
+  ${shown(nodes, ({ Nodes: all, HeardBy, ...level }) => [
+    levelNotice({ Nodes: all, ...level }),
     HeardBy && notice(`The control plane is unreachable. This is the view of node ${HeardBy}.`, 'bad'),
     html`<div class="zones">
       ${[...new Set(all.map((node) => node.Zone))].sort().map((zone) => html`<div><h2>Zone ${zone}</h2>${all.filter((node) => node.Zone === zone).map(nodeCard)}</div>`)}

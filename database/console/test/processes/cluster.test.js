@@ -73,6 +73,8 @@ test('the note on hot keys holds while Contributor Insights is on and the table 
 
 test('a node below the feature level is called too old, and the others answer', async () => {
   await visit(page, 'nodes');
+  await see(page, 'The cluster is still at feature level 9');
+  await see(page, 'Offers level');
   await page.getByRole('link', { name: 'c', exact: true }).click();
   await see(page, 'Node c is too old to report');
   await see(page, `${HOST}:${rpcPort('c')}`);

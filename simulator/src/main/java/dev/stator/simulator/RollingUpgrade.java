@@ -8,16 +8,20 @@ import dev.stator.simulator.cluster.SimulatedCluster;
 import dev.stator.simulator.cluster.SimulatedNode;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
+import dev.stator.simulator.workload.HoldClient;
+import dev.stator.simulator.workload.Workload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
  * An operator who restarts one node after the other with the newest version. The operator waits
  * until a node runs again, but not for a healthy cluster, so restarts and faults overlap. For a
  * rollback, the operator stops before the last node, gives some nodes the released version again,
- * and then begins again.
+ * and then begins again. Half of these operators hold the level as a rollout does, and so go back
+ * only after the last node.
  */
 final class RollingUpgrade {
     private static final long SECOND = 1_000_000_000L;
@@ -44,6 +48,9 @@ final class RollingUpgrade {
     private final long pauseNanosMax;
     private long dueNanos;
     private boolean skipsPauses;
+    private final boolean holds;
+    private Optional<HoldClient> hold = Optional.empty();
+    private boolean isDone;
 
     /** The start count at which the first waiting node was asked to stop; zero until it is. */
     private long stoppedStart;
@@ -61,8 +68,10 @@ final class RollingUpgrade {
         this.random = simulation.split();
         List<SimulatedNode> nodes = new ArrayList<>(cluster.nodes());
         Collections.shuffle(nodes, random);
+        this.holds = rollsBack && random.nextBoolean();
         if (rollsBack) {
-            List<SimulatedNode> early = nodes.subList(0, 1 + random.nextInt(nodes.size() - 1));
+            List<SimulatedNode> early =
+                    nodes.subList(0, holds ? nodes.size() : 1 + random.nextInt(nodes.size() - 1));
             early.forEach(node -> waiting.add(new Restart(node, FeatureLevel.HIGHEST)));
             Collections.shuffle(early, random);
             early.subList(0, 1 + random.nextInt(early.size()))
@@ -74,10 +83,15 @@ final class RollingUpgrade {
         versions.beginAt(fromLevel);
     }
 
-    void start() {
+    void start(Workload workload) {
         simulation.note("the upgrade from feature level " + fromLevel + " begins");
         pause();
-        poll();
+        if (holds) {
+            hold = Optional.of(new HoldClient(workload, random.split()));
+            hold.get().hold(this::poll);
+        } else {
+            poll();
+        }
     }
 
     private void pause() {
@@ -91,6 +105,11 @@ final class RollingUpgrade {
         }
         if (!waiting.isEmpty()) {
             simulation.after(POLL_NANOS, this::poll);
+        } else if (hold.isPresent()) {
+            simulation.happened(RareEvent.LEVEL_HELD);
+            hold.get().release(() -> isDone = true);
+        } else {
+            isDone = true;
         }
     }
 
@@ -124,15 +143,19 @@ final class RollingUpgrade {
         pause();
     }
 
-    /** A rollback is possible only while a node that is not draining has the released version. */
+    /**
+     * A rollback is possible only during a hold, or while a node that is not draining has the
+     * released version.
+     */
     private boolean isLevelHeld() {
-        return versions.members().stream()
-                .anyMatch(node ->
-                        versions.offeredBy(node) == fromLevel
-                                && node.knownNodes()
-                                        .find(node.id())
-                                        .filter(listed -> !listed.isDraining())
-                                        .isPresent());
+        return holds
+                || versions.members().stream()
+                        .anyMatch(node ->
+                                versions.offeredBy(node) == fromLevel
+                                        && node.knownNodes()
+                                                .find(node.id())
+                                                .filter(listed -> !listed.isDraining())
+                                                .isPresent());
     }
 
     /** Upgrades the remaining nodes without pauses, once the faults have stopped. */
@@ -141,7 +164,7 @@ final class RollingUpgrade {
             simulation.happened(RareEvent.LEVEL_RISEN_AMONG_FAULTS);
         }
         skipsPauses = true;
-        simulation.runUntil(waiting::isEmpty, FINISH_NANOS_MAX);
+        simulation.runUntil(() -> isDone, FINISH_NANOS_MAX);
         if (!waiting.isEmpty() && !simulation.stopped()) {
             violations.add(
                     Property.UPGRADE,

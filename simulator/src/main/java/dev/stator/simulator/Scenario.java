@@ -288,7 +288,7 @@ final class Scenario {
             nemesis.damageChangeLogs();
         }
         archive.ifPresent(ArchivedHistory::startFaults);
-        upgrade.ifPresent(RollingUpgrade::start);
+        upgrade.ifPresent(operator -> operator.start(workload));
         throttling.filter(_ -> !has(Feature.GRAY_FAILURE)).ifPresent(ThrottledHistory::start);
     }
 

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -128,7 +129,12 @@ class ReferenceTest {
         assertThat(found("\\b(STATOR_[A-Z_]+|TRAINING_[A-Z_]+)", scripts.toString()))
                 .containsExactlyInAnyOrderElementsOf(
                         Stream.of(EnvironmentVariable.values())
-                                .filter(it -> it != EnvironmentVariable.STATOR_FAULT_SEED)
+                                .filter(it ->
+                                        !Set.of(
+                                                        EnvironmentVariable.STATOR_FAULT_SEED,
+                                                        EnvironmentVariable.STATOR_NODE,
+                                                        EnvironmentVariable.STATOR_ZONE)
+                                                .contains(it))
                                 .map(EnvironmentVariable::name)
                                 .toList());
     }

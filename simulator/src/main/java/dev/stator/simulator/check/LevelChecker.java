@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks an upgrade. No node is sent a message that its version cannot read. Nothing is written or
  * sent above the level in force, which the checker reads from the system group. The level rises
- * only when every node runs a version that knows it.
+ * only when every node runs a version that knows it, and no rollout holds it.
  *
  * <p>In every history it also checks that no message declares the level of a release that cannot
  * read it.
@@ -43,6 +43,7 @@ public final class LevelChecker implements ShardMonitor {
 
     private final Violations violations;
     private int inForce = FeatureLevel.HIGHEST;
+    private boolean isHeld;
 
     /** Null unless the history is an upgrade. */
     private @Nullable SimulatedCluster upgraded;
@@ -55,6 +56,11 @@ public final class LevelChecker implements ShardMonitor {
     public void monitorUpgrade(SimulatedCluster cluster, int level) {
         upgraded = cluster;
         inForce = level;
+    }
+
+    /** A hold counts from its acknowledgement until its end is asked for. */
+    public void setHeld(boolean held) {
+        isHeld = held;
     }
 
     void sent(Envelope envelope) {
@@ -171,6 +177,11 @@ public final class LevelChecker implements ShardMonitor {
             return;
         }
         inForce = level;
+        if (isHeld) {
+            violations.add(
+                    Property.FEATURE_LEVEL,
+                    "level %d comes into force while it is held".formatted(level));
+        }
         NodeVersions versions = upgraded.versions();
         for (SimulatedNode node : versions.members()) {
             if (versions.offeredBy(node) < level) {

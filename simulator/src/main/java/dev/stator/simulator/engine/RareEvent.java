@@ -149,6 +149,7 @@ public enum RareEvent {
     UPGRADED_FROM_FIRST_LEVEL("a cluster of the first feature level comes to the highest"),
     UPGRADED_FROM_LATER_LEVEL("a cluster of a later released level comes to the highest"),
     NODE_ROLLED_BACK("an upgraded node runs the released version again"),
+    LEVEL_HELD("a hold keeps the feature level while all nodes are upgraded and some go back"),
     LEVEL_RISEN_AMONG_FAULTS(
             "the feature level of an upgraded cluster rises before the faults stop"),
     MESSAGE_KEPT_FROM_OLDER("a transport keeps a message from a node of an older version"),

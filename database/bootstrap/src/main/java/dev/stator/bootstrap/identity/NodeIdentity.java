@@ -109,8 +109,7 @@ public record NodeIdentity(UUID id, boolean initialized, int level) {
         int version = content.length < Integer.BYTES ? 0 : bytes.getInt();
         int level = version - VERSION_BEFORE_LEVELS;
         if (level < 1 || level > FeatureLevel.HIGHEST) {
-            throw new OtherFormatException(
-                    FILE_NAME, version, VERSION_BEFORE_LEVELS + FeatureLevel.HIGHEST);
+            throw OtherFormatException.ofLevel(level, FeatureLevel.HIGHEST);
         }
         if (content.length != CONTENT_BYTES) {
             throw new DamagedFileException(FILE_NAME, "its length is " + content.length);

@@ -53,6 +53,7 @@ import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * One term of leadership of an auto-admin. It wires the features of the control plane to one {@link
@@ -175,6 +176,11 @@ final class AdminTerm {
                         });
     }
 
+    private ControlCall.Remarks remarks() {
+        return new ControlCall.Remarks(
+                Stream.concat(tables.remarks().stream(), nodes.remark().stream()).toList());
+    }
+
     void tick() {
         context.partition().expire();
         context.changeQueue().expire();
@@ -240,7 +246,8 @@ final class AdminTerm {
             case ControlCall.CheckArchive check -> archive.check(check, reply);
             case ControlCall.ListEvents _ ->
                     context.answerAsLeader(context.eventLog()::list, reply);
-            case ControlCall.ListRemarks list -> tables.answer(list, reply);
+            case ControlCall.ListRemarks list ->
+                    context.answerAsLeader(() -> AdminResponse.Answered.to(list, remarks()), reply);
             case ControlCall.AboutBackups<?> about -> backups.answer(about, reply);
         }
     }

@@ -17,12 +17,12 @@ public interface Connection {
         private static final int OK = 200;
         private static final int MESSAGE_CHARS_MAX = 160;
 
-        boolean isSuccess() {
+        public boolean isSuccess() {
             return status == OK;
         }
 
         /** A body that is not JSON has no parts. */
-        Json json() {
+        public Json json() {
             return Json.of(body).orElse(Json.missing());
         }
 
@@ -31,7 +31,7 @@ public interface Connection {
         }
 
         /** Describes an error in one line. */
-        String error() {
+        public String error() {
             String message = ErrorAnswer.of(body).message();
             return errorType().isEmpty()
                     ? "HTTP status " + status

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.Objects;
 import picocli.CommandLine.IVersionProvider;
 
@@ -25,17 +26,19 @@ public record VersionLines(String command, Class<?> program) implements IVersion
     }
 
     @Override
-    public String[] getVersion() throws IOException {
+    public String[] getVersion() {
         return new String[] {
             command + " " + versionOf(program),
-            "commit " + commit(),
+            "commit " + commitOf(program),
             "feature level " + FEATURE_LEVEL
         };
     }
 
-    private String commit() throws IOException {
+    public static String commitOf(Class<?> program) {
         try (InputStream file = program.getResourceAsStream(COMMIT)) {
             return file == null ? "unknown" : new String(file.readAllBytes(), UTF_8).strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

@@ -436,6 +436,13 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
                     "The node cannot write its history of availability to disk, and keeps the newest part in memory.",
                     "Remove the cause that the alarm names. If the directory could not be opened, restart the node.",
                     List.of("the history of availability is only in memory"))),
+    UPGRADE_UNFINISHED(
+            "UpgradeUnfinished",
+            Severity.WARNING,
+            86_400,
+            new Help(
+                    "For a day, the cluster has had a lower feature level than the node's build knows. The features of the new level are not in use.",
+                    "[Finish the upgrade, or go back](../operate/upgrade.md).")),
     AUDIT_LOG_FAILS(
             "AuditLogFails",
             Severity.WARNING,

@@ -305,6 +305,11 @@ final class RoutedContext implements OperationContext {
     }
 
     @Override
+    public boolean isOperator() {
+        return run.caller().principal().isOperator();
+    }
+
+    @Override
     public String principalArn() {
         return run.caller().principal().iamArn();
     }

@@ -142,13 +142,17 @@ public record RouterEnvironment(
         throw new IllegalArgumentException("not of the cluster: " + address);
     }
 
-    /** Returns the nodes that get a request. The nodes of one process share a monitor. */
+    /**
+     * Returns the nodes that get a request; an empty name asks all for their diagnostics. The nodes
+     * of one process share a monitor.
+     */
     List<ClusterNode> recipientsOf(AdminRequest.ToEachNode request) {
         if (inOneProcess && request instanceof AdminRequest.ToEachMonitor) {
             return nodes.subList(0, 1);
         }
         return switch (request) {
-            case AdminRequest.ForwardedToMonitor(MonitorCall.DescribeDiagnostics requested) ->
+            case AdminRequest.ForwardedToMonitor(MonitorCall.DescribeDiagnostics requested)
+                    when !requested.nodeName().isEmpty() ->
                     only(requested.nodeName());
             case AdminRequest.ForwardedToMonitor(MonitorCall.DescribeNodeMetrics requested) ->
                     only(requested.nodeName());

@@ -300,6 +300,11 @@ public final class FakeCluster {
         }
 
         @Override
+        public boolean isOperator() {
+            return true;
+        }
+
+        @Override
         public String principalArn() {
             return callerArn();
         }

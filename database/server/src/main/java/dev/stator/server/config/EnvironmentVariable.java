@@ -25,7 +25,12 @@ public enum EnvironmentVariable {
             "The value of --host when Stator is started with the command line of DynamoDB Local."),
     STATOR_FAULT_SEED(
             "none",
-            "The value of --fault-seed if that flag is not given. It also reaches the server that a helper for tests starts.");
+            "The value of --fault-seed if that flag is not given. It also reaches the server that a helper for tests starts."),
+    STATOR_NODE(
+            "none",
+            "'stator admin rollout' sets it for your commands, to the name of the node to restart."),
+    STATOR_ZONE(
+            "none", "'stator admin rollout' sets it for your commands, to the zone of that node.");
 
     private final String defaultText;
     private final String help;

@@ -221,6 +221,13 @@ public final class Setting<T> {
                     .help(
                             "Keep the cluster at or below this feature level, so that an upgrade can be rolled back. A cluster that forms below level 7 has one node shard.")
                     .orElse(Integer.toString(FeatureLevel.HIGHEST));
+    public static final Setting<Integer> SHUTDOWN_DELAY_SECONDS =
+            key("shutdownDelay", Parsers.number("SECONDS", 0, 300))
+                    .only(Command.NODE)
+                    .notSecret()
+                    .help(
+                            "After SIGTERM, fail GET /ready and keep serving for this many seconds, from 0 to 300. Make it longer than your load balancer needs to take the node out.")
+                    .orElse("0");
     public static final Setting<Integer> ZONE_ROUND_TRIP_MILLIS =
             key(
                             "zoneRoundTrip",

@@ -60,6 +60,7 @@ public final class HealthMonitor implements AutoCloseable {
     private final BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane;
     private final ExpectedReplicas expected = new ExpectedReplicas();
     private final KnownLosses losses = new KnownLosses();
+    private final UpgradeStatus upgrade;
     private final QuorumLoss controlPlaneQuorum = new QuorumLoss("the control plane");
     private final QuorumLoss partitionQuorum = new QuorumLoss("all its partitions");
     private final Deque<String> unsent = new ConcurrentLinkedDeque<>();
@@ -80,6 +81,7 @@ public final class HealthMonitor implements AutoCloseable {
         this.nodes = nodes;
         this.reachability = reachability;
         this.controlPlane = controlPlane;
+        this.upgrade = new UpgradeStatus(nodes);
     }
 
     public void start() {
@@ -98,19 +100,24 @@ public final class HealthMonitor implements AutoCloseable {
         return expected;
     }
 
+    UpgradeStatus upgrade() {
+        return upgrade;
+    }
+
     KnownLosses losses() {
         return losses;
     }
 
     /**
-     * Returns the alarm conditions for a lost quorum, lost backups and blocked deletions. Any
-     * thread may call it.
+     * Returns the alarm conditions for a lost quorum, lost backups, blocked deletions and an
+     * unfinished upgrade. Any thread may call it.
      */
     List<Condition> conditions() {
         return Stream.of(
                         controlPlaneQuorum.condition().or(partitionQuorum::condition),
                         losses.condition(),
-                        losses.deletion())
+                        losses.deletion(),
+                        upgrade.condition())
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -157,6 +164,9 @@ public final class HealthMonitor implements AutoCloseable {
         checkPartitions(unreachable);
         if (probes || runsArchiver()) {
             losses.update(ask(KnownLosses.REQUEST));
+        }
+        if (isDue) {
+            upgrade.update(this::ask);
         }
         if (!expected.isComplete()) {
             updateExpected();

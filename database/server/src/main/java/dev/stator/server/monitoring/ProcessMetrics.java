@@ -94,8 +94,8 @@ public final class ProcessMetrics {
         OverloadMetrics.addTo(all, nodes);
         for (NodeRuntime node : nodes) {
             all.add(Metric.NODE_RUNNING, node.isRunning(), node.name());
-            all.add(Metric.FEATURE_LEVEL, node.featureLevel(), node.name());
         }
+        health.upgrade().addTo(all);
         lostZones.forEach(zone -> all.add(Metric.NODE_RUNNING, false, "node-" + zone));
         statuses.forEach(node -> all.add(Metric.MEMDS_LOOKUPS, node.memDsLookups(), node.name()));
         addReplicas(all, statuses);

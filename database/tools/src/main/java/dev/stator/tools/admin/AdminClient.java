@@ -5,14 +5,22 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.stator.interchange.json.OperatorCallJson;
 import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
+import dev.stator.model.admin.BuildLines;
 import dev.stator.model.admin.ControlCall.ListRemarks;
 import dev.stator.model.admin.GroupCall.Group;
 import dev.stator.model.admin.GroupCall.Groups;
 import dev.stator.model.admin.GroupCall.ListGroups;
 import dev.stator.model.admin.GroupCall.ListPartitions;
 import dev.stator.model.admin.GroupCall.Partitions;
+import dev.stator.model.admin.MonitorCall.DescribeDiagnostics;
+import dev.stator.model.admin.MonitorCall.DescribeNodeMetrics;
+import dev.stator.model.admin.MonitorCall.Diagnostics;
 import dev.stator.model.admin.MonitorCall.ListAlarms;
+import dev.stator.model.admin.MonitorCall.RunningProcess;
+import dev.stator.model.admin.NodeCall.Build;
+import dev.stator.model.admin.NodeCall.Level;
 import dev.stator.model.admin.NodeCall.ListNodes;
+import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.Nodes;
 import dev.stator.model.admin.OperatorCall;
 import dev.stator.model.admin.ReplicationCall.ListReplication;
@@ -21,7 +29,9 @@ import dev.stator.model.admin.ReplicationCall.Replication;
 import dev.stator.model.admin.ScrubCall.ListScrubs;
 import dev.stator.model.admin.ScrubCall.Scrubs;
 import dev.stator.model.error.ApiException;
+import dev.stator.model.table.RolloutTable;
 import dev.stator.tools.admin.FailedCallException.NoQuorumException;
+import dev.stator.tools.admin.FailedCallException.RefusedCallException;
 import dev.stator.tools.admin.FailedCallException.UnsupportedCallException;
 import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.MalformedAnswerException;
@@ -35,6 +45,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -85,6 +97,54 @@ public record AdminClient(BlockingClient client) {
         } catch (NoQuorumException ofEarlierVersion) {
             return Optional.empty();
         }
+    }
+
+    /**
+     * Lists the nodes with their builds and the feature level. A router of the release of level 10
+     * does not add these, so its other calls are used. Older clusters tell no builds.
+     */
+    public Answered<Nodes> nodesWithBuilds() throws IOException, InterruptedException {
+        Answered<Nodes> listed = call(ListNodes.WITH_BUILDS);
+        if (listed.answer().level().isPresent()) {
+            return listed;
+        }
+        try {
+            Nodes nodes = withBuildsOfOlder(listed.answer());
+            return new Answered<>(nodes, OperatorCallJson.write(nodes).serialize());
+        } catch (RefusedCallException _) {
+            return listed;
+        }
+    }
+
+    private Nodes withBuildsOfOlder(Nodes nodes) throws IOException, InterruptedException {
+        Map<String, Build> builds = new LinkedHashMap<>();
+        long level = 0;
+        for (ListedNode node : nodes.nodes()) {
+            if (node.isAnswering()) {
+                if (level == 0) {
+                    level = process(node.name()).map(RunningProcess::featureLevel).orElse(0L);
+                }
+                Diagnostics told = ask(new DescribeDiagnostics(node.name()));
+                BuildLines.read(told.versions().orElse(""), told.settings().orElse(""), level)
+                        .ifPresent(build -> builds.put(node.name(), build));
+            }
+        }
+        if (level == 0) {
+            return nodes;
+        }
+        Set<String> accounts = new TreeSet<>();
+        partitions(
+                Optional.of(RolloutTable.NAME),
+                page ->
+                        page.partitions().stream()
+                                .filter(partition -> partition.table().equals(RolloutTable.NAME))
+                                .forEach(partition -> accounts.add(partition.account())));
+        return nodes.with(new Level(level, List.copyOf(accounts)), builds);
+    }
+
+    /** Describes a node's process; empty if it does not answer. */
+    public Optional<RunningProcess> process(String node) throws IOException, InterruptedException {
+        return ask(new DescribeNodeMetrics(node, 1)).process();
     }
 
     /** Takes the pages of a listing, of which a large cluster has more than fit into memory. */

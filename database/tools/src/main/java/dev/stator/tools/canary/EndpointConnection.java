@@ -10,11 +10,11 @@ import java.io.IOException;
  * The connection of one round. Each round opens a new one, to detect a server that no longer
  * accepts connections.
  */
-final class EndpointConnection implements Connection, AutoCloseable {
+public final class EndpointConnection implements Connection, AutoCloseable {
     private final BlockingClient tables;
     private final BlockingClient streams;
 
-    EndpointConnection(ClientLoop loop, CanaryPlan.Target target, Credentials credentials) {
+    public EndpointConnection(ClientLoop loop, CanaryPlan.Target target, Credentials credentials) {
         tables = new BlockingClient(loop, target.tables(), credentials, TIMEOUT_SECONDS);
         streams =
                 target.streams().uri().equals(target.tables().uri())

@@ -70,7 +70,12 @@ final class AdminCommand {
                         new NodeCommands.DrainCommand(terminal, "drain", true).commandLine(),
                         new NodeCommands.DrainCommand(terminal, "undrain", false).commandLine(),
                         new NodeCommands.ReplaceCommand(terminal).commandLine(),
-                        new NodeCommands.RemoveCommand(terminal).commandLine(),
+                        new NodeCommands.RemoveCommand(terminal).commandLine()));
+        groups.put(
+                "Upgrades",
+                List.of(
+                        new RolloutCommand(out, environment).commandLine(),
+                        new FinishUpgradeCommand(out, environment).commandLine(),
                         new UpgradeCheckCommand(out, environment).commandLine()));
         groups.put(
                 "Tables and load",

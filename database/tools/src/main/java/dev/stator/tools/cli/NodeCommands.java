@@ -3,7 +3,6 @@ package dev.stator.tools.cli;
 import dev.stator.model.admin.ControlCall.ListEvents;
 import dev.stator.model.admin.NodeCall;
 import dev.stator.model.admin.NodeCall.DrainNode;
-import dev.stator.model.admin.NodeCall.ListNodes;
 import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.model.admin.NodeCall.ReplaceNode;
 import dev.stator.tools.admin.AdminClient;
@@ -28,14 +27,15 @@ final class NodeCommands {
             super(
                     terminal,
                     "nodes",
-                    "Lists the nodes, with their replicas, free disk space and load.",
+                    "Lists the nodes, with their replicas, free disk space, load and build.",
+                    "Each build is shown with its commit and its highest feature level. A node offers a lower level if its configuration has featureLevel. Builds below level 10 are not shown.",
                     "The state 'down' means that the node has stopped or is unreachable. In JSON it is AWAY. Without a quorum, the command shows which nodes the endpoint's node can reach, and exits with 1.");
         }
 
         @Override
         int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
             try {
-                return print(client.call(new ListNodes(false)), asJson, NodeTable::of);
+                return print(client.nodesWithBuilds(), asJson, NodeTable::of);
             } catch (NoQuorumException e) {
                 client.nodesByReachability()
                         .ifPresent(listed -> print(listed, asJson, NodeTable::of));

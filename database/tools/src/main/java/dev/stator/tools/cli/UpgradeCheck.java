@@ -4,6 +4,7 @@ import dev.stator.interchange.canary.Connection;
 import dev.stator.model.admin.MonitorCall.DescribeAvailability;
 import dev.stator.model.admin.NodeCall.ListNodes;
 import dev.stator.model.admin.NodeCall.ListedNode;
+import dev.stator.model.admin.NodeCall.Nodes;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.admin.FailedCallException.RefusedCallException;
 import dev.stator.tools.admin.FailedCallException.UnsupportedCallException;
@@ -99,7 +100,8 @@ final class UpgradeCheck implements AutoCloseable {
         Endpoint first = plan.targets().getFirst().tables();
         requireHealth(first, _ -> {});
         requireKeysOfAllOrNone();
-        List<ListedNode> nodes = ask(first, client -> client.ask(new ListNodes(false))).nodes();
+        Nodes listed = ask(first, AdminClient::nodesWithBuilds).answer();
+        List<ListedNode> nodes = listed.nodes();
         Path file = settings.stateFile().orElseGet(() -> fileOf(nodes));
         Baseline stored = Baseline.read(file, Instant.now());
         Baseline baseline = settings.accepts() ? Baseline.none() : stored;
@@ -127,7 +129,7 @@ final class UpgradeCheck implements AutoCloseable {
                 settings.accepts()
                         ? List.of()
                         : baseline.regressions(sample, settings.latencyFactor());
-        UpgradeResult result = UpgradeResult.of(failures, regressions, notes, sample);
+        UpgradeResult result = UpgradeResult.of(failures, regressions, notes, sample).with(listed);
         if (result.verdict() == Verdict.GO) {
             baseline.with(sample, Instant.now()).write(file);
         }

@@ -75,7 +75,8 @@ final class UpgradeCheckCommand implements Callable<Integer> {
                 .description(
                         "Run it before the first restart and after each one, with the endpoints of all routers. It checks the health, tries a made-up key to see that all routers or none require keys, runs a canary through each endpoint, and compares errors and latency with the first and the last check that passed. The canary creates and deletes a table stator-canary-* in the operator's account, so the key needs all rights to such tables. It must finish its 11 rounds within 30 s. The nodes' own figures cover the last two minutes at most.",
                         "Errors have risen if their share exceeds twice the earlier one plus 0.01 percent, with three failures or more. Latency has risen if the median exceeds twice the earlier one plus 5 ms, or the 99th percentile four times the earlier one plus 100 ms. Latency is compared only if both checks have 100 requests. The saved figures expire after a day.",
-                        "In JSON, Verdict is GO, WAIT or STOP, beside Reasons, Notes and Figures.")
+                        "It shows the nodes' builds and what holds the feature level, and warns if one more restart can raise that level.",
+                        "In JSON, Verdict is GO, WAIT or STOP, beside Reasons, Notes and Figures. If the cluster is healthy, Cluster has what 'stator admin nodes' gives, and Warning the warning, if any.")
                 .exitCodeList(exitCodes);
         return new CommandLine(spec);
     }

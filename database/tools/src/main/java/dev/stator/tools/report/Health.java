@@ -346,6 +346,19 @@ public final class Health {
                 : Status.UNHEALTHY;
     }
 
+    /** Returns the nodes that problems name. */
+    public Set<String> nodesAtFault() {
+        return problems.values().stream()
+                .map(Problem::node)
+                .filter(node -> !node.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Takes it out of the verdict that only some routers require keys. */
+    public void excludeKeys() {
+        problems.remove(new ProblemKey(Kind.ROUTER_WITHOUT_KEYS, ""));
+    }
+
     public boolean hasQuorum() {
         return !problems.containsKey(new ProblemKey(Kind.NO_QUORUM, ""));
     }

@@ -49,6 +49,7 @@ public final class NodeTable {
                     .ifPresent(url ->
                             lines.add("node %s has the clientUrl %s".formatted(node.name(), url)));
         }
+        lines.addAll(new LevelLines(page).lines());
         reachability(page).ifPresent(lines::add);
         return String.join(System.lineSeparator(), lines);
     }

@@ -9,8 +9,9 @@ import dev.stator.controlplane.autoadmin.records.TableRecords.Trait;
 import java.util.stream.Stream;
 
 /**
- * Raises the cluster's feature level if every node offers a higher one, and tells the host which
- * level is in force.
+ * Raises the cluster's feature level if every node offers a higher one and no rollout holds it, and
+ * tells the host which level is in force. It runs in the queue of changes, so it sees every hold
+ * whose table has been created.
  */
 final class LevelTask implements ChangeQueue.Task {
     private final AdminContext context;
@@ -28,13 +29,18 @@ final class LevelTask implements ChangeQueue.Task {
     @Override
     public void start() {
         int offered = host.offeredLevel();
-        if (offered > records.level()) {
+        if (mayRaise(context, offered)) {
             records.raise(
                     records.clusterLevel().raisedTo(offered, afterAllShardsMillis()),
                     this::written);
         } else {
             end();
         }
+    }
+
+    static boolean mayRaise(AdminContext context, int offered) {
+        return offered > context.records().level()
+                && context.tables().with(Trait.HOLDS_LEVEL).isEmpty();
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.stator.model.admin.NodeCall;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
+import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.messages.StreamRepairMessage.NeedReported;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
@@ -112,15 +113,25 @@ public final class NodeAdmin {
         feed.tick();
     }
 
+    /** Returns a reminder if the cluster is below this version's feature level. */
+    public Optional<String> remark() {
+        int level = context.records().level();
+        return level < FeatureLevel.HIGHEST
+                ? Optional.of(
+                        "an upgrade from feature level %d to %d is not finished; 'stator admin nodes' says what holds it"
+                                .formatted(level, FeatureLevel.HIGHEST))
+                : Optional.empty();
+    }
+
     /** Queues a task that raises the feature level if it can, and tells the host the level. */
     public void updateLevel() {
         isUpdatingLevel = true;
         context.changeQueue().submit(new LevelTask(context, () -> isUpdatingLevel = false));
     }
 
-    /** Raises the feature level if all nodes offer a higher one. */
+    /** Raises the feature level if all nodes offer a higher one, unless it is held. */
     public void raiseLevelIfOffered() {
-        if (context.host().offeredLevel() > context.records().level() && !isUpdatingLevel) {
+        if (!isUpdatingLevel && LevelTask.mayRaise(context, context.host().offeredLevel())) {
             updateLevel();
         }
     }

@@ -2,6 +2,7 @@ package dev.stator.controlplane.autoadmin.records;
 
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.PartitionDescriptor;
+import dev.stator.model.table.RolloutTable;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
@@ -41,7 +42,9 @@ public final class TableRecords {
         RESTORING,
         DELETING,
         STREAMS,
-        IGNORED_POLICY;
+        IGNORED_POLICY,
+        /** The table is that of a rollout. */
+        HOLDS_LEVEL;
 
         private boolean isOf(TableRecord record) {
             return switch (this) {
@@ -52,6 +55,7 @@ public final class TableRecords {
                 case DELETING -> record.status() == TableStatus.DELETING;
                 case STREAMS -> !record.streams().isEmpty();
                 case IGNORED_POLICY -> !record.ignoredPolicies().isEmpty();
+                case HOLDS_LEVEL -> record.table().name().equals(RolloutTable.NAME);
             };
         }
     }

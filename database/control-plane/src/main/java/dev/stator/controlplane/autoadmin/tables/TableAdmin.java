@@ -4,7 +4,6 @@ import dev.stator.controlplane.autoadmin.context.AdminContext;
 import dev.stator.controlplane.autoadmin.records.GroupReplica;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
 import dev.stator.controlplane.autoadmin.records.TableRecords.Trait;
-import dev.stator.model.admin.ControlCall;
 import dev.stator.model.table.TableId;
 import dev.stator.model.table.TableStatus;
 import dev.stator.protocol.admin.AdminRequest;
@@ -100,25 +99,20 @@ public final class TableAdmin {
     }
 
     /** Names the policies that are stored, but not evaluated. */
-    public void answer(ControlCall.ListRemarks call, Consumer<AdminResponse> reply) {
-        context.answerAsLeader(() -> AdminResponse.Answered.to(call, ignoredPolicies()), reply);
-    }
-
-    private ControlCall.Remarks ignoredPolicies() {
+    public List<String> remarks() {
         List<String> all =
                 context.tables().with(Trait.IGNORED_POLICY).values().stream()
                         .flatMap(record -> record.ignoredPolicies().stream())
                         .toList();
         if (all.isEmpty()) {
-            return new ControlCall.Remarks(List.of());
+            return List.of();
         }
         int named = Math.min(all.size(), IGNORED_POLICIES_NAMED_MAX);
         String more = named < all.size() ? ", and " + (all.size() - named) + " more" : "";
-        return new ControlCall.Remarks(
-                List.of(
-                        "resource-based policies that an earlier version has stored are not evaluated until they are put again: "
-                                + String.join(", ", all.subList(0, named))
-                                + more));
+        return List.of(
+                "resource-based policies that an earlier version has stored are not evaluated until they are put again: "
+                        + String.join(", ", all.subList(0, named))
+                        + more);
     }
 
     public void create(AdminRequest.CreateTable request, Consumer<AdminResponse> reply) {

@@ -9,10 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.controlplane.autoadmin.SmallWorld;
 import dev.stator.model.admin.ControlCall.ListEvents;
+import dev.stator.model.admin.ControlCall.ListRemarks;
 import dev.stator.model.admin.NodeCall.DrainNode;
 import dev.stator.model.admin.NodeCall.RemoveNode;
 import dev.stator.model.admin.NodeCall.ReplaceNode;
 import dev.stator.model.key.PlacementKey;
+import dev.stator.model.table.RolloutTable;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminRequest.AddNode;
 import dev.stator.protocol.admin.AdminRequest.CreateTable;
@@ -184,5 +186,27 @@ class LevelsTest {
         world.offeredLevel = 6;
         world.run(500);
         assertThat(world.levelInForce).isEqualTo(6);
+    }
+
+    @Test
+    void theTableOfARolloutHoldsTheLevelUnderEveryAutoAdminUntilItIsDeleted() {
+        begin(10);
+        world.ask(new CreateTable(wanted(RolloutTable.NAME)));
+        world.offeredLevel = 11;
+        world.run(3_000);
+        world.lead(NODE_C);
+        world.run(3_000);
+        assertThat(world.levelInForce).isEqualTo(10);
+        assertThat(remarks()).contains("from feature level 10 to 11 is not finished");
+
+        world.ask(new DeleteTable(ACCOUNT, RolloutTable.NAME));
+        world.run(10_000);
+
+        assertThat(world.levelInForce).isEqualTo(11);
+        assertThat(remarks()).doesNotContain("not finished");
+    }
+
+    private String remarks() {
+        return world.ask(new ForwardedRead(new ListRemarks())).toString();
     }
 }

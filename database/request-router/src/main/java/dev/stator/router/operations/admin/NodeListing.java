@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Answers the calls about nodes, from what the control plane knows and what each node has just
@@ -37,8 +38,13 @@ final class NodeListing {
             context.askEachNode(
                     new AdminRequest.CountReplicas(),
                     answers -> context.answer(new OperatorResponse<>(call, fromAnswers(answers))));
+        } else if (call.withBuilds()) {
+            ask(
+                    new AdminRequest.ListNodes(),
+                    context,
+                    nodes -> BuildListing.add(nodes, context, answering(call, context)));
         } else {
-            ask(call, new AdminRequest.ListNodes(), context);
+            ask(new AdminRequest.ListNodes(), context, answering(call, context));
         }
     }
 
@@ -47,11 +53,16 @@ final class NodeListing {
         require(
                 !name.isEmpty() && name.length() <= NAME_LENGTH_MAX,
                 "NodeName must have 1 to " + NAME_LENGTH_MAX + " characters");
-        ask(call, ForwardedCalls.request(call, context), context);
+        ask(ForwardedCalls.request(call, context), context, answering(call, context));
+    }
+
+    private static Consumer<NodeCall.Nodes> answering(
+            NodeCall<NodeCall.Nodes> call, OperationContext context) {
+        return nodes -> context.answer(new OperatorResponse<>(call, nodes));
     }
 
     private static void ask(
-            NodeCall<NodeCall.Nodes> call, AdminRequest request, OperationContext context) {
+            AdminRequest request, OperationContext context, Consumer<NodeCall.Nodes> then) {
         ControlPlane.forward(
                 context,
                 request,
@@ -59,10 +70,7 @@ final class NodeListing {
                 reported ->
                         context.askEachNode(
                                 new AdminRequest.CountReplicas(),
-                                answers ->
-                                        context.answer(
-                                                new OperatorResponse<>(
-                                                        call, of(reported.nodes(), answers)))));
+                                answers -> then.accept(of(reported.nodes(), answers))));
     }
 
     private static NodeCall.Nodes of(List<NodeReport> reports, List<NodeAnswer> answers) {
@@ -119,7 +127,8 @@ final class NodeListing {
                         .map(it -> new NodeCall.Disk(it.freeBytes(), it.diskBytes())),
                 usage.map(it -> (long) it.loadPercent()),
                 Optional.of(answers),
-                counts.map(it -> new NodeCall.CountedReplicas(it.intact(), it.damaged())));
+                counts.map(it -> new NodeCall.CountedReplicas(it.intact(), it.damaged())),
+                Optional.empty());
     }
 
     private static NodeState state(NodeReport report, boolean answers) {

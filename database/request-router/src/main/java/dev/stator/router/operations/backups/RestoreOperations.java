@@ -29,6 +29,7 @@ public final class RestoreOperations {
         }
         context.authorize(
                 context.operation().action().unlessDenied(), TableReference.named(tableName));
+        ControlPlane.checkNewTableName(context, tableName);
     }
 
     public static void restore(RestoreTableToPointInTimeRequest request, OperationContext context) {

@@ -2,8 +2,10 @@ package dev.stator.router.operations.context;
 
 import dev.stator.api.catalogue.IamAction;
 import dev.stator.model.error.ApiError;
+import dev.stator.model.error.ApiException;
 import dev.stator.model.error.Messages;
 import dev.stator.model.policy.ConditionKey;
+import dev.stator.model.table.RolloutTable;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
@@ -97,6 +99,18 @@ public final class ControlPlane {
         context.authorize(context.operation().action(), reference, keys);
         reference.checkControlAccess(context);
         return reference.name();
+    }
+
+    /**
+     * Refuses the name of a rollout's table, which holds the feature level, to all but operators.
+     */
+    public static void checkNewTableName(OperationContext context, String name) {
+        if (name.equals(RolloutTable.NAME) && !context.isOperator()) {
+            throw new ApiException(
+                    new ApiError.AccessDenied(
+                            "Only a key with 'operator: true' may create the table "
+                                    + RolloutTable.NAME));
+        }
     }
 
     /** Authorizes a table's replica in another region, as a request to that region would. */

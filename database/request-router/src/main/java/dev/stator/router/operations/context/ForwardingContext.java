@@ -117,6 +117,11 @@ public abstract class ForwardingContext implements OperationContext {
     }
 
     @Override
+    public boolean isOperator() {
+        return inner.isOperator();
+    }
+
+    @Override
     public String principalArn() {
         return inner.principalArn();
     }

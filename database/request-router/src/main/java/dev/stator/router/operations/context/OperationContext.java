@@ -98,6 +98,9 @@ public interface OperationContext extends RequestContext {
     /** The caller's user or role, as the condition key aws:PrincipalArn has it. */
     String principalArn();
 
+    /** Whether the caller may make all operators' calls, whatever its policies say. */
+    boolean isOperator();
+
     /** Whether ARNs of a region name tables of this cluster. */
     boolean isOwnRegion(String region);
 

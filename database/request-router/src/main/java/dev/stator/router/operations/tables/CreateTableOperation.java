@@ -86,6 +86,7 @@ public final class CreateTableOperation {
         }
         RequestKeys keys = RequestKeys.ofTags(request.tags().orElse(List.of()));
         String name = ControlPlane.authorizeTable(context, request.tableName(), keys);
+        ControlPlane.checkNewTableName(context, name);
         if (request.tags().filter(given -> !given.isEmpty()).isPresent()) {
             context.authorize(Operation.TAG_RESOURCE.action(), TableReference.named(name), keys);
         }

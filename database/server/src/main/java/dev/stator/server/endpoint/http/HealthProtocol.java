@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * Serves the health checks of load balancers, which need no credentials.
@@ -41,12 +42,15 @@ final class HealthProtocol implements ClientProtocol {
     private final List<RemoteAccess> remoteRegions;
     private final ResponseFormat format;
     private final ApiHandler handler;
+    private final BooleanSupplier isStopping;
 
     HealthProtocol(
             String region,
             List<RemoteAccess> remoteRegions,
             ResponseFormat format,
-            ApiHandler handler) {
+            ApiHandler handler,
+            BooleanSupplier isStopping) {
+        this.isStopping = isStopping;
         healthText = ascii("healthy: dynamodb." + region + ".amazonaws.com ");
         this.remoteRegions = remoteRegions;
         this.format = format;
@@ -107,7 +111,9 @@ final class HealthProtocol implements ClientProtocol {
      */
     private void probe(Exchange exchange) {
         exchange.setFormat(READINESS);
-        if (exchange.accounting().arrivedInPause()) {
+        if (isStopping.getAsBoolean()) {
+            exchange.fail(new ApiError.ServiceUnavailable("The server is stopping"));
+        } else if (exchange.accounting().arrivedInPause()) {
             exchange.fail(new ApiError.ServiceUnavailable("The server is resuming after a pause"));
         } else {
             handler.handle(ApiCall.probe(PROBE, PROBE_CALLER, exchange));

@@ -306,6 +306,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
         isContinuePending = false;
         Exchange exchange = newExchange(request);
         pending.add(exchange);
+        if (server.isStopping().get()) {
+            exchange.closeAfter();
+        }
         if (!exchange.keepAlive()) {
             state = State.DRAINING;
         }

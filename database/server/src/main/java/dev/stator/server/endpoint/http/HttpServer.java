@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,17 +94,20 @@ public final class HttpServer implements AutoCloseable {
         RequestChecks checks = new RequestChecks(verifier, config);
         ApiHandler explaining =
                 new ExplainingCall.Interceptor(json, verifier, config.sessions(), handler);
+        AtomicBoolean isStopping = new AtomicBoolean();
         ServerContext context =
                 new ServerContext(
                         config,
                         tls,
                         new ApiFrontDoor(
-                                ClientProtocols.all(config, json, checks, explaining),
+                                ClientProtocols.all(
+                                        config, json, checks, explaining, isStopping::get),
                                 checks,
                                 handler.clusterId()),
                         new LargeBodies(),
                         new BufferBudget(config.limits().bufferedBytes()),
-                        new OpenConnections(config.limits().connections()));
+                        new OpenConnections(config.limits().connections()),
+                        isStopping);
         MultiThreadIoEventLoopGroup group =
                 sharedThreads.orElseGet(() -> SocketThreads.start("http", config.eventLoops()));
         Optional<MultiThreadIoEventLoopGroup> own =
@@ -242,6 +246,14 @@ public final class HttpServer implements AutoCloseable {
 
     public List<EventLoop> eventLoops() {
         return List.copyOf(loops.keySet());
+    }
+
+    /**
+     * Fails the readiness checks from now on, and closes each connection after its next response.
+     * The server still serves, so clients move to other nodes without an error.
+     */
+    public void announceStop() {
+        context.isStopping().set(true);
     }
 
     /**

@@ -2,11 +2,13 @@ package dev.stator.server.endpoint.http;
 
 import dev.stator.server.security.tls.TlsIdentity;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The state that all connections of a server share.
  *
  * @param tls empty for plain HTTP
+ * @param isStopping whether the server is about to stop, and only serves until clients have left
  */
 record ServerContext(
         HttpServerConfig config,
@@ -14,4 +16,5 @@ record ServerContext(
         ApiFrontDoor frontDoor,
         LargeBodies largeBodies,
         BufferBudget budget,
-        OpenConnections openConnections) {}
+        OpenConnections openConnections,
+        AtomicBoolean isStopping) {}

@@ -1,5 +1,6 @@
 package dev.stator.server.monitoring.availability;
 
+import dev.stator.model.admin.BuildLines;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.server.config.JavaProperty;
@@ -94,22 +95,19 @@ public final class Diagnostics {
     }
 
     private static String versions() {
-        return """
-        stator: %s
-        highest feature level: %d
-        java: %s %s
-        system: %s %s %s
-        processors: %d
-        """
-                .formatted(
-                        ProgramVersion.TEXT,
-                        FeatureLevel.HIGHEST,
-                        System.getProperty("java.vendor"),
-                        Runtime.version(),
-                        System.getProperty("os.name"),
-                        System.getProperty("os.version"),
-                        System.getProperty("os.arch"),
-                        Runtime.getRuntime().availableProcessors());
+        return BuildLines.write(ProgramVersion.TEXT, ProgramVersion.COMMIT, FeatureLevel.HIGHEST)
+                + """
+                java: %s %s
+                system: %s %s %s
+                processors: %d
+                """
+                        .formatted(
+                                System.getProperty("java.vendor"),
+                                Runtime.version(),
+                                System.getProperty("os.name"),
+                                System.getProperty("os.version"),
+                                System.getProperty("os.arch"),
+                                Runtime.getRuntime().availableProcessors());
     }
 
     /**

@@ -484,6 +484,18 @@ public enum Metric {
             GAUGE,
             "stator_feature_level{node}",
             "The cluster's feature level, as a node knows it."),
+    FEATURE_LEVEL_OFFERED(
+            GAUGE,
+            "stator_feature_level_offered{node}",
+            "The highest feature level that a node's build and configuration allow."),
+    FEATURE_LEVEL_HELD(
+            GAUGE,
+            "stator_feature_level_held{node,by}",
+            "1 while the cluster is kept below the highest feature level of a node's build: by a rollout, or by that node's configuration."),
+    BUILD_INFO(
+            GAUGE,
+            "stator_build_info{node,version,commit,highest_level}",
+            "1 for each node, with its build."),
     ALARM(GAUGE, "stator_alarm{alarm,severity,subject,page}", "1 for each alarm that fires."),
     WALL_CLOCK_OFFSET_SECONDS(
             GAUGE,

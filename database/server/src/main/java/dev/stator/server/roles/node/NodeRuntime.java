@@ -18,6 +18,7 @@ import dev.stator.protocol.scrub.ScrubReport;
 import dev.stator.protocol.store.StorePosition;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.server.config.Setting;
 import dev.stator.server.monitoring.slow.SlowRequestLog;
 import dev.stator.server.network.transport.Transport;
 import dev.stator.server.roles.archive.ArchiveAccess;
@@ -292,6 +293,11 @@ public final class NodeRuntime implements AutoCloseable, ShardNode {
 
     public NodeId nodeId() {
         return plan.self();
+    }
+
+    /** Returns the highest feature level that the node's configuration allows. */
+    public int configuredLevel() {
+        return plan.settings().get(Setting.FEATURE_LEVEL);
     }
 
     public String name() {

@@ -242,7 +242,18 @@ final class NodeProcess implements RunningServer {
             part.start().run();
         }
         monitorCredentials(http.keys(), member);
+        parts.push(() -> letClientsLeave(http));
         return new ServedPorts(http, metrics);
+    }
+
+    /** A node that stops by itself cannot serve on. */
+    private void letClientsLeave(ClientListener http) throws InterruptedException {
+        http.server().announceStop();
+        int seconds = settings.get(Setting.SHUTDOWN_DELAY_SECONDS);
+        if (seconds > 0 && resources.isRouter() && stopReason.isEmpty()) {
+            LOG.info("the node is not ready any more, and stops in {} s", seconds);
+            var _ = stopped.await(seconds, TimeUnit.SECONDS);
+        }
     }
 
     /** Returns empty unless the node is a router. */

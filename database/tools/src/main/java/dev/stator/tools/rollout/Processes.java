@@ -1,0 +1,83 @@
+package dev.stator.tools.rollout;
+
+import dev.stator.model.admin.MonitorCall.RunningProcess;
+import dev.stator.model.admin.NodeCall.ListedNode;
+import dev.stator.tools.canary.CanaryPlan;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Finds the nodes that have restarted, by their uptime. */
+final class Processes {
+    /** Uptimes are whole seconds, and clocks drift. */
+    private static final long SLACK_SECONDS = 2;
+
+    private final ClusterClient cluster;
+    private final Map<String, Reading> readings = new HashMap<>();
+
+    private record Reading(long uptimeSeconds, long answeredNanos) {}
+
+    Processes(ClusterClient cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns whether the node answers, from a process that is younger than that. */
+    private boolean hasStartedWithin(String node, Deadline since)
+            throws IOException, InterruptedException {
+        readings.remove(node);
+        var _ = hasRestarted(node);
+        Reading reading = readings.get(node);
+        return reading != null && reading.uptimeSeconds <= since.elapsed().toSeconds();
+    }
+
+    /** Returns whether the node answers from another process than at the last call. */
+    boolean hasRestarted(String node) throws IOException, InterruptedException {
+        long askedNanos = System.nanoTime();
+        Optional<RunningProcess> process = cluster.ask(client -> client.process(node));
+        if (process.isEmpty()) {
+            return false;
+        }
+        long uptime = process.get().uptimeSeconds();
+        Reading last = readings.put(node, new Reading(uptime, System.nanoTime()));
+        return last != null
+                && uptime
+                        < last.uptimeSeconds
+                                + TimeUnit.NANOSECONDS.toSeconds(askedNanos - last.answeredNanos)
+                                - SLACK_SECONDS;
+    }
+
+    /**
+     * Returns what a node lacks to count as back from a restart; empty if it is back.
+     *
+     * @param since began before the command that restarts it
+     */
+    Optional<String> lackOf(ListedNode node, Deadline since) throws InterruptedException {
+        try {
+            if (!hasStartedWithin(node.name(), since)) {
+                return Optional.of(
+                        readings.containsKey(node.name())
+                                ? "its process has not been restarted"
+                                : "it does not answer");
+            }
+        } catch (IOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+        if (!node.roles().contains(Watch.ROUTER)) {
+            return Optional.empty();
+        }
+        List<String> problems =
+                cluster.routers().containsKey(node.name()) ? List.of() : cluster.identify();
+        CanaryPlan.Target target = cluster.routers().get(node.name());
+        if (target == null) {
+            return Optional.of(
+                    "none of the endpoints is its own"
+                            + (problems.isEmpty() ? "" : ": " + problems.getFirst()));
+        }
+        return cluster.isReady(target)
+                ? Optional.empty()
+                : Optional.of("GET /ready fails at " + target.tables().name());
+    }
+}
