@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The linters have no warning for shell scripts, for Python, or for the workflow. */
 class ScriptsTest {
     private static final Path ROOT = Path.of("..");
-    private static final List<String> DIRECTORIES = List.of("", ".ci", "bin", "packaging", "spec");
+    private static final List<String> DIRECTORIES =
+            List.of("", ".ci", "bin", "packaging", "packaging/helm/stator/files", "spec");
     private static final Pattern SHEBANG = Pattern.compile("#!.*\\b(ba)?sh");
 
     private static final List<String> OLDER_PYTHON =

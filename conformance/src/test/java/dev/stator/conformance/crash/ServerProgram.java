@@ -73,7 +73,7 @@ public final class ServerProgram {
     }
 
     /** Returns the archive with the classes of a release. */
-    static Path classesOf(String release) throws URISyntaxException {
+    public static Path classesOf(String release) throws URISyntaxException {
         return Path.of(
                 Objects.requireNonNull(
                                 ServerProgram.class.getResource("/released/" + release + ".jar"))
@@ -81,7 +81,7 @@ public final class ServerProgram {
     }
 
     /** The program of a release, whose classes are in the archive. */
-    static List<String> released(Path archive, List<String> javaOptions) {
+    public static List<String> released(Path archive, List<String> javaOptions) {
         return command(javaOptions, archive + File.pathSeparator + CLASS_PATH);
     }
 
