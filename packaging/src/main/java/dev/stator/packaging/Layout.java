@@ -31,6 +31,7 @@ final class Layout {
 
             common.add("lib/" + name, build.file("packaging/" + name));
         }
+        common.addAll(FileTree.of(build.file("packaging/helm")).under("lib/helm"));
         common.addAll(FileTree.of(build.file("packaging/licenses")).under("licenses"));
         common.addAll(manual(build.file("docs")));
         for (Map.Entry<String, Path> jar : build.jars().entrySet()) {

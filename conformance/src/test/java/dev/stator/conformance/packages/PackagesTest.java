@@ -136,6 +136,8 @@ class PackagesTest {
                     .contains(
                             NOTICES,
                             "licenses/netty-NOTICE.txt",
+                            "lib/helm/stator/Chart.yaml",
+                            "lib/helm/stator/files/rules.yaml",
                             "lib/native/librocksdbjni-linux64-musl.so",
                             "lib/native/librocksdbjni-linux-aarch64.so",
                             "lib/native/librocksdbjni-osx-arm64.dylib",
