@@ -1,5 +1,11 @@
 package dev.stator.conformance.crash;
 
+import dev.stator.tools.client.Endpoint;
+import dev.stator.tools.client.Credentials;
+import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.client.BlockingClient;
+import dev.stator.tools.admin.AdminClient;
+import dev.stator.model.admin.MonitorCall.DescribeDiagnostics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -240,6 +246,14 @@ final class RolloutRig {
                 new ToolsCommand(printed, printed, environment(key))
                         .execute(words(given).toArray(String[]::new));
         return new Run(exitCode, out.toString(UTF_8));
+    }
+
+    String metrics(String node) throws IOException, InterruptedException {
+        Endpoint endpoint = new Endpoint(node, cluster.endpoint(node));
+        try (ClientLoop loop = new ClientLoop();
+                BlockingClient client = new BlockingClient(loop, endpoint, new Credentials("operator", "secret", "us-east-1", "dynamodb"))) {
+            return new AdminClient(client).ask(new DescribeDiagnostics(node)).metrics().orElse("");
+        }
     }
 
     /** Starts a command as a process, and returns once it has printed the text. */
