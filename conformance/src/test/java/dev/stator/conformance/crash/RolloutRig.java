@@ -1,17 +1,17 @@
 package dev.stator.conformance.crash;
 
-import dev.stator.tools.client.Endpoint;
-import dev.stator.tools.client.Credentials;
-import dev.stator.tools.client.ClientLoop;
-import dev.stator.tools.client.BlockingClient;
-import dev.stator.tools.admin.AdminClient;
-import dev.stator.model.admin.MonitorCall.DescribeDiagnostics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.stator.conformance.clients.KeyedTable;
+import dev.stator.model.admin.MonitorCall.DescribeDiagnostics;
+import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.cli.ToolsCommand;
+import dev.stator.tools.client.BlockingClient;
+import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.client.Credentials;
+import dev.stator.tools.client.Endpoint;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -251,7 +251,11 @@ final class RolloutRig {
     String metrics(String node) throws IOException, InterruptedException {
         Endpoint endpoint = new Endpoint(node, cluster.endpoint(node));
         try (ClientLoop loop = new ClientLoop();
-                BlockingClient client = new BlockingClient(loop, endpoint, new Credentials("operator", "secret", "us-east-1", "dynamodb"))) {
+                BlockingClient client =
+                        new BlockingClient(
+                                loop,
+                                endpoint,
+                                new Credentials("operator", "secret", "us-east-1", "dynamodb"))) {
             return new AdminClient(client).ask(new DescribeDiagnostics(node)).metrics().orElse("");
         }
     }

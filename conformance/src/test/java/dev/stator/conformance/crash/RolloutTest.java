@@ -101,11 +101,13 @@ class RolloutTest {
                 .contains(
                         "offers level 11: alpha, beta, gamma",
                         "the cluster has feature level 10, held by a rollout");
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(rig.metrics("alpha"))
-                .containsPattern("stator_build_info.*highest_level=\"11\"")
-                .containsPattern("stator_feature_level_offered.* 11")
-                .containsPattern("stator_feature_level_held.*rollout.* 1")
-                .containsPattern("stator_feature_level_held.*configuration.* 0"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() ->
+                        assertThat(rig.metrics("alpha"))
+                                .containsPattern("stator_build_info.*highest_level=\"11\"")
+                                .containsPattern("stator_feature_level_offered.* 11")
+                                .containsPattern("stator_feature_level_held.*rollout.* 1")
+                                .containsPattern("stator_feature_level_held.*configuration.* 0"));
         assertThat(rig.admin("operator", "health").output()).contains("is not finished");
         assertThat(rig.admin("operator", "finish-upgrade").expect(1))
                 .contains("the rollout is not complete");

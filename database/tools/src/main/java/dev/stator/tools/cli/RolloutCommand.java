@@ -96,7 +96,7 @@ final class RolloutCommand implements Callable<Integer> {
     static OptionSpec takeOver() {
         return Flags.flag(
                 "--take-over",
-                "Use the progress of a rollout that another user of the same account has begun. If that command still runs, it stops.");
+                "Use the progress of a rollout that another user of the same account has begun. If that command still runs, it stops. Nodes that it has passed are restarted again.");
     }
 
     CommandLine commandLine() {

@@ -11,6 +11,7 @@ import dev.stator.tools.canary.CanaryPlan;
 import dev.stator.tools.canary.EndpointConnection;
 import dev.stator.tools.client.BlockingClient;
 import dev.stator.tools.client.ClientLoop;
+import dev.stator.tools.report.Health;
 import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -60,6 +61,7 @@ public final class ClusterClient implements AutoCloseable {
     /** Takes the nodes that are asked last, the least trusted one at the end. */
     void distrust(Collection<String> nodes) {
         changed = List.copyOf(nodes);
+        failing.clear();
     }
 
     /** Tries each router once. A refusal is final. */
@@ -140,6 +142,11 @@ public final class ClusterClient implements AutoCloseable {
         return operation + ": " + error.errorType() + ": " + error.message();
     }
 
+    /** Fails at once if no router answers. */
+    void requireAnswer() throws IOException, InterruptedException {
+        var _ = ask(client -> client.ask(new ListNodes(true)));
+    }
+
     /** Lists the nodes with their builds, zone by zone. */
     Nodes nodes() throws IOException, InterruptedException {
         Nodes listed = askPatiently(AdminClient::nodesWithBuilds).answer();
@@ -211,6 +218,26 @@ public final class ClusterClient implements AutoCloseable {
         }
         all.removeAll(up);
         return all;
+    }
+
+    /** Returns the nodes that are down, or whose replicas are not intact. */
+    Faults faults() throws IOException, InterruptedException {
+        Health health = ask(client -> client.health(false));
+        Set<String> nodes = new TreeSet<>(health.nodesAtFault());
+        List<String> lines = new ArrayList<>(health.problemLines());
+        for (String down : downNodes()) {
+            if (nodes.add(down)) {
+                lines.add(down + " is down");
+            }
+        }
+        return new Faults(nodes, String.join("; ", lines));
+    }
+
+    record Faults(Set<String> nodes, String text) {
+        /** Returns whether all other nodes are intact. */
+        boolean allowRestartOf(String node) {
+            return Set.of(node).containsAll(nodes);
+        }
     }
 
     /** Makes the check of a load balancer. */

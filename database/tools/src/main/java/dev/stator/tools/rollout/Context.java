@@ -46,15 +46,15 @@ record Context(
                         () -> new StopException("the cluster has no node " + name + " any more"));
     }
 
-    /** Returns the build of a node that is up. */
-    String buildOf(String name) throws IOException, InterruptedException {
+    /** Returns the build of a node; empty if it does not answer in time. */
+    Optional<String> buildOf(String name) throws IOException, InterruptedException {
         Deadline deadline = new Deadline(options.timeout());
         do {
             Optional<Build> build = named(cluster.nodes(), name).build();
             if (build.isPresent()) {
-                return build.get().title();
+                return build.map(Build::title);
             }
         } while (deadline.pause());
-        throw new StopException(name + " does not tell its build");
+        return Optional.empty();
     }
 }

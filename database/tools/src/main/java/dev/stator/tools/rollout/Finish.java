@@ -2,7 +2,6 @@ package dev.stator.tools.rollout;
 
 import dev.stator.model.admin.MonitorCall.RunningProcess;
 import dev.stator.model.admin.NodeCall.Build;
-import dev.stator.model.admin.NodeCall.ListNodes;
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.Nodes;
 import dev.stator.tools.report.LevelLines;
@@ -28,9 +27,7 @@ public final class Finish {
      */
     public void run(boolean abandons, boolean takesOver, boolean isDryRun)
             throws IOException, InterruptedException {
-        var _ =
-                cluster.ask(client ->
-                        client.ask(new ListNodes(true))); // A wrong endpoint fails at once.
+        cluster.requireAnswer();
         Nodes nodes = cluster.nodes();
         Rollout.requireLevel(nodes);
         long level = nodes.level().orElseThrow().featureLevel();

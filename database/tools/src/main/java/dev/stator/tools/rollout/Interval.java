@@ -13,6 +13,9 @@ import java.util.function.Predicate;
 record Interval(double seconds, double floorMillis, Map<String, OfNode> nodes) {
     private static final OfNode NOTHING = new OfNode(Counts.NONE, Counts.NONE, 0, Map.of(), "");
 
+    /** SDKs send a failing request this often, and that is not more traffic. */
+    private static final double ATTEMPTS_MAX = 10;
+
     record Counts(long requests, long failed) {
         static final Counts NONE = new Counts(0, 0);
 
@@ -53,9 +56,11 @@ record Interval(double seconds, double floorMillis, Map<String, OfNode> nodes) {
     /** Returns the requests a second that have entered at some nodes. */
     static double rate(List<Interval> intervals, Predicate<String> ofNodes) {
         double seconds = intervals.stream().mapToDouble(Interval::seconds).sum();
-        long requests =
+        double requests =
                 intervals.stream()
-                        .mapToLong(interval -> interval.sum(ofNodes, OfNode::clients).requests())
+                        .map(interval -> interval.sum(ofNodes, OfNode::clients))
+                        .mapToDouble(counts ->
+                                counts.requests - counts.failed + counts.failed / ATTEMPTS_MAX)
                         .sum();
         return seconds == 0 ? 0 : requests / seconds;
     }

@@ -25,6 +25,7 @@ final class Judge {
     /** Failures in fewer intervals are one incident, such as a change of leaders. */
     private static final int FAILING_INTERVALS_MIN = 3;
 
+    private static final int DOUBT_INTERVALS = 8;
     private static final int FAILURES_MIN = 5;
     private static final int FAILURES_OF_ALL_MIN = 10;
     private static final double FAILED_FACTOR = 3;
@@ -41,6 +42,7 @@ final class Judge {
     private final Progress progress;
     private final double latencyFactor;
     private final List<Interval> intervals = new ArrayList<>();
+    private int intervalsSinceFailure;
 
     /**
      * @param node empty if all nodes have it
@@ -58,6 +60,12 @@ final class Judge {
         if (intervals.size() > ERROR_INTERVALS) {
             intervals.removeFirst();
         }
+        intervalsSinceFailure = hasFailures() ? intervalsSinceFailure + 1 : 0;
+    }
+
+    /** Returns whether failures have begun too recently to tell whether they will last. */
+    boolean isInDoubt() {
+        return intervalsSinceFailure > 0 && intervalsSinceFailure < DOUBT_INTERVALS;
     }
 
     List<Interval> latest() {

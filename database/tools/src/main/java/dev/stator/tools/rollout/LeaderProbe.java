@@ -36,6 +36,14 @@ final class LeaderProbe {
     private String prefix = UUID.randomUUID().toString();
     private int position;
 
+    private static final class ErrorAnswerException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        ErrorAnswerException(String message) {
+            super(message);
+        }
+    }
+
     /**
      * @param leads whether the timed keys are those that the node leads, or all others
      */
@@ -55,7 +63,11 @@ final class LeaderProbe {
             try {
                 writeAndRead(connection, timed.orElse(prefix + position), timed.isPresent());
             } catch (IOException e) {
-                results.failed(node, String.valueOf(e.getMessage()));
+                if (e instanceof ErrorAnswerException) {
+                    results.failed(node, String.valueOf(e.getMessage()));
+                } else {
+                    results.unanswered(node, String.valueOf(e.getMessage()));
+                }
                 prefix = UUID.randomUUID().toString(); // A failed write may still take effect.
             }
             Thread.sleep(
@@ -110,7 +122,7 @@ final class LeaderProbe {
             throws IOException, InterruptedException {
         Connection.Reply reply = connection.call(TARGET + operation, body.getBytes(UTF_8));
         if (!reply.isSuccess()) {
-            throw new IOException(operation + ": " + reply.error());
+            throw new ErrorAnswerException(operation + ": " + reply.error());
         }
         results.passed(node);
         return reply;

@@ -36,9 +36,7 @@ public record NodeCommand(String flag, String text) {
             Process process = builder.start();
             process.getOutputStream().close();
             String failure;
-            if (!process.waitFor(timeout)) {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
+            if (!endsWithin(process, timeout)) {
                 failure = "has not ended within %d s".formatted(timeout.toSeconds());
             } else if (process.exitValue() != 0) {
                 // Ctrl-C ends the command too, and is no reason to go back.
@@ -51,6 +49,20 @@ public record NodeCommand(String flag, String text) {
                     "%s %s for %s%s".formatted(flag, failure, node.name(), endOf(output)));
         } finally {
             var _ = output.toFile().delete();
+        }
+    }
+
+    /** A command that ran on could restart its node while a later run restarts another. */
+    private static boolean endsWithin(Process process, Duration timeout)
+            throws InterruptedException {
+        try {
+            return process.waitFor(timeout);
+        } finally {
+            if (process.isAlive()) {
+                List<ProcessHandle> descendants = process.descendants().toList();
+                process.destroyForcibly();
+                descendants.forEach(ProcessHandle::destroyForcibly);
+            }
         }
     }
 

@@ -8,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * How far a rollout has come. It is stored before each step that it announces, and holds no
@@ -20,6 +22,7 @@ import java.util.SequencedMap;
  *
  * @param changed the nodes for which the new command may have run, each with its earlier build. The
  *     last is the one that is restarted or watched
+ * @param passed the changed nodes that have worked well for their whole watch
  * @param build that of the first changed node; empty until it has returned
  * @param baseline of the last changed node
  * @param reason why the rollout goes back
@@ -27,6 +30,7 @@ import java.util.SequencedMap;
 record Progress(
         Phase phase,
         SequencedMap<String, String> changed,
+        Set<String> passed,
         String build,
         Usual usual,
         NodeBaseline baseline,
@@ -35,6 +39,7 @@ record Progress(
             new Progress(
                     Phase.COMPLETE,
                     new LinkedHashMap<>(),
+                    Set.of(),
                     "",
                     Usual.UNKNOWN,
                     NodeBaseline.NONE,
@@ -59,36 +64,52 @@ record Progress(
     }
 
     Progress in(Phase next) {
-        return new Progress(next, changed, build, usual, baseline, reason);
+        return new Progress(next, changed, passed, build, usual, baseline, reason);
     }
 
     Progress with(Usual measured) {
-        return new Progress(phase, changed, build, measured, baseline, reason);
+        return new Progress(phase, changed, passed, build, measured, baseline, reason);
     }
 
     Progress with(String node, String earlierBuild) {
         SequencedMap<String, String> more = new LinkedHashMap<>(changed);
-        more.put(node, earlierBuild);
-        return new Progress(phase, more, build, usual, baseline, reason);
+        more.putLast(node, changed.getOrDefault(node, earlierBuild));
+        return new Progress(phase, more, passed, build, usual, baseline, reason);
     }
 
     Progress restarting(String node, String earlierBuild, NodeBaseline measured) {
         return new Progress(
-                Phase.RESTARTING, with(node, earlierBuild).changed, build, usual, measured, reason);
+                Phase.RESTARTING,
+                with(node, earlierBuild).changed,
+                passed,
+                build,
+                usual,
+                measured,
+                reason);
     }
 
     Progress watching(String newBuild) {
-        return new Progress(Phase.WATCHING, changed, newBuild, usual, baseline, reason);
+        return new Progress(Phase.WATCHING, changed, passed, newBuild, usual, baseline, reason);
+    }
+
+    Progress withCurrentPassed() {
+        Set<String> more = new TreeSet<>(passed);
+        more.add(current());
+        return new Progress(Phase.BETWEEN, changed, more, build, usual, baseline, reason);
+    }
+
+    Progress withNonePassed() {
+        return new Progress(phase, changed, Set.of(), build, usual, baseline, reason);
     }
 
     Progress goingBack(String why) {
-        return new Progress(Phase.GOING_BACK, changed, build, usual, baseline, why);
+        return new Progress(Phase.GOING_BACK, changed, passed, build, usual, baseline, why);
     }
 
     Progress without(String node) {
         SequencedMap<String, String> fewer = new LinkedHashMap<>(changed);
         fewer.remove(node);
-        return new Progress(phase, fewer, build, usual, baseline, reason);
+        return new Progress(phase, fewer, passed, build, usual, baseline, reason);
     }
 
     String current() {
@@ -103,6 +124,12 @@ record Progress(
                         List.of(
                                 new Json.Member("Phase", new Json.Text(phase.name())),
                                 new Json.Member("Changed", new Json.Obj(nodes)),
+                                new Json.Member(
+                                        "Passed",
+                                        new Json.Arr(
+                                                passed.stream()
+                                                        .<Json>map(Json.Text::new)
+                                                        .toList())),
                                 new Json.Member("Build", new Json.Text(build)),
                                 number("UsualRate", usual.requestsPerSecond),
                                 number("UsualFailedShare", usual.failedShare),
@@ -126,6 +153,7 @@ record Progress(
                     new Progress(
                             phase,
                             changed,
+                            new TreeSet<>(json.member("Passed").texts("")),
                             json.member("Build").text(),
                             new Usual(number(json, "UsualRate"), number(json, "UsualFailedShare")),
                             NodeBaseline.of(json.member("Baseline")),

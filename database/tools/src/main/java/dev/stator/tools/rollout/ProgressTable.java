@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 final class ProgressTable implements AutoCloseable {
     private static final String TABLE = "\"TableName\":\"" + RolloutTable.NAME + "\"";
     private static final String ITEM = TABLE + ",\"Key\":{\"rollout\":{\"S\":\"progress\"}}";
+    private static final String READ = "{" + ITEM + ",\"ConsistentRead\":true}";
     private static final String NOT_FOUND = "ResourceNotFoundException";
     private static final String DENIED = "AccessDeniedException";
     private static final String CONFLICT = "ConditionalCheckFailedException";
@@ -190,8 +191,7 @@ final class ProgressTable implements AutoCloseable {
     }
 
     private Json item() throws IOException, InterruptedException {
-        BlockingClient.Response read =
-                cluster.require("GetItem", "{" + ITEM + ",\"ConsistentRead\":true}", DENIED);
+        BlockingClient.Response read = cluster.require("GetItem", READ, DENIED);
         if (!read.isSuccess()) {
             throw ofAnother();
         }
@@ -275,9 +275,15 @@ final class ProgressTable implements AutoCloseable {
         }
     }
 
-    private void noteLoss(BlockingClient.Response response) {
-        if (List.of(CONFLICT, DENIED, NOT_FOUND).contains(response.errorType())) {
-            isLost = true;
+    /** A bad build may refuse a write wrongly, so a read has to confirm that the item is lost. */
+    private void noteLoss(BlockingClient.Response write) throws IOException, InterruptedException {
+        if (!write.isSuccess()) {
+            BlockingClient.Response read = cluster.ask(ClusterClient.call("GetItem", READ));
+            if (read.isSuccess()
+                    ? !read.json().at("/Item/holder/S").text().equals(owner)
+                    : List.of(DENIED, NOT_FOUND).contains(read.errorType())) {
+                isLost = true;
+            }
         }
     }
 
@@ -309,8 +315,13 @@ final class ProgressTable implements AutoCloseable {
                         "holder = :me AND saves <= :saves",
                         ",\":progress\":{\"S\":%s},\":saves\":{\"N\":\"%d\"}"
                                 .formatted(quoted(next.toJson()), ++saves));
-        noteLoss(cluster.require("UpdateItem", body, CONFLICT, DENIED, NOT_FOUND));
+        BlockingClient.Response write =
+                cluster.require("UpdateItem", body, CONFLICT, DENIED, NOT_FOUND);
+        noteLoss(write);
         requireOwner();
+        if (!write.isSuccess()) {
+            throw new IOException(ClusterClient.describe("UpdateItem", write));
+        }
     }
 
     /** Deletes the table, which lets the feature level rise. Only the owner may. */

@@ -2,7 +2,6 @@ package dev.stator.tools.rollout;
 
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.Nodes;
-import dev.stator.tools.report.Health;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -90,11 +89,9 @@ final class Rollback {
             if (stopped.isPresent() || !returning.isEmpty()) {
                 return stopped;
             }
-            Health health = context.cluster().ask(client -> client.health(false));
-            obstacle = String.join("; ", health.problemLines());
-            return left.stream()
-                    .filter(name -> Set.of(name).containsAll(health.nodesAtFault()))
-                    .findFirst();
+            ClusterClient.Faults faults = context.cluster().faults();
+            obstacle = faults.text();
+            return left.stream().filter(faults::allowRestartOf).findFirst();
         } catch (IOException e) {
             obstacle = String.valueOf(e.getMessage());
             return Optional.empty();
@@ -129,7 +126,9 @@ final class Rollback {
     }
 
     private void returned(String name) throws IOException, InterruptedException {
-        String build = context.buildOf(name);
+        String build =
+                context.buildOf(name)
+                        .orElseThrow(() -> new StopException(name + " does not answer"));
         Progress progress = context.progress();
         if (build.equals(progress.build()) && !build.equals(progress.changed().get(name))) {
             throw new StopException(

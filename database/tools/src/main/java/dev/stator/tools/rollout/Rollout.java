@@ -2,10 +2,8 @@ package dev.stator.tools.rollout;
 
 import dev.stator.model.admin.NodeCall.Build;
 import dev.stator.model.admin.NodeCall.Level;
-import dev.stator.model.admin.NodeCall.ListNodes;
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.Nodes;
-import dev.stator.tools.report.Health;
 import dev.stator.tools.report.LevelLines;
 import java.io.IOException;
 import java.util.HashSet;
@@ -48,14 +46,14 @@ public final class Rollout {
             throws IOException, InterruptedException {
         this.cluster = cluster;
         this.log = log;
-        var _ =
-                cluster.ask(client ->
-                        client.ask(new ListNodes(true))); // A wrong endpoint fails at once.
+        cluster.requireAnswer();
         var _ = cluster.identify();
         nodes = cluster.nodes();
         requireLevel(nodes);
         table = new ProgressTable(cluster, log);
-        table.requireNoOther(nodes);
+        if (!table.isIn(nodes)) {
+            table.requireNoOther(nodes);
+        }
         context =
                 new Context(
                         cluster,
@@ -101,10 +99,9 @@ public final class Rollout {
             log.accept("  hold feature level " + nodes.level().orElseThrow().featureLevel());
         } else {
             log.accept("a rollout has begun; the plan:");
-            passed.addAll(progress.changed().keySet());
-            if (progress.phase() == Progress.Phase.RESTARTING) {
-                passed.remove(progress.current());
-            } else if (progress.phase() == Progress.Phase.WATCHING) {
+            passed.addAll(progress.passed());
+            if (progress.phase() == Progress.Phase.WATCHING && !mustRestartAgain(progress)) {
+                passed.add(progress.current());
                 log.accept("  watch " + progress.current());
             }
         }
@@ -167,7 +164,7 @@ public final class Rollout {
                         return rollBack(oldCommand, context.progress(), Result.ROLLED_BACK);
                     }
                     try {
-                        return goOn(newCommand);
+                        return goOn(newCommand, takesOver);
                     } catch (BadBuildException e) {
                         return rollBack(
                                 oldCommand,
@@ -196,9 +193,7 @@ public final class Rollout {
         try (table) {
             table.acquire(takesOver);
             try {
-                // Of two accounts that begin at once, at least one sees the other here.
                 nodes = cluster.nodes();
-                table.requireNoOther(nodes);
                 return steps.run();
             } catch (IOException e) {
                 return stop(e);
@@ -229,16 +224,22 @@ public final class Rollout {
         return Result.STOPPED;
     }
 
-    private Result goOn(NodeCommand command)
+    private Result goOn(NodeCommand command, boolean takesOver)
             throws IOException, InterruptedException, BadBuildException {
         if (context.progress().phase() == Progress.Phase.COMPLETE) {
+            // Of two accounts that begin at once, at least one sees the other here.
+            table.requireNoOther(nodes);
             requireAllUp();
             table.save(Progress.NONE.in(Progress.Phase.BETWEEN));
             log.accept("holding feature level " + nodes.level().orElseThrow().featureLevel());
+        } else if (takesOver) {
+            log.accept(
+                    "taking a rollout over; every node is restarted, since anyone may have written its progress");
+            table.save(context.progress().withNonePassed());
         } else {
             log.accept("continuing a rollout that has begun");
         }
-        if (context.progress().phase() == Progress.Phase.RESTARTING) {
+        if (mustRestartAgain(context.progress())) {
             awaitOthers(context.progress().current());
         }
         while (true) {
@@ -247,7 +248,7 @@ public final class Rollout {
                 case WATCHING -> {
                     log.accept("watching " + context.progress().current());
                     watch.judge();
-                    table.save(context.progress().in(Progress.Phase.BETWEEN));
+                    table.save(context.progress().withCurrentPassed());
                 }
                 case BETWEEN -> chooseNext();
                 case GOING_BACK, COMPLETE -> {
@@ -257,19 +258,25 @@ public final class Rollout {
         }
     }
 
+    /** Only another build shows that a node still has what the new command gave it. */
+    private static boolean mustRestartAgain(Progress progress) {
+        return progress.phase() == Progress.Phase.RESTARTING
+                || (progress.phase() == Progress.Phase.WATCHING
+                        && progress.build().equals(progress.changed().get(progress.current())));
+    }
+
     /** Before a restart is repeated, only its own node may be missing. */
     private void awaitOthers(String name) throws IOException, InterruptedException {
         Deadline deadline = new Deadline(context.options().timeout());
         while (true) {
-            Health health = cluster.askPatiently(client -> client.health(false));
-            if (Set.of(name).containsAll(health.nodesAtFault())) {
-                table.save(context.progress());
+            ClusterClient.Faults faults = cluster.faults();
+            if (faults.allowRestartOf(name)) {
+                table.save(context.progress().in(Progress.Phase.RESTARTING));
                 return;
             }
             if (!deadline.pause()) {
                 throw new StopException(
-                        "a restart of %s would risk a quorum: %s"
-                                .formatted(name, String.join("; ", health.problemLines())));
+                        "a restart of %s would risk a quorum: %s".formatted(name, faults.text()));
             }
         }
     }
@@ -278,20 +285,22 @@ public final class Rollout {
         nodes = cluster.nodes();
         Progress progress = context.progress();
         for (ListedNode node : nodes.nodes()) {
-            if (progress.changed().containsKey(node.name()) && node.build().isPresent()) {
+            if (progress.passed().contains(node.name()) && node.build().isPresent()) {
                 requireNewBuild(node.name(), node.build().get().title());
             }
         }
         Optional<ListedNode> next =
                 nodes.nodes().stream()
-                        .filter(node -> !progress.changed().containsKey(node.name()))
+                        .filter(node -> !progress.passed().contains(node.name()))
                         .findFirst();
         if (next.isEmpty()) {
             table.save(progress.in(Progress.Phase.COMPLETE));
             return;
         }
         String name = next.get().name();
-        String build = context.buildOf(name);
+        String build =
+                context.buildOf(name)
+                        .orElseThrow(() -> new StopException(name + " does not answer"));
         log.accept("measuring " + name);
         NodeBaseline baseline = watch.measure(next.get());
         table.save(context.progress().restarting(name, build, baseline));
@@ -321,12 +330,16 @@ public final class Rollout {
         while (lack.isPresent()) {
             table.requireOwner();
             if (!deadline.pause()) {
+                cluster.requireAnswer(); // Otherwise the fault may be this machine's.
                 throw new BadBuildException(
                         "%s is not back after %s: %s".formatted(node.name(), deadline, lack.get()));
             }
             lack = context.processes().lackOf(node, deadline);
         }
-        String build = context.buildOf(node.name());
+        String build =
+                context.buildOf(node.name())
+                        .orElseThrow(() ->
+                                new BadBuildException(node.name() + " has stopped answering"));
         requireNewBuild(node.name(), build);
         boolean isSame = build.equals(context.progress().changed().get(node.name()));
         log.accept(
@@ -349,6 +362,14 @@ public final class Rollout {
             throws IOException, InterruptedException {
         new Rollback(context, command, nodes).run(goingBack);
         watch.awaitReplicas();
+        nodes = cluster.nodes();
+        new LevelLines(nodes).lines().forEach(log);
+        Set<String> newer = withNewerNodes(Progress.NONE).changed().keySet();
+        if (result == Result.DONE && !newer.isEmpty()) {
+            throw new StopException(
+                    "after %s, a build of a higher feature level still runs on %s"
+                            .formatted(command.flag(), String.join(", ", newer)));
+        }
         log.accept("rolled back: " + goingBack.reason());
         end();
         return result;

@@ -34,11 +34,12 @@ final class Sampler implements AutoCloseable {
     /** A node's counts of the last seconds are not complete yet. */
     private static final int COUNTS_LAG_SECONDS = 2;
 
-    private static final int CLIENT_REQUESTS_MIN = 100;
+    private static final int CLIENT_REQUESTS_MIN = 30;
 
     private final ClusterClient cluster;
     private final TestTables tables;
-    private final TestResults results = new TestResults();
+    private final TestResults results;
+    private volatile Optional<RuntimeException> bug = Optional.empty();
     private final List<Thread> threads = new ArrayList<>();
     private final long startNanos;
     private final long startSecond;
@@ -52,10 +53,10 @@ final class Sampler implements AutoCloseable {
     /**
      * @param probed the nodes to time, each with whether it leads the keys that are timed
      */
-    Sampler(ClusterClient cluster, TestTables tables, Map<String, Boolean> probed)
-            throws IOException, InterruptedException {
-        this.cluster = cluster;
-        this.tables = tables;
+    Sampler(Context context, Map<String, Boolean> probed) throws IOException, InterruptedException {
+        cluster = context.cluster();
+        tables = context.tests();
+        results = new TestResults(context.progress().changed().keySet());
         partitions = tables.partitions();
         startSecond = cluster.askPatiently(client -> client.ask(counts(-1, Optional.empty()))).to();
         startNanos = System.nanoTime();
@@ -82,6 +83,8 @@ final class Sampler implements AutoCloseable {
                                 loop.run();
                             } catch (InterruptedException _) {
                                 // The sampler is closed.
+                            } catch (RuntimeException e) {
+                                bug = Optional.of(e);
                             }
                         }));
     }
@@ -95,7 +98,8 @@ final class Sampler implements AutoCloseable {
                     switch (outcome.result()) {
                         case PASSED -> results.passed(node);
                         case WRONG -> results.wrong(node, outcome.problem());
-                        case REFUSED, UNANSWERED -> results.failed(node, outcome.problem());
+                        case REFUSED -> results.failed(node, outcome.problem());
+                        case UNANSWERED -> results.unanswered(node, outcome.problem());
                         case SKIPPED -> {}
                     }
                 }
@@ -110,6 +114,9 @@ final class Sampler implements AutoCloseable {
      */
     Interval next() throws InterruptedException {
         Thread.sleep(INTERVAL);
+        bug.ifPresent(cause -> {
+            throw new IllegalStateException("the test requests have ended", cause);
+        });
         long from = countedSecond;
         countedSecond =
                 startSecond

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Collects the outcomes of the test requests of one interval. Any thread may use it. */
@@ -14,6 +15,7 @@ final class TestResults {
     private static final double NANOS_PER_MILLI = 1e6;
     private static final double SLOW_SHARE = 0.9;
 
+    private final Set<String> changed;
     private final Map<String, OfNode> nodes = new HashMap<>();
     private Optional<String> wrongAnswer = Optional.empty();
 
@@ -23,6 +25,10 @@ final class TestResults {
         long requests;
         long failed;
         String problem = "";
+    }
+
+    TestResults(Set<String> changed) {
+        this.changed = Set.copyOf(changed);
     }
 
     private OfNode of(String node) {
@@ -43,6 +49,13 @@ final class TestResults {
         own.requests++;
         own.failed++;
         own.problem = own.problem.isEmpty() ? problem : own.problem;
+    }
+
+    /** At an unchanged node the way there is the likely cause. The node counts its own failures. */
+    void unanswered(String node, String problem) {
+        if (changed.contains(node)) {
+            failed(node, problem);
+        }
     }
 
     synchronized void wrong(String node, String problem) {

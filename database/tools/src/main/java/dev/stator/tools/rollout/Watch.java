@@ -44,8 +44,8 @@ final class Watch {
     /** Enough to see that one write in a hundred fails. */
     private static final int WRITES_MIN = 1_000;
 
-    /** After a failure, the watch goes on for long enough to see the next ones. */
-    private static final int INTERVALS_AFTER_FAILURE = Judge.ERROR_INTERVALS;
+    /** From this round trip on, it hides a node that is a few times slower. */
+    private static final double FAR_MILLIS = 10;
 
     private static final int DOWN_INTERVALS_MAX = 3;
     private static final int ATTEMPTS_MAX = 3;
@@ -122,7 +122,6 @@ final class Watch {
 
     /** Waits until the cluster can spare a node. */
     private void awaitHealth() throws IOException, InterruptedException, BadBuildException {
-        Set<String> changed = context.progress().changed().keySet();
         Deadline deadline = new Deadline(options.timeout());
         while (true) {
             context.table().requireOwner();
@@ -138,13 +137,27 @@ final class Watch {
                 String text =
                         "the cluster is not healthy after %s: %s"
                                 .formatted(deadline, String.join("; ", problems));
-                if (!health.nodesAtFault().isEmpty()
-                        && changed.containsAll(health.nodesAtFault())) {
+                if (isFaultOfChanged(health)) {
                     throw new BadBuildException(text);
                 }
                 throw new StopException(text);
             }
         }
+    }
+
+    /**
+     * The archive and other regions can fail by themselves, so their problems count only if they
+     * name the latest node alone.
+     */
+    private boolean isFaultOfChanged(Health whole) throws IOException, InterruptedException {
+        Progress progress = context.progress();
+        if (progress.changed().isEmpty()) {
+            return false;
+        }
+        Health replicas = cluster.askPatiently(client -> client.health(false));
+        return replicas.isHealthy()
+                ? whole.nodesAtFault().equals(Set.of(progress.current()))
+                : progress.changed().keySet().containsAll(replicas.nodesAtFault());
     }
 
     /** Waits until all replicas are intact. */
@@ -172,21 +185,23 @@ final class Watch {
         Map<String, Boolean> probed = new LinkedHashMap<>();
         probed.put(node.name(), leaders.contains(node.name()));
         references(node, leaders).forEach(name -> probed.put(name, leaders.contains(name)));
-        boolean isFirst = context.progress().changed().isEmpty();
+        boolean isFirst = context.progress().passed().isEmpty();
         int intervalsMin = isFirst ? FIRST_BASELINE_INTERVALS : Judge.LATENCY_INTERVALS;
         Judge judge = new Judge(context.progress(), options.latencyFactor());
         Deadline deadline = limit();
-        try (Sampler sampler = new Sampler(cluster, context.tests(), probed)) {
+        try (Sampler sampler = new Sampler(context, probed)) {
             for (int intervals = 1; ; intervals++) {
                 List<ListedNode> nodes = observe(sampler, judge, deadline);
                 Figures figures = Figures.of(judge.latest(), probed.keySet());
-                boolean isTimed = figures.millis(node.name(), Measure.TEST_WRITES).isPresent();
-                if (intervals >= (judge.hasFailures() ? INTERVALS_AFTER_FAILURE : intervalsMin)
+                boolean isTimed = isTimed(judge, node.name());
+                if (intervals >= intervalsMin
+                        && isCalm(judge, deadline)
                         && judge.errors().isEmpty()
                         && isTimed) {
                     checkProcesses(nodes);
                     if (isFirst) {
                         context.table().save(context.progress().with(usual(judge)));
+                        warnIfFar(figures);
                     }
                     Set<String> leading =
                             probed.keySet().stream()
@@ -198,6 +213,20 @@ final class Watch {
                             "the test requests at %s could not be timed".formatted(node.name()));
                 }
             }
+        }
+    }
+
+    /** A node that does not answer is found out within a few intervals. */
+    private boolean isCalm(Judge judge, Deadline deadline) {
+        return deadline.hasPassed() || (downIntervals.isEmpty() && !judge.isInDoubt());
+    }
+
+    private void warnIfFar(Figures figures) {
+        if (figures.floorMillis() > FAR_MILLIS) {
+            context.log()
+                    .accept(
+                            "warning: the cluster is %d ms away, so a slower build may pass; run this nearer to it"
+                                    .formatted(Math.round(figures.floorMillis())));
         }
     }
 
@@ -252,7 +281,7 @@ final class Watch {
                         Math.ceilDiv(options.watch().toSeconds(), Sampler.INTERVAL.toSeconds()));
         long timedIntervals = 0;
         long writes = 0;
-        try (Sampler sampler = new Sampler(cluster, context.tests(), probed)) {
+        try (Sampler sampler = new Sampler(context, probed)) {
             while (true) {
                 List<ListedNode> nodes = observe(sampler, judge, deadline);
                 boolean works = !baseline.hasLed() || leads(nodes, node);
@@ -261,12 +290,11 @@ final class Watch {
                 timedIntervals += timed > 0 ? 1 : 0;
                 Optional<Judge.Symptom> symptom = judge.errors().or(judge::slowness);
                 boolean isEnough =
-                        timed > 0
+                        isTimed(judge, node)
+                                && works
                                 && writes >= WRITES_MIN
-                                && timedIntervals
-                                        >= Math.max(
-                                                intervalsMin,
-                                                judge.hasFailures() ? INTERVALS_AFTER_FAILURE : 0);
+                                && timedIntervals >= intervalsMin
+                                && isCalm(judge, deadline);
                 if ((isEnough && symptom.isEmpty()) || deadline.hasPassed()) {
                     checkProcesses(nodes);
                     if (symptom.isPresent()) {
@@ -279,12 +307,22 @@ final class Watch {
                                         judge.hasMoreTraffic(judge.latest())),
                                 judge,
                                 deadline);
+                    } else if (!isTimed(judge, node) || !downIntervals.isEmpty()) {
+                        throw new StopException(
+                                "%s could not be judged within %s: it does not lead its partitions of the test table, or a node does not answer"
+                                        .formatted(node, deadline));
                     }
                     context.log().accept(summary(node, judge, writes));
                     return;
                 }
             }
         }
+    }
+
+    private static boolean isTimed(Judge judge, String node) {
+        return Figures.of(judge.latest(), List.of(node))
+                .millis(node, Measure.TEST_WRITES)
+                .isPresent();
     }
 
     private static boolean leads(List<ListedNode> nodes, String name) {
@@ -294,10 +332,7 @@ final class Watch {
     private String summary(String node, Judge judge, long writes) {
         Figures before = context.progress().baseline().figures();
         Figures now = Figures.of(judge.latest(), List.of(node));
-        if (now.millis(node, Measure.TEST_WRITES).isEmpty()) {
-            return node
-                    + " works, but only its clients' latency was compared: it leads no partition of the test table";
-        }
+
         Function<Measure, String> compared =
                 measure ->
                         String.format(

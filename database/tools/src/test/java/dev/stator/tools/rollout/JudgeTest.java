@@ -173,4 +173,25 @@ class JudgeTest {
 
         assertThat(judge.slowness()).isEmpty();
     }
+
+    @Test
+    void aLateFailureProlongsTheWatch() {
+        Judge judge = judge(30, USUAL, USUAL);
+        assertThat(judge.isInDoubt()).isFalse();
+
+        judge.add(interval(USUAL.failing(0, 1), USUAL));
+
+        assertThat(judge.isInDoubt()).isTrue();
+        for (int i = 0; i < 8; i++) {
+            judge.add(interval(USUAL, USUAL));
+        }
+        assertThat(judge.isInDoubt()).isFalse();
+    }
+
+    @Test
+    void theRetriesThatABuildCausesAreNotMoreTraffic() {
+        Behaviour retried = new Behaviour(50_000, 50_000, 0, 0.3, 1.5);
+
+        assertThat(judge(3, retried, retried).errors().orElseThrow().hasMoreTraffic()).isFalse();
+    }
 }
