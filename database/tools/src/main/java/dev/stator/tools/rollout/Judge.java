@@ -200,7 +200,7 @@ final class Judge {
                 String text =
                         String.format(
                                 Locale.ROOT,
-                                "%s at %s is %.2f ms, and was %.2f ms before its restart; at the other nodes it has grown by a factor of %.1f",
+                                "%s at %s is %.2f ms, and was %.2f ms before its restart; at the other nodes it has changed by a factor of %.1f",
                                 measure.text,
                                 node,
                                 now.millis(node, measure).orElseThrow(),
@@ -212,7 +212,8 @@ final class Judge {
         }
         // A read at its leader needs no other node, so a follower can slow only the writes.
         double ofWrites =
-                growthOfOthers(now, Measure.TEST_WRITES) / growthOfOthers(now, Measure.TEST_READS);
+                growthOfOthers(now, Measure.TEST_WRITES)
+                        / Math.max(1, growthOfOthers(now, Measure.TEST_READS));
         if (ofWrites > TOLERANCE_OF_ALL * latencyFactor && !hasMoreTraffic(latest())) {
             String text =
                     String.format(
@@ -225,16 +226,13 @@ final class Judge {
         return Optional.empty();
     }
 
-    /** It is at least 1: nodes that are still warming up set no standard. */
     private double growthOfOthers(Figures now, Measure measure) {
-        return Math.max(
-                1,
-                now.nodes().keySet().stream()
-                        .filter(other -> !other.equals(progress.current()))
-                        .flatMap(other ->
-                                now.growth(progress.baseline().figures(), other, measure).stream())
-                        .mapToDouble(Double::doubleValue)
-                        .average()
-                        .orElse(1));
+        return now.nodes().keySet().stream()
+                .filter(other -> !other.equals(progress.current()))
+                .flatMap(
+                        other -> now.growth(progress.baseline().figures(), other, measure).stream())
+                .mapToDouble(Double::doubleValue)
+                .average()
+                .orElse(1);
     }
 }

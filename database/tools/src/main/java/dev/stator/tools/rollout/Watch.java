@@ -47,6 +47,9 @@ final class Watch {
     /** From this round trip on, it hides a node that is a few times slower. */
     private static final double FAR_MILLIS = 10;
 
+    /** After a symptom. Otherwise a slow node would pass in its one best moment. */
+    private static final int CALM_INTERVALS_MIN = 4;
+
     private static final int DOWN_INTERVALS_MAX = 3;
     private static final int ATTEMPTS_MAX = 3;
     private static final int USUAL_SECONDS = 120;
@@ -281,6 +284,7 @@ final class Watch {
                         Math.ceilDiv(options.watch().toSeconds(), Sampler.INTERVAL.toSeconds()));
         long timedIntervals = 0;
         long writes = 0;
+        int calmIntervals = CALM_INTERVALS_MIN;
         try (Sampler sampler = new Sampler(context, probed)) {
             while (true) {
                 List<ListedNode> nodes = observe(sampler, judge, deadline);
@@ -289,13 +293,14 @@ final class Watch {
                 writes += timed;
                 timedIntervals += timed > 0 ? 1 : 0;
                 Optional<Judge.Symptom> symptom = judge.errors().or(judge::slowness);
+                calmIntervals = symptom.isEmpty() ? calmIntervals + 1 : 0;
                 boolean isEnough =
                         isTimed(judge, node)
                                 && works
                                 && writes >= WRITES_MIN
                                 && timedIntervals >= intervalsMin
                                 && isCalm(judge, deadline);
-                if ((isEnough && symptom.isEmpty()) || deadline.hasPassed()) {
+                if ((isEnough && calmIntervals >= CALM_INTERVALS_MIN) || deadline.hasPassed()) {
                     checkProcesses(nodes);
                     if (symptom.isPresent()) {
                         blame(symptom.get(), judge, deadline);

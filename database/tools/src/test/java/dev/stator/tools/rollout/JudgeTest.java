@@ -194,4 +194,10 @@ class JudgeTest {
 
         assertThat(judge(3, retried, retried).errors().orElseThrow().hasMoreTraffic()).isFalse();
     }
+
+    @Test
+    void aBaselineFromABusyMomentHidesNoSlowNode() {
+        assertThat(judge(3, USUAL.times(1.5), USUAL.times(0.3)).slowness()).isPresent();
+        assertThat(judge(3, USUAL.times(0.4), USUAL.times(0.3)).slowness()).isEmpty();
+    }
 }
