@@ -82,6 +82,15 @@ export async function signIn(page, { id, secret, token }) {
   await page.keyboard.press('Enter');
 }
 
+/** Chromium confirms a route before the page uses it, so this waits until a request of the page is caught. */
+export async function addRoute(page, url, handle, options) {
+  const probe = `${SITE}/console/settings.json`;
+  let isCaught = false;
+  await page.route(url, handle, options);
+  await page.route(probe, (route) => ((isCaught = true), route.continue()), { times: 1 });
+  await until(async () => (await page.evaluate((address) => fetch(address).then(() => {}), probe), isCaught));
+}
+
 export const visit = (page, place) => page.goto(`${SITE}/console#/${place}`);
 export const press = (page, name) => page.getByRole('button', { name, exact: true }).last().click();
 export const see = (page, text) => page.getByText(text).first().waitFor();

@@ -1,7 +1,7 @@
 // What the tests of tables and items share: one tab, signed in as an operator.
 import assert from 'node:assert/strict';
 import { after, afterEach } from 'node:test';
-import { api, launch, openTab, OPERATOR, press, see, signIn, SITE } from './browser.js';
+import { addRoute, api, launch, openTab, OPERATOR, press, see, signIn, SITE } from './browser.js';
 
 const browser = await launch();
 after(() => browser.close());
@@ -49,7 +49,7 @@ export async function answer(choice) {
 
 /** Stands between the page and the server for one operation, until the test ends. */
 export const intercept = (operation, handle) =>
-  page.route(`${SITE}/`, (route) =>
+  addRoute(page, `${SITE}/`, (route) =>
     route.request().headers()['x-amz-target']?.endsWith(`.${operation}`)
       ? handle(route, route.request().postDataJSON())
       : route.fallback(),

@@ -6,6 +6,7 @@ import { gzipSync } from 'node:zlib';
 import { CLUSTER_PAGES } from '../site/pages.js';
 import { AWKWARD, MARKUP } from './awkward.js';
 import {
+  addRoute,
   api,
   createTable,
   editorText,
@@ -184,7 +185,7 @@ test('a comment does not hide that a PartiQL statement writes', async () => {
 });
 
 test('a page that the server did not send comes with a reload', async () => {
-  await page.route('**/recovery.js', (route) => route.abort(), { times: 1 });
+  await addRoute(page, '**/recovery.js', (route) => route.abort(), { times: 1 });
   await visit(page, 'tables/copies/backups');
   await press(page, 'Reload');
   await see(page, 'Create backup');
@@ -256,7 +257,7 @@ test('a missing archive and its lost backups are told', async () => {
   const json = { State: 'NONE', Tables: [], LostBackups: 1, LostWindows: 0, Losses };
   const answer = (route) =>
     route.request().headers()['x-amz-target']?.endsWith('DescribeArchive') ? route.fulfill({ json }) : route.continue();
-  await page.route(`${SITE}/`, answer);
+  await addRoute(page, `${SITE}/`, answer);
   await visit(page, 'archive');
   await see(page, 'the cause of the loss');
   await visit(page, 'overview');
@@ -273,7 +274,7 @@ test('the tile of availability counts an outage in which no request failed', asy
     route.request().headers()['x-amz-target']?.endsWith('DescribeAvailability')
       ? route.fulfill({ json })
       : route.continue();
-  await page.route(`${SITE}/`, answer);
+  await addRoute(page, `${SITE}/`, answer);
   await visit(page, 'availability');
   await see(page, /^75 %$/);
   await see(page, 'outage 25 s');
@@ -298,7 +299,7 @@ test('a slow request is shown with its stages, and its table stays text', async 
     route.request().headers()['x-amz-target']?.endsWith('ListSlowRequests')
       ? route.fulfill({ json })
       : route.continue();
-  await page.route(`${SITE}/`, answer);
+  await addRoute(page, `${SITE}/`, answer);
   await visit(page, 'slow-requests');
   await see(page, 'THE-ID');
   await see(page, /node queue 110/i);

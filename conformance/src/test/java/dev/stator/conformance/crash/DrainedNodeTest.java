@@ -54,8 +54,10 @@ class DrainedNodeTest {
             assertThat(cluster.tool("admin", "remove", "gamma")).contains("is not drained");
             assertThat(cluster.tool("admin", "drain", "nobody")).contains("no node 'nobody'");
             assertThat(cluster.tool("admin", "replace", "gamma")).contains("'gamma' is alive");
-            assertThat(cluster.tool("admin", "nodes"))
-                    .containsPattern("alpha .* GiB \\(\\d+%\\) +\\d+%");
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(cluster.tool("admin", "nodes"))
+                                    .containsPattern("alpha .* GiB \\(\\d+%\\) +\\d+%"));
             await().atMost(TIMEOUT)
                     .until(() ->
                             cluster.tool("admin", "drain", "gamma")
