@@ -19,7 +19,10 @@ final class FinishUpgradeCommand implements Callable<Integer> {
             Flags.flag(
                     "--abandon",
                     "Finish although the rollout is not complete, and delete its progress. All nodes must have the same highest feature level.");
-    private final OptionSpec takeOver = RolloutCommand.takeOver();
+    private final OptionSpec takeOver =
+            Flags.flag(
+                    "--take-over",
+                    "Finish a rollout that another user of the same account has begun.");
     private final OptionSpec dryRun =
             Flags.flag("--dry-run", "Say what would happen, and change nothing.");
 

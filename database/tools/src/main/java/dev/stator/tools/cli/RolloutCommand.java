@@ -74,7 +74,10 @@ final class RolloutCommand implements Callable<Integer> {
             Flags.flag(
                     "--back",
                     "Go back: run --old-command for each node that the last rollout has changed.");
-    private final OptionSpec takeOver = takeOver();
+    private final OptionSpec takeOver =
+            Flags.flag(
+                    "--take-over",
+                    "Continue a rollout that another user of the same account has begun. If that command still runs, it stops. Nodes that it has passed are restarted again.");
     private final OptionSpec dryRun =
             Flags.flag("--dry-run", "Print the plan, and change nothing.");
 
@@ -91,12 +94,6 @@ final class RolloutCommand implements Callable<Integer> {
                 .defaultValue(Integer.toString(byDefault))
                 .description(description)
                 .build();
-    }
-
-    static OptionSpec takeOver() {
-        return Flags.flag(
-                "--take-over",
-                "Use the progress of a rollout that another user of the same account has begun. If that command still runs, it stops. Nodes that it has passed are restarted again.");
     }
 
     CommandLine commandLine() {

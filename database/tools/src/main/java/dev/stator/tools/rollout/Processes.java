@@ -4,6 +4,7 @@ import dev.stator.model.admin.MonitorCall.RunningProcess;
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.tools.canary.CanaryPlan;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class Processes {
     }
 
     /** Returns whether the node answers from another process than at the last call. */
-    boolean hasRestarted(String node) throws IOException, InterruptedException {
+    private boolean hasRestarted(String node) throws IOException, InterruptedException {
         long askedNanos = System.nanoTime();
         Optional<RunningProcess> process = cluster.ask(client -> client.process(node));
         if (process.isEmpty()) {
@@ -79,5 +80,25 @@ final class Processes {
         return cluster.isReady(target)
                 ? Optional.empty()
                 : Optional.of("GET /ready fails at " + target.tables().name());
+    }
+
+    /** Requires that no node has restarted since the last call. */
+    void requireSame(List<ListedNode> nodes, Progress progress)
+            throws IOException, InterruptedException, BadBuildException, DisturbedException {
+        List<String> restarted = new ArrayList<>();
+        for (ListedNode node : nodes) {
+            if (node.isAnswering() && hasRestarted(node.name())) {
+                restarted.add(node.name());
+            }
+        }
+        for (String node : restarted) {
+            if (progress.changed().containsKey(node)) {
+                throw new BadBuildException(node + " has stopped and started again");
+            }
+        }
+        if (!restarted.isEmpty()) {
+            throw new DisturbedException(
+                    restarted.getFirst() + ", which the rollout has not changed, has restarted");
+        }
     }
 }

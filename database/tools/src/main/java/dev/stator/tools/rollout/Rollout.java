@@ -361,7 +361,7 @@ public final class Rollout {
     private Result rollBack(NodeCommand command, Progress goingBack, Result result)
             throws IOException, InterruptedException {
         new Rollback(context, command, nodes).run(goingBack);
-        watch.awaitReplicas();
+        new HealthWait(context).awaitReplicas();
         nodes = cluster.nodes();
         new LevelLines(nodes).lines().forEach(log);
         Set<String> newer = withNewerNodes(Progress.NONE).changed().keySet();

@@ -1,0 +1,174 @@
+package dev.stator.tools.rollout;
+
+import dev.stator.model.admin.NodeCall.ListNodes;
+import dev.stator.model.admin.NodeCall.ListedNode;
+import dev.stator.tools.admin.FailedCallException.NoQuorumException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * One stretch of test requests, which ends early if the cluster fails.
+ *
+ * <p>A wrong answer, or a changed node that stops, is the build's fault at once. So are errors,
+ * unless the traffic has risen.
+ */
+final class Observation implements AutoCloseable {
+    private static final int DOWN_INTERVALS_MAX = 3;
+
+    /** A node has all its leaderships back 70 s after its start. */
+    private static final Duration LIMIT_MIN = Duration.ofSeconds(90);
+
+    private final Context context;
+    private final ClusterClient cluster;
+    private final Judge judge;
+    private final Deadline deadline;
+    private final Sampler sampler;
+    private final Map<String, Integer> downIntervals = new HashMap<>();
+
+    /**
+     * @param probed the nodes to time, each with whether it leads the keys that are timed
+     */
+    Observation(Context context, Map<String, Boolean> probed)
+            throws IOException, InterruptedException {
+        this.context = context;
+        cluster = context.cluster();
+        RolloutOptions options = context.options();
+        judge = new Judge(context.progress(), options.latencyFactor());
+        deadline =
+                new Deadline(
+                        Collections.max(
+                                List.of(options.watch().plus(options.warmUp()), LIMIT_MIN)));
+        sampler = new Sampler(context, probed);
+    }
+
+    Judge judge() {
+        return judge;
+    }
+
+    Deadline deadline() {
+        return deadline;
+    }
+
+    boolean doAllNodesAnswer() {
+        return downIntervals.isEmpty();
+    }
+
+    /** A node that does not answer is found out within a few intervals. */
+    boolean isCalm() {
+        return deadline.hasPassed() || (doAllNodesAnswer() && !judge.isInDoubt());
+    }
+
+    /**
+     * Adds an interval, ends the watch if that shows errors or a stopped node, and lists the nodes.
+     */
+    List<ListedNode> next()
+            throws IOException, InterruptedException, BadBuildException, DisturbedException {
+        judge.add(sampler.next());
+        context.table().requireOwner();
+        Optional<String> wrong = sampler.wrongAnswer();
+        if (wrong.isPresent()) {
+            fail(wrong.get());
+        }
+        List<ListedNode> nodes = listNodes();
+        checkAnswers(nodes);
+        if (judge.hasFailures()) {
+            context.processes().requireSame(nodes, context.progress());
+        }
+        Optional<Judge.Symptom> errors = judge.errors();
+        if (errors.isPresent() && (!errors.get().hasMoreTraffic() || deadline.hasPassed())) {
+            blame(errors.get());
+        }
+        return nodes;
+    }
+
+    /** A control plane that fails while all nodes run is the fault of the changed ones. */
+    private List<ListedNode> listNodes()
+            throws IOException, InterruptedException, BadBuildException {
+        try {
+            return cluster.askPatiently(client -> client.ask(new ListNodes(false))).nodes();
+        } catch (NoQuorumException e) {
+            Set<String> down = cluster.downNodes();
+            if (context.progress().changed().keySet().containsAll(down)) {
+                fail(
+                        "the control plane does not answer"
+                                + (down.isEmpty()
+                                        ? ""
+                                        : ", and these nodes are down: "
+                                                + String.join(", ", down)));
+            }
+            throw e;
+        }
+    }
+
+    private void checkAnswers(List<ListedNode> nodes) throws BadBuildException, DisturbedException {
+        for (ListedNode node : nodes) {
+            if (node.isAnswering()) {
+                downIntervals.remove(node.name());
+            } else if (!context.progress().changed().containsKey(node.name())) {
+                throw new DisturbedException(
+                        node.name() + ", which the rollout has not changed, does not answer");
+            } else if (downIntervals.merge(node.name(), 1, Integer::sum) >= DOWN_INTERVALS_MAX) {
+                throw new BadBuildException(node.name() + " has stopped answering");
+            }
+        }
+    }
+
+    /** Ends the watch with a symptom. Traffic that has risen evenly does not excuse one node. */
+    void blame(Judge.Symptom symptom) throws IOException, InterruptedException, BadBuildException {
+        if (symptom.hasMoreTraffic()
+                && !context.progress().changed().isEmpty()
+                && (symptom.node().isEmpty() || isBusiest(symptom.node().get()))) {
+            throw new StopException(
+                    "%s. The traffic has risen, so after %s it is not known whether the build is at fault"
+                            .formatted(symptom.text(), deadline));
+        }
+        fail(symptom.text());
+    }
+
+    /** Counts the requests that enter at a node, and those for the partitions that it leads. */
+    private boolean isBusiest(String node) throws IOException, InterruptedException {
+        Map<String, Double> rates =
+                cluster.askPatiently(client -> {
+                    Map<String, Double> led = new HashMap<>();
+                    client.partitions(
+                            Optional.empty(),
+                            page ->
+                                    page.partitions()
+                                            .forEach(it ->
+                                                    led.merge(
+                                                            it.leader(),
+                                                            (double) it.readsPerSecond()
+                                                                    + it.writesPerSecond(),
+                                                            Double::sum)));
+                    return led;
+                });
+        judge.latest()
+                .getLast()
+                .nodes()
+                .keySet()
+                .forEach(name ->
+                        rates.merge(
+                                name, Interval.rate(judge.latest(), name::equals), Double::sum));
+        double own = Objects.requireNonNullElse(rates.remove(node), 0.0);
+        return rates.values().stream().allMatch(other -> own > Judge.TRAFFIC_FACTOR * other);
+    }
+
+    private void fail(String seen) throws StopException, BadBuildException {
+        if (context.progress().changed().isEmpty()) {
+            throw new StopException("before any restart, " + seen);
+        }
+        throw new BadBuildException(seen);
+    }
+
+    @Override
+    public void close() {
+        sampler.close();
+    }
+}
