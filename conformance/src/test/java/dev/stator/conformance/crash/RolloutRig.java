@@ -94,6 +94,12 @@ final class RolloutRig {
         builds.put(build, name -> cluster.startWith(name, KEYS + settings));
     }
 
+    /** Names this build with a configuration that lacks a key. */
+    String defineWithout(String key) {
+        builds.put("without-" + key, name -> cluster.startWith(name, KEYS.replace(key, "another")));
+        return "without-" + key;
+    }
+
     String define(BadBuild bad) throws IOException {
         Path classes = bad.writeTo(directory);
         builds.put(bad.name(), name -> cluster.startReleased(name, classes, KEYS));

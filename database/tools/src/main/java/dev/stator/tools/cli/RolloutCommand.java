@@ -70,6 +70,14 @@ final class RolloutCommand implements Callable<Integer> {
                     .description(
                             "The factor by which a node's median latency may grow, beside that of the other nodes. Its slowest requests may grow by twice this factor.")
                     .build();
+    private final OptionSpec sameBuild =
+            Flags.flag(
+                    "--same-build",
+                    "Change only the configuration. Without this flag, the rollout stops if the first node comes back with the build that all nodes had.");
+    private final OptionSpec allowRefusals =
+            Flags.flag(
+                    "--allow-refusals",
+                    "Accept that a restarted node refuses or throttles more requests than the others, as when you remove a key or turn throttling on.");
     private final OptionSpec back =
             Flags.flag(
                     "--back",
@@ -99,7 +107,18 @@ final class RolloutCommand implements Callable<Integer> {
     CommandLine commandLine() {
         spec.mixinStandardHelpOptions(true);
         server.addTo(spec);
-        List.of(newCommand, oldCommand, watch, warmUp, timeout, factor, back, takeOver, dryRun)
+        List.of(
+                        newCommand,
+                        oldCommand,
+                        watch,
+                        warmUp,
+                        timeout,
+                        factor,
+                        sameBuild,
+                        allowRefusals,
+                        back,
+                        takeOver,
+                        dryRun)
                 .forEach(spec::addOption);
         Map<String, String> exitCodes =
                 new HashMap<>(
@@ -115,7 +134,7 @@ final class RolloutCommand implements Callable<Integer> {
         spec.usageMessage()
                 .header("Upgrades the nodes one at a time, and goes back if the new build is bad.")
                 .description(
-                        "Give the endpoints of all routers. It holds the feature level, restarts a node with your command, watches it, and continues with the next. It also serves for a change of the configuration. If it is interrupted, run it again, from any machine. docs/operate/upgrade.md has the commands for systemd and Kubernetes.",
+                        "Give the endpoints of all routers. It holds the feature level, restarts a node with your command, watches it, and continues with the next. With --same-build, it serves for a change of the configuration. If it is interrupted, run it again, from any machine. docs/operate/upgrade.md has the commands for systemd and Kubernetes.",
                         "The key needs 'operator: true', and all rights to the tables stator-rollout and stator-canary-* of its account. The cluster must have feature level 10 or higher.")
                 .exitCodeList(exitCodes);
         return new CommandLine(spec);
@@ -132,7 +151,9 @@ final class RolloutCommand implements Callable<Integer> {
                         duration(watch, 15),
                         duration(warmUp, 0),
                         duration(timeout, 1),
-                        latencyFactor);
+                        latencyFactor,
+                        sameBuild.getValue(),
+                        allowRefusals.getValue());
         boolean goesBack = back.getValue();
         Optional<NodeCommand> forward =
                 goesBack ? Optional.empty() : Optional.of(command(newCommand));

@@ -6,6 +6,7 @@ import dev.stator.model.admin.NodeCall.ListNodes;
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.Nodes;
 import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.admin.FailedCallException.NoQuorumException;
 import dev.stator.tools.admin.FailedCallException.RefusedCallException;
 import dev.stator.tools.canary.CanaryPlan;
 import dev.stator.tools.canary.EndpointConnection;
@@ -38,7 +39,7 @@ public final class ClusterClient implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 10;
     private static final int READY_TIMEOUT_MILLIS = 3_000;
     private static final int SERVER_ERROR = 500;
-    private static final Duration RETRIES = Duration.ofSeconds(30);
+    static final Duration RETRIES = Duration.ofSeconds(30);
 
     /** The form of the names of nodes and zones. No shell gives such a name a meaning. */
     private static final String NAME = "[a-z0-9][a-z0-9-]{0,254}";
@@ -73,17 +74,19 @@ public final class ClusterClient implements AutoCloseable {
                 Comparator.<CanaryPlan.Target, Boolean>comparing(failed::contains)
                         .thenComparingInt(
                                 target -> distrusted.indexOf(known.getOrDefault(target, "")));
-        IOException first = null;
+        IOException failure = null;
         for (CanaryPlan.Target target : plan.targets().stream().sorted(order).toList()) {
             try {
                 return ask(target, query);
             } catch (RefusedCallException e) {
                 throw e;
             } catch (IOException e) {
-                first = first == null ? e : first;
+                boolean saysMore =
+                        e instanceof NoQuorumException && !(failure instanceof NoQuorumException);
+                failure = failure == null || saysMore ? e : failure;
             }
         }
-        throw Objects.requireNonNull(first);
+        throw Objects.requireNonNull(failure);
     }
 
     private <T> T ask(CanaryPlan.Target target, Query<T> query)

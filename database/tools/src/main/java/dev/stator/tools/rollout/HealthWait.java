@@ -3,11 +3,16 @@ package dev.stator.tools.rollout;
 import dev.stator.tools.admin.AdminClient;
 import dev.stator.tools.report.Health;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Waits for a healthy cluster, and decides whose fault it is if that takes too long. */
 final class HealthWait {
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
+
     private final Context context;
     private final ClusterClient cluster;
 
@@ -19,6 +24,7 @@ final class HealthWait {
     /** Waits until the cluster can spare a node. */
     void awaitHealth() throws IOException, InterruptedException, BadBuildException {
         Deadline deadline = new Deadline(context.options().timeout());
+        Map<String, Deadline> silent = new HashMap<>();
         while (true) {
             context.table().requireOwner();
             Health health = cluster.askPatiently(AdminClient::health);
@@ -29,6 +35,7 @@ final class HealthWait {
             if (problems.isEmpty()) {
                 return;
             }
+            requireChangedRun(silent);
             if (!deadline.pause()) {
                 String text =
                         "the cluster is not healthy after %s: %s"
@@ -38,6 +45,28 @@ final class HealthWait {
                 }
                 throw new StopException(text);
             }
+        }
+    }
+
+    /**
+     * @param silent the changed nodes that are down, each with its time to answer again
+     */
+    private void requireChangedRun(Map<String, Deadline> silent)
+            throws InterruptedException, BadBuildException {
+        Set<String> changed = context.progress().changed();
+        try {
+            Set<String> down = cluster.downNodes();
+            silent.keySet().retainAll(down);
+            for (String node : changed) {
+                if (!down.contains(node)) {
+                    context.processes().requireNoCrash(node);
+                } else if (silent.computeIfAbsent(node, _ -> new Deadline(SILENCE_MAX))
+                        .hasPassed()) {
+                    throw new BadBuildException(node + " has stopped answering");
+                }
+            }
+        } catch (IOException _) {
+            // The fault may be this machine's.
         }
     }
 
@@ -53,7 +82,7 @@ final class HealthWait {
         Health replicas = cluster.askPatiently(client -> client.health(false));
         return replicas.isHealthy()
                 ? whole.nodesAtFault().equals(Set.of(progress.current()))
-                : progress.changed().keySet().containsAll(replicas.nodesAtFault());
+                : progress.changed().containsAll(replicas.nodesAtFault());
     }
 
     /** Waits until all replicas are intact. */

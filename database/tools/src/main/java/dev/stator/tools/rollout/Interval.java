@@ -23,6 +23,10 @@ record Interval(double seconds, double floorMillis, Map<String, OfNode> nodes) {
             return new Counts(requests + other.requests, failed + other.failed);
         }
 
+        Counts minus(Counts other) {
+            return new Counts(requests - other.requests, failed - other.failed);
+        }
+
         double failedShare() {
             return requests == 0 ? 0 : (double) failed / requests;
         }

@@ -1,6 +1,8 @@
 package dev.stator.tools.rollout;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -25,6 +27,7 @@ final class Judge {
     /** Failures in fewer intervals are one incident, such as a change of leaders. */
     private static final int FAILING_INTERVALS_MIN = 3;
 
+    private static final int LASTING_INTERVALS = 6;
     private static final int DOUBT_INTERVALS = 8;
     private static final int FAILURES_MIN = 5;
     private static final int FAILURES_OF_ALL_MIN = 10;
@@ -44,6 +47,9 @@ final class Judge {
     private final List<Interval> intervals = new ArrayList<>();
     private int intervalsSinceFailure;
 
+    /** The slowness that was seen at the end of each of the last intervals. */
+    private final Deque<Optional<Symptom>> slownesses = new ArrayDeque<>();
+
     /**
      * @param node empty if all nodes have it
      * @param hasMoreTraffic whether more requests than before may explain it
@@ -61,6 +67,12 @@ final class Judge {
             intervals.removeFirst();
         }
         intervalsSinceFailure = hasFailures() ? intervalsSinceFailure + 1 : 0;
+        if (!progress.changed().isEmpty()) {
+            slownesses.add(slowness());
+        }
+        if (slownesses.size() > LASTING_INTERVALS) {
+            slownesses.removeFirst();
+        }
     }
 
     /** Returns whether failures have begun too recently to tell whether they will last. */
@@ -91,7 +103,7 @@ final class Judge {
                         progress.usual().failedShare());
         return Stream.of(tests, clients)
                 .flatMap(source ->
-                        progress.changed().sequencedKeySet().reversed().stream()
+                        progress.changed().reversed().stream()
                                 .flatMap(node -> errorsAt(node, source).stream()))
                 .findFirst()
                 .or(() -> errorsOfAll(tests))
@@ -102,7 +114,7 @@ final class Judge {
             String name, Function<Interval.OfNode, Interval.Counts> counts, double usualShare) {}
 
     private Optional<Symptom> errorsAt(String node, Source source) {
-        Predicate<String> unchanged = other -> !progress.changed().containsKey(other);
+        Predicate<String> unchanged = other -> !progress.changed().contains(other);
         boolean hasUnchanged = sum(unchanged, source.counts).requests() > 0;
         Interval.Counts others =
                 sum(hasUnchanged ? unchanged : other -> !other.equals(node), source.counts);
@@ -224,6 +236,16 @@ final class Judge {
             return Optional.of(new Symptom(text, Optional.empty(), false));
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns the slowness of at least half of the last intervals, so that no one moment decides.
+     */
+    Optional<Symptom> lastingSlowness() {
+        List<Symptom> seen = slownesses.stream().flatMap(Optional::stream).toList();
+        return seen.isEmpty() || 2 * seen.size() < slownesses.size()
+                ? Optional.empty()
+                : Optional.of(seen.getLast());
     }
 
     private double growthOfOthers(Figures now, Measure measure) {

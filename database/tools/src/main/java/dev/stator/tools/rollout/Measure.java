@@ -6,6 +6,7 @@ enum Measure {
     TEST_WRITES("the median of test writes", 1, 0.25),
     SLOW_TEST_READS("the 90th percentile of test reads", 2, 2),
     SLOW_TEST_WRITES("the 90th percentile of test writes", 2, 2),
+    MEAN_OF_TESTS("the mean of test requests", 2, 1),
     READS("the median of clients' reads", 1, 2),
     WRITES("the median of clients' writes", 1, 2),
     SLOW_READS("the 99th percentile of clients' reads", 2, 25),

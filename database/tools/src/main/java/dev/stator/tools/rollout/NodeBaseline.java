@@ -2,7 +2,9 @@ package dev.stator.tools.rollout;
 
 import dev.stator.interchange.json.Json;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * How a node and those beside it worked just before its restart.
@@ -10,28 +12,36 @@ import java.util.Set;
  * @param figures of the node, and of the nodes that it is compared with
  * @param leaders those of them that led a partition of the test table
  * @param hasLed whether the node led any partition
+ * @param refusedShares see {@link Refusals#highestShares}
  */
-record NodeBaseline(Figures figures, Set<String> leaders, boolean hasLed) {
-    static final NodeBaseline NONE = new NodeBaseline(Figures.NONE, Set.of(), false);
+record NodeBaseline(
+        Figures figures, Set<String> leaders, boolean hasLed, Map<String, Double> refusedShares) {
+    static final NodeBaseline NONE = new NodeBaseline(Figures.NONE, Set.of(), false, Map.of());
 
     Json toJson() {
         return new Json.Obj(
                 List.of(
                         new Json.Member("Figures", figures.toJson()),
+                        Progress.texts("Leaders", leaders.stream().sorted().toList()),
                         new Json.Member(
-                                "Leaders",
-                                new Json.Arr(
-                                        leaders.stream()
-                                                .sorted()
-                                                .<Json>map(Json.Text::new)
+                                "Refused",
+                                new Json.Obj(
+                                        refusedShares.entrySet().stream()
+                                                .map(it ->
+                                                        Progress.number(it.getKey(), it.getValue()))
                                                 .toList())),
                         new Json.Member("HasLed", new Json.Raw(Boolean.toString(hasLed)))));
     }
 
     static NodeBaseline of(Json json) {
+        Json refused = json.member("Refused");
+        Map<String, Double> shares = new TreeMap<>();
+        Progress.members(refused)
+                .forEach(it -> shares.put(it.name(), Progress.number(refused, it.name())));
         return new NodeBaseline(
                 Figures.of(json.member("Figures")),
                 Set.copyOf(json.member("Leaders").texts("")),
-                json.member("HasLed").text().equals("true"));
+                json.member("HasLed").text().equals("true"),
+                shares);
     }
 }

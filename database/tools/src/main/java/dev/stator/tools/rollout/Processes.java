@@ -4,10 +4,12 @@ import dev.stator.model.admin.MonitorCall.RunningProcess;
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.tools.canary.CanaryPlan;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -16,10 +18,13 @@ final class Processes {
     /** Uptimes are whole seconds, and clocks drift. */
     private static final long SLACK_SECONDS = 2;
 
+    /** Less than a watch, so that no later process starts within it. */
+    private static final long START_SLACK_SECONDS = 10;
+
     private final ClusterClient cluster;
     private final Map<String, Reading> readings = new HashMap<>();
 
-    private record Reading(long uptimeSeconds, long answeredNanos) {}
+    private record Reading(long uptimeSeconds, long answeredNanos, long startSecond) {}
 
     Processes(ClusterClient cluster) {
         this.cluster = cluster;
@@ -42,7 +47,8 @@ final class Processes {
             return false;
         }
         long uptime = process.get().uptimeSeconds();
-        Reading last = readings.put(node, new Reading(uptime, System.nanoTime()));
+        Reading last =
+                readings.put(node, new Reading(uptime, System.nanoTime(), startOf(process.get())));
         return last != null
                 && uptime
                         < last.uptimeSeconds
@@ -82,23 +88,46 @@ final class Processes {
                 : Optional.of("GET /ready fails at " + target.tables().name());
     }
 
+    /** Requires that a changed node has not restarted since the last call. */
+    void requireNoCrash(String node) throws IOException, InterruptedException, BadBuildException {
+        if (hasRestarted(node)) {
+            throw new BadBuildException(node + " has stopped and started again");
+        }
+    }
+
     /** Requires that no node has restarted since the last call. */
     void requireSame(List<ListedNode> nodes, Progress progress)
             throws IOException, InterruptedException, BadBuildException, DisturbedException {
         List<String> restarted = new ArrayList<>();
-        for (ListedNode node : nodes) {
-            if (node.isAnswering() && hasRestarted(node.name())) {
+        for (ListedNode node : nodes.stream().filter(ListedNode::isAnswering).toList()) {
+            if (progress.changed().contains(node.name())) {
+                requireNoCrash(node.name());
+            } else if (hasRestarted(node.name())) {
                 restarted.add(node.name());
-            }
-        }
-        for (String node : restarted) {
-            if (progress.changed().containsKey(node)) {
-                throw new BadBuildException(node + " has stopped and started again");
             }
         }
         if (!restarted.isEmpty()) {
             throw new DisturbedException(
                     restarted.getFirst() + ", which the rollout has not changed, has restarted");
         }
+    }
+
+    private static long startOf(RunningProcess process) {
+        return Instant.now().getEpochSecond() - process.uptimeSeconds();
+    }
+
+    /** Returns when the process started that the node had at the last call. */
+    long lastStartOf(String node) {
+        return Objects.requireNonNull(readings.get(node)).startSecond;
+    }
+
+    /**
+     * Returns whether the node answers from a process that has started at another time. That is
+     * also so if the time is from a machine with another clock.
+     */
+    boolean isReplaced(String node, long startSecond) throws IOException, InterruptedException {
+        return cluster.askPatiently(client -> client.process(node))
+                .filter(process -> Math.abs(startOf(process) - startSecond) > START_SLACK_SECONDS)
+                .isPresent();
     }
 }

@@ -4,12 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.stator.interchange.json.Json;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.SequencedSet;
+import java.util.TreeMap;
 
 /**
  * How far a rollout has come. It is stored before each step that it announces, and holds no
@@ -20,17 +21,20 @@ import java.util.TreeSet;
  *    any of these ─► GOING_BACK ─► COMPLETE, without changed nodes
  * </pre>
  *
- * @param changed the nodes for which the new command may have run, each with its earlier build. The
- *     last is the one that is restarted or watched
- * @param passed the changed nodes that have worked well for their whole watch
+ * @param before the build that each node had at the beginning
+ * @param changed the nodes for which the new command may have run. The last is the one that is
+ *     restarted or watched
+ * @param passed the changed nodes that have worked well for their whole watch, each with the epoch
+ *     second at which that process started
  * @param build that of the first changed node; empty until it has returned
  * @param baseline of the last changed node
  * @param reason why the rollout goes back
  */
 record Progress(
         Phase phase,
-        SequencedMap<String, String> changed,
-        Set<String> passed,
+        Map<String, String> before,
+        SequencedSet<String> changed,
+        Map<String, Long> passed,
         String build,
         Usual usual,
         NodeBaseline baseline,
@@ -38,8 +42,9 @@ record Progress(
     static final Progress NONE =
             new Progress(
                     Phase.COMPLETE,
-                    new LinkedHashMap<>(),
-                    Set.of(),
+                    Map.of(),
+                    new LinkedHashSet<>(),
+                    Map.of(),
                     "",
                     Usual.UNKNOWN,
                     NodeBaseline.NONE,
@@ -64,72 +69,94 @@ record Progress(
     }
 
     Progress in(Phase next) {
-        return new Progress(next, changed, passed, build, usual, baseline, reason);
+        return new Progress(next, before, changed, passed, build, usual, baseline, reason);
     }
 
     Progress with(Usual measured) {
-        return new Progress(phase, changed, passed, build, measured, baseline, reason);
+        return new Progress(phase, before, changed, passed, build, measured, baseline, reason);
     }
 
-    Progress with(String node, String earlierBuild) {
-        SequencedMap<String, String> more = new LinkedHashMap<>(changed);
-        more.putLast(node, changed.getOrDefault(node, earlierBuild));
-        return new Progress(phase, more, passed, build, usual, baseline, reason);
+    /** Notes the builds of the nodes that it does not know yet. */
+    Progress withBuilds(Map<String, String> builds) {
+        Map<String, String> all = new TreeMap<>(builds);
+        all.putAll(before);
+        return new Progress(phase, all, changed, passed, build, usual, baseline, reason);
     }
 
-    Progress restarting(String node, String earlierBuild, NodeBaseline measured) {
-        return new Progress(
-                Phase.RESTARTING,
-                with(node, earlierBuild).changed,
-                passed,
-                build,
-                usual,
-                measured,
-                reason);
+    /** Adds the nodes that are not changed yet. */
+    Progress withAll(Collection<String> nodes) {
+        SequencedSet<String> more = new LinkedHashSet<>(changed);
+        more.addAll(nodes);
+        return new Progress(phase, before, more, passed, build, usual, baseline, reason);
+    }
+
+    Progress restarting(String node, NodeBaseline measured) {
+        SequencedSet<String> more = new LinkedHashSet<>(changed);
+        more.addLast(node);
+        return new Progress(Phase.RESTARTING, before, more, passed, build, usual, measured, reason);
     }
 
     Progress watching(String newBuild) {
-        return new Progress(Phase.WATCHING, changed, passed, newBuild, usual, baseline, reason);
+        return new Progress(
+                Phase.WATCHING, before, changed, passed, newBuild, usual, baseline, reason);
     }
 
-    Progress withCurrentPassed() {
-        Set<String> more = new TreeSet<>(passed);
-        more.add(current());
-        return new Progress(Phase.BETWEEN, changed, more, build, usual, baseline, reason);
+    Progress withCurrentPassed(long startSecond) {
+        Map<String, Long> more = new TreeMap<>(passed);
+        more.put(current(), startSecond);
+        return new Progress(Phase.BETWEEN, before, changed, more, build, usual, baseline, reason);
     }
 
     Progress withNonePassed() {
-        return new Progress(phase, changed, Set.of(), build, usual, baseline, reason);
+        return new Progress(phase, before, changed, Map.of(), build, usual, baseline, reason);
+    }
+
+    Progress withNotPassed(String node) {
+        Map<String, Long> fewer = new TreeMap<>(passed);
+        fewer.remove(node);
+        return new Progress(phase, before, changed, fewer, build, usual, baseline, reason);
     }
 
     Progress goingBack(String why) {
-        return new Progress(Phase.GOING_BACK, changed, passed, build, usual, baseline, why);
+        return new Progress(Phase.GOING_BACK, before, changed, passed, build, usual, baseline, why);
     }
 
     Progress without(String node) {
-        SequencedMap<String, String> fewer = new LinkedHashMap<>(changed);
+        SequencedSet<String> fewer = new LinkedHashSet<>(changed);
         fewer.remove(node);
-        return new Progress(phase, fewer, passed, build, usual, baseline, reason);
+        return new Progress(phase, before, fewer, passed, build, usual, baseline, reason);
     }
 
     String current() {
-        return changed.sequencedKeySet().getLast();
+        return changed.getLast();
+    }
+
+    boolean had(String node, String title) {
+        return title.equals(before.get(node));
+    }
+
+    /** Returns whether all nodes had the new build already. */
+    boolean keepsBuild() {
+        return before.values().stream().allMatch(build::equals);
+    }
+
+    /** Only another build shows that a node still has what the new command gave it. */
+    boolean mustRestartAgain() {
+        return phase == Phase.RESTARTING || (phase == Phase.WATCHING && had(current(), build));
     }
 
     String toJson() {
         List<Json.Member> nodes = new ArrayList<>();
-        changed.forEach(
-                (node, earlier) -> nodes.add(new Json.Member(node, new Json.Text(earlier))));
+        before.forEach((node, earlier) -> nodes.add(new Json.Member(node, new Json.Text(earlier))));
+        List<Json.Member> starts = new ArrayList<>();
+        passed.forEach(
+                (node, start) -> starts.add(new Json.Member(node, new Json.Raw(start.toString()))));
         return new Json.Obj(
                         List.of(
                                 new Json.Member("Phase", new Json.Text(phase.name())),
-                                new Json.Member("Changed", new Json.Obj(nodes)),
-                                new Json.Member(
-                                        "Passed",
-                                        new Json.Arr(
-                                                passed.stream()
-                                                        .<Json>map(Json.Text::new)
-                                                        .toList())),
+                                new Json.Member("Before", new Json.Obj(nodes)),
+                                texts("Changed", changed),
+                                new Json.Member("Passed", new Json.Obj(starts)),
                                 new Json.Member("Build", new Json.Text(build)),
                                 number("UsualRate", usual.requestsPerSecond),
                                 number("UsualFailedShare", usual.failedShare),
@@ -142,9 +169,13 @@ record Progress(
     static Optional<Progress> parse(String text) {
         try {
             Json json = Json.of(text.getBytes(UTF_8)).orElse(Json.missing());
-            SequencedMap<String, String> changed = new LinkedHashMap<>();
-            members(json.member("Changed"))
-                    .forEach(node -> changed.put(node.name(), node.value().text()));
+            Map<String, String> before = new TreeMap<>();
+            members(json.member("Before"))
+                    .forEach(node -> before.put(node.name(), node.value().text()));
+            SequencedSet<String> changed = new LinkedHashSet<>(json.member("Changed").texts(""));
+            Map<String, Long> passed = new TreeMap<>();
+            members(json.member("Passed"))
+                    .forEach(node -> passed.put(node.name(), Long.parseLong(node.value().text())));
             Phase phase = Phase.valueOf(json.member("Phase").text());
             if (changed.isEmpty() && (phase == Phase.RESTARTING || phase == Phase.WATCHING)) {
                 return Optional.empty();
@@ -152,8 +183,9 @@ record Progress(
             return Optional.of(
                     new Progress(
                             phase,
+                            before,
                             changed,
-                            new TreeSet<>(json.member("Passed").texts("")),
+                            passed,
                             json.member("Build").text(),
                             new Usual(number(json, "UsualRate"), number(json, "UsualFailedShare")),
                             NodeBaseline.of(json.member("Baseline")),
@@ -161,6 +193,11 @@ record Progress(
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    static Json.Member texts(String name, Collection<String> values) {
+        return new Json.Member(
+                name, new Json.Arr(values.stream().<Json>map(Json.Text::new).toList()));
     }
 
     static Json.Member number(String name, double value) {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -44,8 +45,13 @@ final class ProgressTable implements AutoCloseable {
     private final Thread heartbeat = Thread.ofVirtual().unstarted(this::beat);
     private volatile boolean isOwner;
     private volatile boolean isLost;
-    private long saves;
-    private Progress progress = Progress.NONE;
+    private volatile Version latest = new Version(Progress.NONE, 0);
+    private final AtomicLong storedNumber = new AtomicLong();
+
+    /**
+     * @param number keeps a write that has timed out from replacing a later one
+     */
+    private record Version(Progress progress, long number) {}
 
     ProgressTable(ClusterClient cluster, Consumer<String> log)
             throws IOException, InterruptedException {
@@ -76,7 +82,7 @@ final class ProgressTable implements AutoCloseable {
         for (String account : nodes.level().map(Level::rolloutAccounts).orElse(List.of())) {
             if (!account.equals(account())) {
                 throw new StopException(
-                        "account %s has a table %s, so a rollout of that account runs or is not finished; use an operator's key of that account"
+                        "account %s has a table %s. If an operator has begun a rollout there, use that operator's key; if not, delete the table"
                                 .formatted(account, RolloutTable.NAME));
             }
         }
@@ -229,7 +235,7 @@ final class ProgressTable implements AutoCloseable {
     }
 
     private void take(Json seen, String revision) throws IOException, InterruptedException {
-        progress = progressOf(seen);
+        latest = new Version(progressOf(seen), 0);
         String body =
                 update(
                         "SET holder = :me, revision = :revision, saves = :zero ADD beat :one",
@@ -241,7 +247,7 @@ final class ProgressTable implements AutoCloseable {
             throw running();
         }
         isOwner = true;
-        cluster.distrust(progress.changed().keySet());
+        cluster.distrust(progress().changed());
         heartbeat.start();
     }
 
@@ -265,19 +271,24 @@ final class ProgressTable implements AutoCloseable {
     }
 
     private void renew() throws InterruptedException {
+        Version version = latest;
+        String body =
+                version.number > storedNumber.get()
+                        ? storing(version)
+                        : update("ADD beat :one", "holder = :me", "");
         try {
-            noteLoss(
-                    cluster.ask(
-                            ClusterClient.call(
-                                    "UpdateItem", update("ADD beat :one", "holder = :me", ""))));
+            onAnswer(version, cluster.ask(ClusterClient.call("UpdateItem", body)));
         } catch (IOException _) {
             // The next beat tries again, and the next save reports the cause.
         }
     }
 
     /** A bad build may refuse a write wrongly, so a read has to confirm that the item is lost. */
-    private void noteLoss(BlockingClient.Response write) throws IOException, InterruptedException {
-        if (!write.isSuccess()) {
+    private void onAnswer(Version version, BlockingClient.Response write)
+            throws IOException, InterruptedException {
+        if (write.isSuccess()) {
+            storedNumber.accumulateAndGet(version.number, Math::max);
+        } else {
             BlockingClient.Response read = cluster.ask(ClusterClient.call("GetItem", READ));
             if (read.isSuccess()
                     ? !read.json().at("/Item/holder/S").text().equals(owner)
@@ -294,30 +305,39 @@ final class ProgressTable implements AutoCloseable {
         }
     }
 
-    /** Asks the cluster whether this command is still the owner. No answer counts as yes. */
+    /**
+     * Tries once to store the progress, and requires to be the owner still. No answer counts as
+     * yes.
+     */
     void confirmOwner() throws StopException, InterruptedException {
         renew();
         requireOwner();
     }
 
     Progress progress() {
-        return progress;
+        return latest.progress;
+    }
+
+    /** Sets the progress, which the first beat stores that the cluster answers. */
+    void saveSoon(Progress next) {
+        latest = new Version(next, latest.number + 1);
+        cluster.distrust(next.changed());
+    }
+
+    private String storing(Version version) {
+        return update(
+                "SET progress = :progress, saves = :saves ADD beat :one",
+                "holder = :me AND saves <= :saves",
+                ",\":progress\":{\"S\":%s},\":saves\":{\"N\":\"%d\"}"
+                        .formatted(quoted(version.progress.toJson()), version.number));
     }
 
     /** Stores the progress. If that fails, {@link #progress} has it all the same. */
     void save(Progress next) throws IOException, InterruptedException {
-        progress = next;
-        cluster.distrust(next.changed().keySet());
-        // The count keeps a write that has timed out from replacing a later one.
-        String body =
-                update(
-                        "SET progress = :progress, saves = :saves ADD beat :one",
-                        "holder = :me AND saves <= :saves",
-                        ",\":progress\":{\"S\":%s},\":saves\":{\"N\":\"%d\"}"
-                                .formatted(quoted(next.toJson()), ++saves));
+        saveSoon(next);
         BlockingClient.Response write =
-                cluster.require("UpdateItem", body, CONFLICT, DENIED, NOT_FOUND);
-        noteLoss(write);
+                cluster.require("UpdateItem", storing(latest), CONFLICT, DENIED, NOT_FOUND);
+        onAnswer(latest, write);
         requireOwner();
         if (!write.isSuccess()) {
             throw new IOException(ClusterClient.describe("UpdateItem", write));
@@ -326,7 +346,7 @@ final class ProgressTable implements AutoCloseable {
 
     /** Deletes the table, which lets the feature level rise. Only the owner may. */
     void delete() throws IOException, InterruptedException {
-        save(progress);
+        save(progress());
         cluster.require("DeleteTable", "{" + TABLE + "}", NOT_FOUND, "ResourceInUseException");
         isOwner = false;
         Deadline deadline = new Deadline(CHANGE_MAX);
@@ -346,6 +366,7 @@ final class ProgressTable implements AutoCloseable {
     /** Lets the next command start at once. If that fails, it waits for the lease. */
     void release() throws InterruptedException {
         if (isOwner()) {
+            renew();
             isOwner = false;
             try {
                 var _ =

@@ -16,7 +16,8 @@ import java.util.Set;
  * Runs the old command for each changed node, the latest first.
  *
  * <p>A node that is down is restarted at once, since that takes nothing from a quorum, and the
- * others may need it to return. A running node is restarted only while all others are intact.
+ * others may need it to return. A running node is restarted only while all others are intact. It
+ * never waits for its progress to be stored, which the bad build may prevent.
  */
 final class Rollback {
     /** Lets a load balancer see that a node is back, before the next one leaves. */
@@ -41,12 +42,12 @@ final class Rollback {
     }
 
     void run(Progress goingBack) throws IOException, InterruptedException {
-        context.log().accept("going back: " + goingBack.reason());
-        save(goingBack);
-        for (String name : context.progress().changed().keySet()) {
+
+        context.table().saveSoon(goingBack);
+        for (String name : context.progress().changed()) {
             if (!nodes.containsKey(name)) {
                 context.log().accept(name + " has left the cluster");
-                save(context.progress().without(name));
+                context.table().saveSoon(context.progress().without(name));
             }
         }
         Deadline waiting = new Deadline(context.options().timeout());
@@ -65,19 +66,9 @@ final class Rollback {
         }
     }
 
-    /** The way back must not depend on the bad build's storing it. */
-    private void save(Progress next) throws StopException, InterruptedException {
-        try {
-            context.table().save(next);
-        } catch (IOException e) {
-            context.table().requireOwner();
-            context.log().accept("the progress is not stored: " + e.getMessage());
-        }
-    }
-
     private Optional<String> next() throws InterruptedException {
         List<String> left =
-                context.progress().changed().sequencedKeySet().reversed().stream()
+                context.progress().changed().reversed().stream()
                         .filter(name -> !returning.containsKey(name))
                         .toList();
         if (left.isEmpty()) {
@@ -130,14 +121,14 @@ final class Rollback {
                 context.buildOf(name)
                         .orElseThrow(() -> new StopException(name + " does not answer"));
         Progress progress = context.progress();
-        if (build.equals(progress.build()) && !build.equals(progress.changed().get(name))) {
+        if (build.equals(progress.build()) && !progress.had(name, build)) {
             throw new StopException(
                     "%s still runs the new build %s after %s"
                             .formatted(name, build, command.flag()));
         }
         context.log().accept("%s is back with build %s".formatted(name, build));
         returning.remove(name);
-        save(progress.without(name));
+        context.table().saveSoon(progress.without(name));
         Thread.sleep(PAUSE);
     }
 }

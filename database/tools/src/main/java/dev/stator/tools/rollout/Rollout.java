@@ -1,14 +1,14 @@
 package dev.stator.tools.rollout;
 
-import dev.stator.model.admin.NodeCall.Build;
 import dev.stator.model.admin.NodeCall.Level;
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.Nodes;
+import dev.stator.tools.admin.FailedCallException.NoQuorumException;
 import dev.stator.tools.report.LevelLines;
 import java.io.IOException;
-import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -48,7 +48,13 @@ public final class Rollout {
         this.log = log;
         cluster.requireAnswer();
         var _ = cluster.identify();
-        nodes = cluster.nodes();
+        try {
+            nodes = cluster.nodes();
+        } catch (NoQuorumException _) {
+            throw new StopException(
+                    "the cluster has no quorum. Start the nodes that are down (%s), with your old command if the new build fails, and run this again"
+                            .formatted(String.join(", ", cluster.downNodes())));
+        }
         requireLevel(nodes);
         table = new ProgressTable(cluster, log);
         if (!table.isIn(nodes)) {
@@ -77,44 +83,20 @@ public final class Rollout {
     public void plan(boolean goesBack) throws IOException, InterruptedException {
         Progress progress = table.isIn(nodes) ? table.peek() : Progress.NONE;
         new LevelLines(nodes).lines().forEach(log);
+        Plan plan = new Plan(nodes, progress, log);
         if (goesBack || progress.phase() == Progress.Phase.GOING_BACK) {
             requireRollout();
-            log.accept(
-                    progress.phase() != Progress.Phase.GOING_BACK
-                            ? "the plan:"
-                            : "a rollout is going back, since "
-                                    + progress.reason()
-                                    + "; the plan:");
-            (goesBack ? withNewerNodes(progress) : progress)
-                    .changed()
-                    .sequencedKeySet()
-                    .reversed()
-                    .forEach(name -> log.accept("  restart " + name + " with --old-command"));
+            plan.back(goesBack);
             return;
         }
-        Set<String> passed = new HashSet<>();
         if (progress.phase() == Progress.Phase.COMPLETE) {
             requireAllUp();
-            log.accept("the plan:");
-            log.accept("  hold feature level " + nodes.level().orElseThrow().featureLevel());
-        } else {
-            log.accept("a rollout has begun; the plan:");
-            passed.addAll(progress.passed());
-            if (progress.phase() == Progress.Phase.WATCHING && !mustRestartAgain(progress)) {
-                passed.add(progress.current());
-                log.accept("  watch " + progress.current());
-            }
         }
-        nodes.nodes().stream()
-                .filter(node -> !passed.contains(node.name()))
-                .forEach(node ->
-                        log.accept(
-                                "  restart %s in zone %s with --new-command, and watch it for %d s"
-                                        .formatted(
-                                                node.name(),
-                                                node.zone(),
-                                                context.options().watch().toSeconds())));
-        log.accept("  if a node is bad, restart the changed nodes with --old-command");
+        plan.forward(context.options().watch());
+    }
+
+    private Builds builds() {
+        return new Builds(nodes);
     }
 
     private void requireAllUp() throws IOException, InterruptedException {
@@ -132,19 +114,6 @@ public final class Rollout {
             throw new StopException(
                     "there is no rollout to take back; to undo one that held no feature level, run a rollout with the commands swapped");
         }
-    }
-
-    /** Adds the nodes that an earlier rollout has given a build of a higher level. */
-    private Progress withNewerNodes(Progress progress) {
-        long level = nodes.level().orElseThrow().featureLevel();
-        Progress all = progress;
-        for (ListedNode node : nodes.nodes()) {
-            Optional<Build> newer = node.build().filter(build -> build.highestLevel() > level);
-            if (newer.isPresent() && !progress.changed().containsKey(node.name())) {
-                all = all.with(node.name(), newer.get().title());
-            }
-        }
-        return all;
     }
 
     /**
@@ -183,7 +152,8 @@ public final class Rollout {
                 () ->
                         rollBack(
                                 oldCommand,
-                                withNewerNodes(context.progress())
+                                context.progress()
+                                        .withAll(builds().newer())
                                         .goingBack("the operator has asked for it"),
                                 Result.DONE));
     }
@@ -217,7 +187,7 @@ public final class Rollout {
                         .formatted(
                                 progress.changed().isEmpty()
                                         ? "none"
-                                        : String.join(", ", progress.changed().keySet()),
+                                        : String.join(", ", progress.changed()),
                                 progress.phase() == Progress.Phase.GOING_BACK
                                         ? " to complete the way back"
                                         : ", or go back with --back"));
@@ -230,7 +200,7 @@ public final class Rollout {
             // Of two accounts that begin at once, at least one sees the other here.
             table.requireNoOther(nodes);
             requireAllUp();
-            table.save(Progress.NONE.in(Progress.Phase.BETWEEN));
+            table.save(Progress.NONE.withBuilds(builds().titles()).in(Progress.Phase.BETWEEN));
             log.accept("holding feature level " + nodes.level().orElseThrow().featureLevel());
         } else if (takesOver) {
             log.accept(
@@ -238,8 +208,9 @@ public final class Rollout {
             table.save(context.progress().withNonePassed());
         } else {
             log.accept("continuing a rollout that has begun");
+            checkPassed();
         }
-        if (mustRestartAgain(context.progress())) {
+        if (context.progress().mustRestartAgain()) {
             awaitOthers(context.progress().current());
         }
         while (true) {
@@ -248,9 +219,15 @@ public final class Rollout {
                 case WATCHING -> {
                     log.accept("watching " + context.progress().current());
                     watch.judge();
-                    table.save(context.progress().withCurrentPassed());
+                    long start = context.processes().lastStartOf(context.progress().current());
+                    table.save(context.progress().withCurrentPassed(start));
                 }
-                case BETWEEN -> chooseNext();
+                case BETWEEN -> {
+                    if (upgradesNothing()) {
+                        return giveUp();
+                    }
+                    chooseNext();
+                }
                 case GOING_BACK, COMPLETE -> {
                     return complete();
                 }
@@ -258,11 +235,21 @@ public final class Rollout {
         }
     }
 
-    /** Only another build shows that a node still has what the new command gave it. */
-    private static boolean mustRestartAgain(Progress progress) {
-        return progress.phase() == Progress.Phase.RESTARTING
-                || (progress.phase() == Progress.Phase.WATCHING
-                        && progress.build().equals(progress.changed().get(progress.current())));
+    /** A build of a higher level is an upgrade still, as when a complete rollout is run again. */
+    private boolean upgradesNothing() {
+        return !context.options().isSameBuild()
+                && !context.progress().passed().isEmpty()
+                && context.progress().keepsBuild()
+                && builds().newer().isEmpty();
+    }
+
+    private Result giveUp() throws InterruptedException {
+        Progress progress = context.progress();
+        log.accept(
+                "stopped: after --new-command, %s runs build %s, which all nodes had before. Correct the command, or add --same-build if it changes only the configuration"
+                        .formatted(progress.current(), progress.build()));
+        end();
+        return Result.STOPPED;
     }
 
     /** Before a restart is repeated, only its own node may be missing. */
@@ -281,19 +268,35 @@ public final class Rollout {
         }
     }
 
-    private void chooseNext() throws IOException, InterruptedException, BadBuildException {
-        nodes = cluster.nodes();
-        Progress progress = context.progress();
+    /**
+     * A way back that could not be stored, or an operator, may have restarted nodes that had
+     * passed.
+     */
+    private void checkPassed() throws IOException, InterruptedException, BadBuildException {
         for (ListedNode node : nodes.nodes()) {
-            if (progress.passed().contains(node.name()) && node.build().isPresent()) {
+            Long start = context.progress().passed().get(node.name());
+            if (start != null && node.build().isPresent()) {
                 requireNewBuild(node.name(), node.build().get().title());
+                if (context.processes().isReplaced(node.name(), start)) {
+                    log.accept(
+                            node.name()
+                                    + " has restarted since it was watched, so it gets another turn");
+                    table.save(context.progress().withNotPassed(node.name()));
+                }
             }
         }
+    }
+
+    private void chooseNext() throws IOException, InterruptedException, BadBuildException {
+        nodes = cluster.nodes();
+        checkPassed();
+        Progress progress = context.progress();
         Optional<ListedNode> next =
                 nodes.nodes().stream()
-                        .filter(node -> !progress.passed().contains(node.name()))
+                        .filter(node -> !progress.passed().containsKey(node.name()))
                         .findFirst();
         if (next.isEmpty()) {
+            requireAllUp();
             table.save(progress.in(Progress.Phase.COMPLETE));
             return;
         }
@@ -303,7 +306,7 @@ public final class Rollout {
                         .orElseThrow(() -> new StopException(name + " does not answer"));
         log.accept("measuring " + name);
         NodeBaseline baseline = watch.measure(next.get());
-        table.save(context.progress().restarting(name, build, baseline));
+        table.save(context.progress().withBuilds(Map.of(name, build)).restarting(name, baseline));
     }
 
     private void requireNewBuild(String name, String build) throws BadBuildException {
@@ -341,7 +344,7 @@ public final class Rollout {
                         .orElseThrow(() ->
                                 new BadBuildException(node.name() + " has stopped answering"));
         requireNewBuild(node.name(), build);
-        boolean isSame = build.equals(context.progress().changed().get(node.name()));
+        boolean isSame = context.progress().had(node.name(), build);
         log.accept(
                 "%s is back with %sbuild %s"
                         .formatted(node.name(), isSame ? "its earlier " : "", build));
@@ -350,29 +353,47 @@ public final class Rollout {
 
     private Result complete() throws InterruptedException {
         Progress progress = context.progress();
-        boolean isSame = progress.changed().values().stream().allMatch(progress.build()::equals);
+
         log.accept(
                 "done: all nodes were restarted, and run %sbuild %s"
-                        .formatted(isSame ? "their earlier " : "", progress.build()));
+                        .formatted(
+                                progress.keepsBuild() ? "their earlier " : "", progress.build()));
         end();
         return Result.DONE;
     }
 
     private Result rollBack(NodeCommand command, Progress goingBack, Result result)
             throws IOException, InterruptedException {
-        new Rollback(context, command, nodes).run(goingBack);
-        new HealthWait(context).awaitReplicas();
-        nodes = cluster.nodes();
+        log.accept("going back: " + goingBack.reason());
+        takeBack(command, goingBack);
+        List<String> left =
+                builds().notOld(goingBack).stream()
+                        .filter(name -> !goingBack.changed().contains(name))
+                        .toList();
+        Progress others = context.progress().withAll(left);
+        if (!others.changed().isEmpty()) {
+            log.accept(
+                    "these nodes do not run the old build either: "
+                            + String.join(", ", others.changed()));
+            takeBack(command, others);
+        }
         new LevelLines(nodes).lines().forEach(log);
-        Set<String> newer = withNewerNodes(Progress.NONE).changed().keySet();
-        if (result == Result.DONE && !newer.isEmpty()) {
+        if (result == Result.DONE ? !builds().newer().isEmpty() : builds().hasMixedLevels()) {
+            table.save(context.progress().withAll(builds().newer()));
             throw new StopException(
                     "after %s, a build of a higher feature level still runs on %s"
-                            .formatted(command.flag(), String.join(", ", newer)));
+                            .formatted(command.flag(), String.join(", ", builds().newer())));
         }
         log.accept("rolled back: " + goingBack.reason());
         end();
         return result;
+    }
+
+    private void takeBack(NodeCommand command, Progress goingBack)
+            throws IOException, InterruptedException {
+        new Rollback(context, command, nodes).run(goingBack);
+        new HealthWait(context).awaitReplicas();
+        nodes = cluster.nodes();
     }
 
     /**

@@ -56,7 +56,7 @@ final class Sampler implements AutoCloseable {
     Sampler(Context context, Map<String, Boolean> probed) throws IOException, InterruptedException {
         cluster = context.cluster();
         tables = context.tests();
-        results = new TestResults(context.progress().changed().keySet());
+        results = new TestResults(context.progress().changed());
         partitions = tables.partitions();
         startSecond = cluster.askPatiently(client -> client.ask(counts(-1, Optional.empty()))).to();
         startNanos = System.nanoTime();

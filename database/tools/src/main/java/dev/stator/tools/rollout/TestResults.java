@@ -82,6 +82,7 @@ final class TestResults {
             if (!own.readNanos.isEmpty()) {
                 add(millis, own.readNanos, Measure.TEST_READS, Measure.SLOW_TEST_READS);
                 add(millis, own.writeNanos, Measure.TEST_WRITES, Measure.SLOW_TEST_WRITES);
+                millis.put(Measure.MEAN_OF_TESTS, (mean(own.readNanos) + mean(own.writeNanos)) / 2);
                 floorNanos = Math.min(floorNanos, own.readNanos.getFirst());
             }
             all.put(
@@ -102,5 +103,9 @@ final class TestResults {
         Collections.sort(nanos);
         millis.put(median, nanos.get(nanos.size() / 2) / NANOS_PER_MILLI);
         millis.put(slow, nanos.get((int) (nanos.size() * SLOW_SHARE)) / NANOS_PER_MILLI);
+    }
+
+    private static double mean(List<Long> nanos) {
+        return nanos.stream().mapToLong(Long::longValue).average().orElseThrow() / NANOS_PER_MILLI;
     }
 }

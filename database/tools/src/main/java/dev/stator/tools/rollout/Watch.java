@@ -112,14 +112,15 @@ final class Watch {
         boolean isFirst = context.progress().passed().isEmpty();
         int intervalsMin = isFirst ? FIRST_BASELINE_INTERVALS : Judge.LATENCY_INTERVALS;
 
-        try (Observation observation = new Observation(context, probed)) {
-            Judge judge = observation.judge();
+        Refusals refusals = new Refusals(node.name(), Map.of());
+        try (Trial trial = new Trial(context, probed, refusals)) {
+            Judge judge = trial.judge();
             for (int intervals = 1; ; intervals++) {
-                List<ListedNode> nodes = observation.next();
+                List<ListedNode> nodes = trial.next();
                 Figures figures = Figures.of(judge.latest(), probed.keySet());
                 boolean isTimed = isTimed(judge, node.name());
                 if (intervals >= intervalsMin
-                        && observation.isCalm()
+                        && trial.isCalm()
                         && judge.errors().isEmpty()
                         && isTimed) {
                     context.processes().requireSame(nodes, context.progress());
@@ -131,7 +132,8 @@ final class Watch {
                             probed.keySet().stream()
                                     .filter(leaders::contains)
                                     .collect(Collectors.toSet());
-                    return new NodeBaseline(figures, leading, leads(nodes, node.name()));
+                    return new NodeBaseline(
+                            figures, leading, leads(nodes, node.name()), refusals.highestShares());
                 } else if (!isTimed && intervals >= intervalsMin) {
                     throw new DisturbedException(
                             "the test requests at %s could not be timed".formatted(node.name()));
@@ -155,8 +157,7 @@ final class Watch {
         Comparator<ListedNode> order =
                 Comparator.<ListedNode, Boolean>comparing(other ->
                                 leaders.contains(other.name()) != leaders.contains(node.name()))
-                        .thenComparing(
-                                other -> context.progress().changed().containsKey(other.name()))
+                        .thenComparing(other -> context.progress().changed().contains(other.name()))
                         .thenComparing(other -> !other.roles().equals(node.roles()));
         return cluster.nodes().nodes().stream()
                 .filter(other -> !other.name().equals(node.name()))
@@ -195,37 +196,50 @@ final class Watch {
         long timedIntervals = 0;
         long writes = 0;
         int calmIntervals = CALM_INTERVALS_MIN;
-        try (Observation observation = new Observation(context, probed)) {
-            Judge judge = observation.judge();
+        Refusals refusals = new Refusals(node, baseline.refusedShares());
+        boolean countsRefusals = !options.allowsRefusals() && cluster.routers().containsKey(node);
+        try (Trial trial = new Trial(context, probed, refusals)) {
+            Judge judge = trial.judge();
             while (true) {
-                List<ListedNode> nodes = observation.next();
+                List<ListedNode> nodes = trial.next();
+                if (countsRefusals && refusals.symptom().isPresent()) {
+                    throw new BadBuildException(refusals.symptom().get());
+                }
                 boolean works = !baseline.hasLed() || leads(nodes, node);
                 long timed = works ? judge.latest().getLast().of(node).timedWrites() : 0;
                 writes += timed;
                 timedIntervals += timed > 0 ? 1 : 0;
-                Optional<Judge.Symptom> symptom = judge.errors().or(judge::slowness);
-                calmIntervals = symptom.isEmpty() ? calmIntervals + 1 : 0;
+                calmIntervals =
+                        judge.errors().or(judge::slowness).isEmpty() ? calmIntervals + 1 : 0;
                 boolean isEnough =
                         isTimed(judge, node)
                                 && works
                                 && writes >= WRITES_MIN
                                 && timedIntervals >= intervalsMin
-                                && observation.isCalm();
+                                && (!countsRefusals
+                                        || (refusals.isMeasured() && !refusals.isInDoubt()))
+                                && trial.isCalm();
                 if ((isEnough && calmIntervals >= CALM_INTERVALS_MIN)
-                        || observation.deadline().hasPassed()) {
+                        || trial.deadline().hasPassed()) {
                     context.processes().requireSame(nodes, context.progress());
+                    Optional<Judge.Symptom> symptom = judge.errors().or(judge::lastingSlowness);
                     if (symptom.isPresent()) {
-                        observation.blame(symptom.get());
+                        trial.blame(symptom.get());
                     } else if (!works) {
-                        observation.blame(
+                        trial.blame(
                                 new Judge.Symptom(
                                         node + " leads no partition any more",
                                         Optional.empty(),
                                         judge.hasMoreTraffic(judge.latest())));
-                    } else if (!isTimed(judge, node) || !observation.doAllNodesAnswer()) {
+                    } else if (!isTimed(judge, node) || !trial.doAllNodesAnswer()) {
                         throw new StopException(
                                 "%s could not be judged within %s: it does not lead its partitions of the test table, or a node does not answer"
-                                        .formatted(node, observation.deadline()));
+                                        .formatted(node, trial.deadline()));
+                    }
+                    if (countsRefusals && !refusals.isMeasured()) {
+                        throw new StopException(
+                                "the metrics of %s could not be read, so it may refuse requests; --allow-refusals goes on without them"
+                                        .formatted(node));
                     }
                     context.log().accept(summary(node, judge, writes));
                     return;

@@ -59,7 +59,11 @@ class JudgeTest {
         Progress progress =
                 Progress.NONE
                         .with(new Progress.Usual(3_000, usualFailedShare))
-                        .restarting("a", "old", new NodeBaseline(before, Set.copyOf(NODES), true))
+                        .withBuilds(Map.of("a", "old"))
+                        .restarting(
+                                "a",
+                                new NodeBaseline(
+                                        before, Set.copyOf(NODES), true, Map.of("Query", 0.25)))
                         .watching("new");
         // Another command may go on with the stored progress.
         Progress stored = Progress.parse(progress.toJson()).orElseThrow();
@@ -199,5 +203,52 @@ class JudgeTest {
     void aBaselineFromABusyMomentHidesNoSlowNode() {
         assertThat(judge(3, USUAL.times(1.5), USUAL.times(0.3)).slowness()).isPresent();
         assertThat(judge(3, USUAL.times(0.4), USUAL.times(0.3)).slowness()).isEmpty();
+    }
+
+    @Test
+    void atTheTimeLimitNoSingleMomentDecides() {
+        Judge slow = judge(6, USUAL.times(5), USUAL);
+        Judge good = judge(6, USUAL, USUAL);
+
+        for (int i = 0; i < 2; i++) {
+            slow.add(interval(USUAL, USUAL));
+            good.add(interval(USUAL.times(5), USUAL));
+        }
+
+        assertThat(slow.slowness()).isEmpty();
+        assertThat(slow.lastingSlowness()).isPresent();
+        assertThat(good.slowness()).isPresent();
+        assertThat(good.lastingSlowness()).isEmpty();
+    }
+
+    @Test
+    void aFewRequestsThatHangShowInTheMean() {
+        NodeBaseline baseline =
+                new NodeBaseline(
+                        Figures.of(List.of(timed(0)), NODES),
+                        Set.copyOf(NODES),
+                        true,
+                        Map.of("Query", 0.25));
+        Judge judge = new Judge(Progress.NONE.restarting("a", baseline), 2);
+
+        judge.add(timed(0));
+        assertThat(judge.slowness()).isEmpty();
+        judge.add(timed(4));
+        judge.add(timed(4));
+
+        assertThat(judge.slowness().orElseThrow().text())
+                .startsWith("the mean of test requests at a");
+    }
+
+    /** Of 200 writes at node a, some take a second. */
+    private static Interval timed(int hanging) {
+        TestResults results = new TestResults(Set.of("a"));
+        for (String node : NODES) {
+            for (int i = 0; i < 200; i++) {
+                results.timed(
+                        node, node.equals("a") && i < hanging ? 1_000_000_000 : 1_500_000, 300_000);
+            }
+        }
+        return results.take(5, Map.of());
     }
 }

@@ -1,8 +1,10 @@
 package dev.stator.tools.rollout;
 
+import dev.stator.model.admin.MonitorCall.DescribeDiagnostics;
 import dev.stator.model.admin.NodeCall.ListNodes;
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.tools.admin.FailedCallException.NoQuorumException;
+import dev.stator.tools.admin.FailedCallException.RefusedCallException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -19,23 +21,32 @@ import java.util.Set;
  * <p>A wrong answer, or a changed node that stops, is the build's fault at once. So are errors,
  * unless the traffic has risen.
  */
-final class Observation implements AutoCloseable {
+final class Trial implements AutoCloseable {
     private static final int DOWN_INTERVALS_MAX = 3;
 
     /** A node has all its leaderships back 70 s after its start. */
     private static final Duration LIMIT_MIN = Duration.ofSeconds(90);
+
+    /** A node gives the same metrics again for 10 s. */
+    private static final int INTERVALS_PER_READING = 3;
+
+    /** A node that takes long to gather its metrics has them at a later call. */
+    private static final int METRICS_CALLS_MAX = 3;
 
     private final Context context;
     private final ClusterClient cluster;
     private final Judge judge;
     private final Deadline deadline;
     private final Sampler sampler;
+    private final Refusals refusals;
+    private final List<String> routers;
+    private int intervals;
     private final Map<String, Integer> downIntervals = new HashMap<>();
 
     /**
      * @param probed the nodes to time, each with whether it leads the keys that are timed
      */
-    Observation(Context context, Map<String, Boolean> probed)
+    Trial(Context context, Map<String, Boolean> probed, Refusals refusals)
             throws IOException, InterruptedException {
         this.context = context;
         cluster = context.cluster();
@@ -45,6 +56,9 @@ final class Observation implements AutoCloseable {
                 new Deadline(
                         Collections.max(
                                 List.of(options.watch().plus(options.warmUp()), LIMIT_MIN)));
+        this.refusals = refusals;
+        routers = probed.keySet().stream().filter(cluster.routers()::containsKey).toList();
+        readRefusals();
         sampler = new Sampler(context, probed);
     }
 
@@ -85,25 +99,57 @@ final class Observation implements AutoCloseable {
         if (errors.isPresent() && (!errors.get().hasMoreTraffic() || deadline.hasPassed())) {
             blame(errors.get());
         }
+        if (++intervals % INTERVALS_PER_READING == 0) {
+            readRefusals();
+        }
         return nodes;
+    }
+
+    private void readRefusals() throws InterruptedException {
+        Map<String, String> metrics = new HashMap<>();
+        try {
+            for (String node : routers) {
+                for (int calls = 0;
+                        calls < METRICS_CALLS_MAX && !metrics.containsKey(node);
+                        calls++) {
+                    cluster.ask(client -> client.ask(new DescribeDiagnostics(node)))
+                            .metrics()
+                            .ifPresent(text -> metrics.put(node, text));
+                }
+            }
+        } catch (IOException _) {
+            return; // The next reading covers this time too.
+        }
+        if (metrics.size() == routers.size()) {
+            refusals.add(metrics);
+        }
     }
 
     /** A control plane that fails while all nodes run is the fault of the changed ones. */
     private List<ListedNode> listNodes()
             throws IOException, InterruptedException, BadBuildException {
-        try {
-            return cluster.askPatiently(client -> client.ask(new ListNodes(false))).nodes();
-        } catch (NoQuorumException e) {
-            Set<String> down = cluster.downNodes();
-            if (context.progress().changed().keySet().containsAll(down)) {
-                fail(
-                        "the control plane does not answer"
-                                + (down.isEmpty()
-                                        ? ""
-                                        : ", and these nodes are down: "
-                                                + String.join(", ", down)));
+        Deadline patience = new Deadline(ClusterClient.RETRIES);
+        for (int attempts = 1; ; attempts++) {
+            try {
+                return cluster.ask(client -> client.ask(new ListNodes(false))).nodes();
+            } catch (NoQuorumException e) {
+                Set<String> down = cluster.downNodes();
+                boolean areOnlyChangedDown = context.progress().changed().containsAll(down);
+                if (areOnlyChangedDown && !down.isEmpty() && attempts > 1) {
+                    fail(
+                            "the cluster has no quorum, and these nodes are down: "
+                                    + String.join(", ", down));
+                } else if (!patience.pause()) {
+                    if (areOnlyChangedDown) {
+                        fail("the control plane does not answer");
+                    }
+                    throw e;
+                }
+            } catch (IOException e) {
+                if (e instanceof RefusedCallException || !patience.pause()) {
+                    throw e;
+                }
             }
-            throw e;
         }
     }
 
@@ -111,7 +157,7 @@ final class Observation implements AutoCloseable {
         for (ListedNode node : nodes) {
             if (node.isAnswering()) {
                 downIntervals.remove(node.name());
-            } else if (!context.progress().changed().containsKey(node.name())) {
+            } else if (!context.progress().changed().contains(node.name())) {
                 throw new DisturbedException(
                         node.name() + ", which the rollout has not changed, does not answer");
             } else if (downIntervals.merge(node.name(), 1, Integer::sum) >= DOWN_INTERVALS_MAX) {
