@@ -157,7 +157,7 @@ class RolloutUnderLoadTest {
         String bad = rig.defineWithout("application");
 
         assertThat(rig.admin("operator", rig.rollout(bad, CURRENT, "--same-build")).expect(3))
-                .contains("rolled back: alpha has refused or throttled");
+                .contains("rolled back: the changed nodes have refused or throttled");
 
         assertThat(rig.restarts).containsExactly("alpha " + bad, "alpha current");
         rig.assertNothingIsLost(writers);

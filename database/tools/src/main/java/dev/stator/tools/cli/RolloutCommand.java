@@ -77,7 +77,7 @@ final class RolloutCommand implements Callable<Integer> {
     private final OptionSpec allowRefusals =
             Flags.flag(
                     "--allow-refusals",
-                    "Accept that a restarted node refuses or throttles more requests than the others, as when you remove a key or turn throttling on.");
+                    "Accept that the restarted nodes refuse or throttle more requests than before, as when you remove a key or turn throttling on.");
     private final OptionSpec back =
             Flags.flag(
                     "--back",

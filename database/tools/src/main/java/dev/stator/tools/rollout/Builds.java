@@ -22,7 +22,7 @@ record Builds(Nodes nodes) {
         return new LevelLines(nodes).names(build -> build.highestLevel() > level);
     }
 
-    boolean hasMixedLevels() {
+    private boolean hasMixedLevels() {
         return !newer().isEmpty() && newer().size() < titles().size();
     }
 

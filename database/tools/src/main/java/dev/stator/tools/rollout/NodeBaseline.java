@@ -12,10 +12,10 @@ import java.util.TreeMap;
  * @param figures of the node, and of the nodes that it is compared with
  * @param leaders those of them that led a partition of the test table
  * @param hasLed whether the node led any partition
- * @param refusedShares see {@link Refusals#highestShares}
+ * @param refusalRates see {@link Refusals#usualRates}
  */
 record NodeBaseline(
-        Figures figures, Set<String> leaders, boolean hasLed, Map<String, Double> refusedShares) {
+        Figures figures, Set<String> leaders, boolean hasLed, Map<String, Double> refusalRates) {
     static final NodeBaseline NONE = new NodeBaseline(Figures.NONE, Set.of(), false, Map.of());
 
     Json toJson() {
@@ -26,7 +26,7 @@ record NodeBaseline(
                         new Json.Member(
                                 "Refused",
                                 new Json.Obj(
-                                        refusedShares.entrySet().stream()
+                                        refusalRates.entrySet().stream()
                                                 .map(it ->
                                                         Progress.number(it.getKey(), it.getValue()))
                                                 .toList())),
@@ -35,13 +35,13 @@ record NodeBaseline(
 
     static NodeBaseline of(Json json) {
         Json refused = json.member("Refused");
-        Map<String, Double> shares = new TreeMap<>();
+        Map<String, Double> rates = new TreeMap<>();
         Progress.members(refused)
-                .forEach(it -> shares.put(it.name(), Progress.number(refused, it.name())));
+                .forEach(it -> rates.put(it.name(), Progress.number(refused, it.name())));
         return new NodeBaseline(
                 Figures.of(json.member("Figures")),
                 Set.copyOf(json.member("Leaders").texts("")),
                 json.member("HasLed").text().equals("true"),
-                shares);
+                rates);
     }
 }

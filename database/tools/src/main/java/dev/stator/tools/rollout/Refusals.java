@@ -1,79 +1,72 @@
 package dev.stator.tools.rollout;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds a node that refuses or throttles requests which the others serve, as with a configuration
- * that lacks a key. Applications get refusals all the time, so it compares shares, for each
- * operation.
+ * Finds changed routers that refuse or throttle requests which were served before, as with a
+ * configuration that lacks a key.
+ *
+ * <p>Applications get refusals all the time, and take them along to whichever node they connect to.
+ * So for each operation, all changed routers together are compared with the whole cluster before.
  */
 final class Refusals {
-    private static final String ALL = "all";
     private static final Pattern COUNT =
             Pattern.compile(
                     "(?m)^stator_request_duration_seconds_count\\{operation=\"(\\w+)\",outcome=\"(\\w+)\"} ([0-9]{1,18})$");
-    private static final double SHARE_FACTOR = 3;
-    private static final double SHARE_SLACK = 0.01;
+    private static final double FACTOR = 3;
+    private static final double SHARE_MIN = 0.001;
     private static final int READINGS_MIN = 2;
     private static final int REFUSED_MIN = 20;
     private static final int DOUBTFUL_MIN = 5;
 
-    private final String node;
-    private final Map<String, Double> sharesBefore;
-    private final Map<String, Map<String, Interval.Counts>> totals = new HashMap<>();
-    private final Map<String, Double> highestShares = new TreeMap<>();
+    private final Set<String> changed;
+    private final Map<String, Double> usualRates;
+    private Map<String, Map<String, Interval.Counts>> totals = Map.of();
+    private double readSecond;
 
     /** The operations that were refused too often at each of the last readings. */
     private Map<String, Streak> streaks = Map.of();
 
     private boolean isMeasured;
 
-    private record Streak(int readings, Interval.Counts counts, double usualShare) {}
-
-    /**
-     * @param sharesBefore the {@link #highestShares} before the node's restart
-     */
-    Refusals(String node, Map<String, Double> sharesBefore) {
-        this.node = node;
-        this.sharesBefore = sharesBefore;
+    private record Streak(int readings, Interval.Counts counts) {
+        static final Streak NONE = new Streak(0, Interval.Counts.NONE);
     }
 
-    /** Takes a reading of some nodes' metrics, in the format of Prometheus. */
-    void add(Map<String, String> metrics) {
+    /**
+     * @param usualRates the {@link #usualRates} so far
+     */
+    Refusals(Set<String> changed, Map<String, Double> usualRates) {
+        this.changed = changed;
+        this.usualRates = new TreeMap<>(usualRates);
+    }
+
+    /**
+     * Takes a reading.
+     *
+     * @param metrics of all routers, in the format of Prometheus
+     */
+    void add(double second, Map<String, String> metrics) {
         if (!metrics.values().stream().allMatch(text -> text.contains("stator_"))) {
             return;
         }
-        isMeasured = totals.containsKey(node);
-        Map<String, Double> usual = new HashMap<>(sharesBefore);
-        Map<String, Interval.Counts> own = new TreeMap<>();
-        metrics.forEach((name, text) ->
-                growth(name, parse(text))
-                        .forEach((operation, counts) -> {
-                            highestShares.merge(operation, counts.failedShare(), Math::max);
-                            if (name.equals(node)) {
-                                own.put(operation, counts);
-                            } else {
-                                usual.merge(operation, counts.failedShare(), Math::max);
-                            }
-                        }));
-
-        Map<String, Streak> next = new TreeMap<>();
-        own.forEach((operation, counts) -> {
-            double share = usual.getOrDefault(operation, 0.0);
-            if (counts.failedShare() > SHARE_FACTOR * share + SHARE_SLACK) {
-                Streak last =
-                        streaks.getOrDefault(operation, new Streak(0, Interval.Counts.NONE, 0));
-                next.put(operation, new Streak(last.readings + 1, last.counts.plus(counts), share));
-            }
-        });
-        streaks = next;
+        Map<String, Map<String, Interval.Counts>> now = new HashMap<>();
+        metrics.forEach((node, text) -> now.put(node, parse(text)));
+        if (now.keySet().equals(totals.keySet())) {
+            compare(now, second - readSecond);
+            isMeasured = true;
+        }
+        totals = now;
+        readSecond = second;
     }
 
     private static Map<String, Interval.Counts> parse(String metrics) {
@@ -81,39 +74,70 @@ final class Refusals {
         for (Matcher line = COUNT.matcher(metrics); line.find(); ) {
             long requests = Long.parseLong(line.group(3));
             boolean isRefused = List.of("refused", "throttled").contains(line.group(2));
-            for (String operation : List.of(line.group(1), ALL)) {
-                counts.merge(
-                        operation,
-                        new Interval.Counts(requests, isRefused ? requests : 0),
-                        Interval.Counts::plus);
-            }
+            counts.merge(
+                    line.group(1),
+                    new Interval.Counts(requests, isRefused ? requests : 0),
+                    Interval.Counts::plus);
         }
         return counts;
     }
 
-    private Map<String, Interval.Counts> growth(String name, Map<String, Interval.Counts> now) {
-        Map<String, Interval.Counts> earlier = totals.put(name, now);
+    private void compare(Map<String, Map<String, Interval.Counts>> now, double seconds) {
+        List<String> unchanged =
+                now.keySet().stream().filter(node -> !changed.contains(node)).toList();
+        Map<String, Interval.Counts> beside = growth(now, unchanged);
+        Map<String, Streak> next = new TreeMap<>();
+        growth(now, changed)
+                .forEach((operation, counts) -> {
+                    double expected =
+                            Math.max(
+                                    usualRates.getOrDefault(operation, 0.0) * seconds,
+                                    beside.getOrDefault(operation, Interval.Counts.NONE).failed()
+                                            * (double) (now.size() - unchanged.size())
+                                            / Math.max(1, unchanged.size()));
+                    if (counts.failed() > FACTOR * expected && counts.failedShare() > SHARE_MIN) {
+                        Streak last = streaks.getOrDefault(operation, Streak.NONE);
+                        next.put(
+                                operation, new Streak(last.readings + 1, last.counts.plus(counts)));
+                    }
+                });
+        streaks = next;
+        beside.forEach((operation, counts) ->
+                usualRates.merge(
+                        operation,
+                        counts.failed() / seconds * now.size() / unchanged.size(),
+                        Math::max));
+    }
+
+    private Map<String, Interval.Counts> growth(
+            Map<String, Map<String, Interval.Counts>> now, Collection<String> nodes) {
         Map<String, Interval.Counts> growth = new HashMap<>();
-        if (earlier != null) {
-            now.forEach((operation, counts) ->
-                    growth.put(
-                            operation,
-                            counts.minus(earlier.getOrDefault(operation, Interval.Counts.NONE))));
-            growth.values().removeIf(counts -> counts.requests() <= 0 || counts.failed() < 0);
+        for (String node : nodes) {
+            Map<String, Interval.Counts> earlier = totals.getOrDefault(node, Map.of());
+            now.getOrDefault(node, Map.of())
+                    .forEach((operation, counts) ->
+                            growth.merge(
+                                    operation,
+                                    counts.minus(
+                                            earlier.getOrDefault(operation, Interval.Counts.NONE)),
+                                    Interval.Counts::plus));
         }
         return growth;
     }
 
-    /** Returns for each operation the highest share of refusals that any node had. */
-    Map<String, Double> highestShares() {
-        return highestShares;
+    /**
+     * Returns for each operation the most refusals a second that a cluster of unchanged routers
+     * had.
+     */
+    Map<String, Double> usualRates() {
+        return usualRates;
     }
 
     boolean isMeasured() {
         return isMeasured;
     }
 
-    /** Returns whether refusals have begun too recently to tell whether they will last. */
+    /** Returns whether refusals have begun, so that the watch must not end yet. */
     boolean isInDoubt() {
         return streaks.values().stream().anyMatch(streak -> streak.counts.failed() >= DOUBTFUL_MIN);
     }
@@ -127,11 +151,10 @@ final class Refusals {
                 .map(it ->
                         String.format(
                                 Locale.ROOT,
-                                "%s has refused or throttled %d of %d %srequests, and no node more than %.1f %% before or beside it; add --allow-refusals if you want that",
-                                node,
+                                "the changed nodes have refused or throttled %d of %d %s requests, and the cluster did that to %.1f a second before (--allow-refusals accepts this)",
                                 it.getValue().counts.failed(),
                                 it.getValue().counts.requests(),
-                                it.getKey().equals(ALL) ? "" : it.getKey() + " ",
-                                100 * it.getValue().usualShare));
+                                it.getKey(),
+                                usualRates.getOrDefault(it.getKey(), 0.0)));
     }
 }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -132,14 +133,24 @@ public final class Rollout {
                     if (context.progress().phase() == Progress.Phase.GOING_BACK) {
                         return rollBack(oldCommand, context.progress(), Result.ROLLED_BACK);
                     }
+                    String seen;
                     try {
                         return goOn(newCommand, takesOver);
                     } catch (BadBuildException e) {
-                        return rollBack(
-                                oldCommand,
-                                context.progress().goingBack(String.valueOf(e.getMessage())),
-                                Result.ROLLED_BACK);
+                        seen = String.valueOf(e.getMessage());
+                    } catch (StopException e) {
+                        throw e;
+                    } catch (IOException e) {
+                        Set<String> down = cluster.downNodes();
+                        if (down.isEmpty() || !context.progress().changed().containsAll(down)) {
+                            throw e;
+                        }
+                        seen =
+                                "the cluster fails, and these nodes are down: "
+                                        + String.join(", ", down);
                     }
+                    return rollBack(
+                            oldCommand, context.progress().goingBack(seen), Result.ROLLED_BACK);
                 });
     }
 
@@ -224,7 +235,11 @@ public final class Rollout {
                 }
                 case BETWEEN -> {
                     if (upgradesNothing()) {
-                        return giveUp();
+                        return giveUp(
+                                "%s is back with build %s, which all nodes had before, and keeps whatever else --new-command has changed. To change only the configuration, add --same-build"
+                                        .formatted(
+                                                context.progress().current(),
+                                                context.progress().build()));
                     }
                     chooseNext();
                 }
@@ -243,11 +258,9 @@ public final class Rollout {
                 && builds().newer().isEmpty();
     }
 
-    private Result giveUp() throws InterruptedException {
-        Progress progress = context.progress();
-        log.accept(
-                "stopped: after --new-command, %s runs build %s, which all nodes had before. Correct the command, or add --same-build if it changes only the configuration"
-                        .formatted(progress.current(), progress.build()));
+    /** Ends a rollout that cannot be continued. */
+    private Result giveUp(String reason) throws InterruptedException {
+        log.accept("stopped: " + reason);
         end();
         return Result.STOPPED;
     }
@@ -343,7 +356,9 @@ public final class Rollout {
                 context.buildOf(node.name())
                         .orElseThrow(() ->
                                 new BadBuildException(node.name() + " has stopped answering"));
-        requireNewBuild(node.name(), build);
+        if (context.progress().changed().size() > 1) {
+            requireNewBuild(node.name(), build);
+        }
         boolean isSame = context.progress().had(node.name(), build);
         log.accept(
                 "%s is back with %sbuild %s"
@@ -378,11 +393,16 @@ public final class Rollout {
             takeBack(command, others);
         }
         new LevelLines(nodes).lines().forEach(log);
-        if (result == Result.DONE ? !builds().newer().isEmpty() : builds().hasMixedLevels()) {
+        if (result == Result.DONE && !builds().newer().isEmpty()) {
             table.save(context.progress().withAll(builds().newer()));
             throw new StopException(
                     "after %s, a build of a higher feature level still runs on %s"
                             .formatted(command.flag(), String.join(", ", builds().newer())));
+        }
+        if (Set.copyOf(builds().titles().values()).size() > 1) {
+            return giveUp(
+                    "after %s, the nodes run different builds. Run a rollout to the one that you want"
+                            .formatted(command.flag()));
         }
         log.accept("rolled back: " + goingBack.reason());
         end();

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param timeout for a node to return, and again for the cluster to become healthy
  * @param latencyFactor by which a node's median latency may grow, beside that of the others
  * @param isSameBuild whether the nodes may come back with the build that they had
- * @param allowsRefusals whether a changed node may refuse more requests than the others
+ * @param allowsRefusals whether the changed nodes may refuse more requests than before
  */
 public record RolloutOptions(
         Duration watch,

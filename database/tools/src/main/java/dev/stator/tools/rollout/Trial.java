@@ -39,15 +39,14 @@ final class Trial implements AutoCloseable {
     private final Deadline deadline;
     private final Sampler sampler;
     private final Refusals refusals;
-    private final List<String> routers;
+
     private int intervals;
     private final Map<String, Integer> downIntervals = new HashMap<>();
 
     /**
      * @param probed the nodes to time, each with whether it leads the keys that are timed
      */
-    Trial(Context context, Map<String, Boolean> probed, Refusals refusals)
-            throws IOException, InterruptedException {
+    Trial(Context context, Map<String, Boolean> probed) throws IOException, InterruptedException {
         this.context = context;
         cluster = context.cluster();
         RolloutOptions options = context.options();
@@ -56,8 +55,9 @@ final class Trial implements AutoCloseable {
                 new Deadline(
                         Collections.max(
                                 List.of(options.watch().plus(options.warmUp()), LIMIT_MIN)));
-        this.refusals = refusals;
-        routers = probed.keySet().stream().filter(cluster.routers()::containsKey).toList();
+        refusals =
+                new Refusals(
+                        context.progress().changed(), context.progress().baseline().refusalRates());
         readRefusals();
         sampler = new Sampler(context, probed);
     }
@@ -76,7 +76,22 @@ final class Trial implements AutoCloseable {
 
     /** A node that does not answer is found out within a few intervals. */
     boolean isCalm() {
-        return deadline.hasPassed() || (doAllNodesAnswer() && !judge.isInDoubt());
+        return deadline.hasPassed()
+                || (doAllNodesAnswer()
+                        && !judge.isInDoubt()
+                        && (context.options().allowsRefusals()
+                                || (refusals.isMeasured() && !refusals.isInDoubt())));
+    }
+
+    /**
+     * Returns the {@link Refusals#usualRates}, and requires that the trial could count refusals.
+     */
+    Map<String, Double> refusalRates() throws StopException {
+        if (!refusals.isMeasured() && !context.options().allowsRefusals()) {
+            throw new StopException(
+                    "the routers' metrics could not be read, so they may refuse requests unseen; --allow-refusals goes on without them");
+        }
+        return refusals.usualRates();
     }
 
     /**
@@ -102,10 +117,17 @@ final class Trial implements AutoCloseable {
         if (++intervals % INTERVALS_PER_READING == 0) {
             readRefusals();
         }
+        Optional<String> refused =
+                refusals.symptom().filter(_ -> !context.options().allowsRefusals());
+        boolean hasMoreTraffic = judge.hasMoreTraffic(judge.latest());
+        if (refused.isPresent() && (!hasMoreTraffic || deadline.hasPassed())) {
+            blame(new Judge.Symptom(refused.get(), Optional.empty(), hasMoreTraffic));
+        }
         return nodes;
     }
 
     private void readRefusals() throws InterruptedException {
+        Set<String> routers = cluster.routers().keySet();
         Map<String, String> metrics = new HashMap<>();
         try {
             for (String node : routers) {
@@ -121,7 +143,7 @@ final class Trial implements AutoCloseable {
             return; // The next reading covers this time too.
         }
         if (metrics.size() == routers.size()) {
-            refusals.add(metrics);
+            refusals.add(deadline.elapsed().toMillis() / 1e3, metrics);
         }
     }
 

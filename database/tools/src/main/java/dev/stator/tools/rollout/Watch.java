@@ -112,8 +112,7 @@ final class Watch {
         boolean isFirst = context.progress().passed().isEmpty();
         int intervalsMin = isFirst ? FIRST_BASELINE_INTERVALS : Judge.LATENCY_INTERVALS;
 
-        Refusals refusals = new Refusals(node.name(), Map.of());
-        try (Trial trial = new Trial(context, probed, refusals)) {
+        try (Trial trial = new Trial(context, probed)) {
             Judge judge = trial.judge();
             for (int intervals = 1; ; intervals++) {
                 List<ListedNode> nodes = trial.next();
@@ -133,7 +132,7 @@ final class Watch {
                                     .filter(leaders::contains)
                                     .collect(Collectors.toSet());
                     return new NodeBaseline(
-                            figures, leading, leads(nodes, node.name()), refusals.highestShares());
+                            figures, leading, leads(nodes, node.name()), trial.refusalRates());
                 } else if (!isTimed && intervals >= intervalsMin) {
                     throw new DisturbedException(
                             "the test requests at %s could not be timed".formatted(node.name()));
@@ -196,15 +195,12 @@ final class Watch {
         long timedIntervals = 0;
         long writes = 0;
         int calmIntervals = CALM_INTERVALS_MIN;
-        Refusals refusals = new Refusals(node, baseline.refusedShares());
-        boolean countsRefusals = !options.allowsRefusals() && cluster.routers().containsKey(node);
-        try (Trial trial = new Trial(context, probed, refusals)) {
+
+        try (Trial trial = new Trial(context, probed)) {
             Judge judge = trial.judge();
             while (true) {
                 List<ListedNode> nodes = trial.next();
-                if (countsRefusals && refusals.symptom().isPresent()) {
-                    throw new BadBuildException(refusals.symptom().get());
-                }
+
                 boolean works = !baseline.hasLed() || leads(nodes, node);
                 long timed = works ? judge.latest().getLast().of(node).timedWrites() : 0;
                 writes += timed;
@@ -216,8 +212,6 @@ final class Watch {
                                 && works
                                 && writes >= WRITES_MIN
                                 && timedIntervals >= intervalsMin
-                                && (!countsRefusals
-                                        || (refusals.isMeasured() && !refusals.isInDoubt()))
                                 && trial.isCalm();
                 if ((isEnough && calmIntervals >= CALM_INTERVALS_MIN)
                         || trial.deadline().hasPassed()) {
@@ -236,11 +230,7 @@ final class Watch {
                                 "%s could not be judged within %s: it does not lead its partitions of the test table, or a node does not answer"
                                         .formatted(node, trial.deadline()));
                     }
-                    if (countsRefusals && !refusals.isMeasured()) {
-                        throw new StopException(
-                                "the metrics of %s could not be read, so it may refuse requests; --allow-refusals goes on without them"
-                                        .formatted(node));
-                    }
+                    var _ = trial.refusalRates();
                     context.log().accept(summary(node, judge, writes));
                     return;
                 }
