@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 
 /**
@@ -34,9 +35,10 @@ import java.util.function.Predicate;
 public enum BadBuild {
     DOES_NOT_START("dev.stator.server.startup.process.NodeProcess", "startThreads", "failStart"),
     FAILS_WRITES("dev.stator.router.operations.items.PutItemRequest", "start", "failOneInAHundred"),
-    IS_SLOW("dev.stator.server.endpoint.http.HttpServer", "open", "delayResponses");
+    IS_SLOW("dev.stator.server.endpoint.http.HttpServer", "open", "delayResponses"),
+    STALLS("dev.stator.server.endpoint.http.HttpServer", "open", "stallOneInFifty");
 
-    private static final AtomicLong WRITES = new AtomicLong();
+    private static final AtomicLong CALLS = new AtomicLong();
 
     private final String className;
     private final String method;
@@ -63,7 +65,7 @@ public enum BadBuild {
                     @Override
                     public void atStart(CodeBuilder code) {
                         MethodTypeDesc type = ConstantDescs.MTD_void;
-                        if (BadBuild.this == IS_SLOW) {
+                        if (method.equals("open")) {
                             code.aload(code.parameterSlot(2));
                             type =
                                     type.insertParameterTypes(
@@ -93,13 +95,22 @@ public enum BadBuild {
     }
 
     public static void failOneInAHundred() {
-        if (WRITES.incrementAndGet() % 100 == 0) {
+        if (CALLS.incrementAndGet() % 100 == 0) {
             throw new ApiException(new ApiError.InternalServerError("This build fails writes"));
         }
     }
 
     /** Holds each response back for four times as long as it has taken. */
     public static void delayResponses(Channel channel) {
+        delay(channel, nanos -> 4 * nanos);
+    }
+
+    /** Leaves the median as it is. */
+    public static void stallOneInFifty(Channel channel) {
+        delay(channel, _ -> CALLS.incrementAndGet() % 50 == 0 ? TimeUnit.SECONDS.toNanos(1) : 0);
+    }
+
+    private static void delay(Channel channel, LongUnaryOperator delayNanos) {
         channel.pipeline()
                 .addFirst(
                         new ChannelDuplexHandler() {
@@ -122,7 +133,8 @@ public enum BadBuild {
                                                         () ->
                                                                 context.writeAndFlush(
                                                                         message, promise),
-                                                        4 * (System.nanoTime() - readNanos),
+                                                        delayNanos.applyAsLong(
+                                                                System.nanoTime() - readNanos),
                                                         TimeUnit.NANOSECONDS);
                             }
                         });

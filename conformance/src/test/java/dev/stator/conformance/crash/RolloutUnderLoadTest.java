@@ -83,6 +83,11 @@ class RolloutUnderLoadTest {
     }
 
     @Test
+    void aBuildThatStallsOneResponseInFiftyIsTakenBack() throws Exception {
+        assertThat(rollOut(BadBuild.STALLS)).containsPattern("rolled back: .* at alpha is .* ms");
+    }
+
+    @Test
     void aNodeThatGotTheBuildOutOfTurnIsTakenBackToo() throws Exception {
         rig.start(RELEASE);
         Writers writers = rig.startWriters();
@@ -91,7 +96,7 @@ class RolloutUnderLoadTest {
         rollout[newCommand] = "STATOR_NODE=beta " + rollout[newCommand];
 
         assertThat(rig.admin("operator", rollout).expect(3))
-                .contains("old build either: beta", "its process has not been restarted");
+                .contains("configuration too: beta", "its process has not been restarted");
 
         assertThat(rig.restarts).containsExactly("beta current", "alpha release", "beta release");
         rig.assertNothingIsLost(writers);
@@ -160,6 +165,23 @@ class RolloutUnderLoadTest {
                 .contains("rolled back: the changed nodes have refused or throttled");
 
         assertThat(rig.restarts).containsExactly("alpha " + bad, "alpha current");
+        rig.assertNothingIsLost(writers);
+    }
+
+    @Test
+    void aNodeThatGotABadConfigurationOutOfTurnExcusesNoRefusalsAndIsTakenBack() throws Exception {
+        rig.start(CURRENT);
+        Writers writers = rig.startWriters();
+        String bad = rig.defineWithout("application");
+        String[] rollout = rig.rollout(bad, CURRENT, "--same-build");
+        rig.adminUntil("watching alpha", rollout).destroyForcibly().waitFor();
+        rig.restart("beta", bad);
+        rig.awaitHealth();
+
+        assertThat(rig.admin("operator", rollout).expect(3))
+                .contains("rolled back: the changed nodes have refused or throttled");
+
+        assertThat(rig.restarts).endsWith("alpha current", "beta current");
         rig.assertNothingIsLost(writers);
     }
 

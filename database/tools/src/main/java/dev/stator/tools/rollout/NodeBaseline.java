@@ -18,6 +18,10 @@ record NodeBaseline(
         Figures figures, Set<String> leaders, boolean hasLed, Map<String, Double> refusalRates) {
     static final NodeBaseline NONE = new NodeBaseline(Figures.NONE, Set.of(), false, Map.of());
 
+    NodeBaseline withRefusalRates(Map<String, Double> rates) {
+        return new NodeBaseline(figures, leaders, hasLed, rates);
+    }
+
     Json toJson() {
         return new Json.Obj(
                 List.of(

@@ -121,6 +121,31 @@ final class Processes {
         return Objects.requireNonNull(readings.get(node)).startSecond;
     }
 
+    /** Returns {@link #lastStartOf} for each node. */
+    Map<String, Long> lastStarts() {
+        Map<String, Long> starts = new HashMap<>();
+        readings.forEach((node, reading) -> starts.put(node, reading.startSecond));
+        return starts;
+    }
+
+    /**
+     * Returns the nodes that have restarted before their turn. They may have the new build and
+     * configuration, as a pod has that Kubernetes replaces.
+     */
+    List<String> restartedOutOfTurn(List<ListedNode> nodes, Progress progress)
+            throws IOException, InterruptedException {
+        List<String> restarted = new ArrayList<>();
+        for (ListedNode node : nodes) {
+            Long start = progress.starts().get(node.name());
+            if (start != null
+                    && !progress.changed().contains(node.name())
+                    && isReplaced(node.name(), start)) {
+                restarted.add(node.name());
+            }
+        }
+        return restarted;
+    }
+
     /**
      * Returns whether the node answers from a process that has started at another time. That is
      * also so if the time is from a machine with another clock.

@@ -22,6 +22,8 @@ import java.util.TreeMap;
  * </pre>
  *
  * @param before the build that each node had at the beginning
+ * @param starts the epoch second at which each node's process had started before the first restart.
+ *     A node that was taken back has none
  * @param changed the nodes for which the new command may have run. The last is the one that is
  *     restarted or watched
  * @param passed the changed nodes that have worked well for their whole watch, each with the epoch
@@ -33,6 +35,7 @@ import java.util.TreeMap;
 record Progress(
         Phase phase,
         Map<String, String> before,
+        Map<String, Long> starts,
         SequencedSet<String> changed,
         Map<String, Long> passed,
         String build,
@@ -42,6 +45,7 @@ record Progress(
     static final Progress NONE =
             new Progress(
                     Phase.COMPLETE,
+                    Map.of(),
                     Map.of(),
                     new LinkedHashSet<>(),
                     Map.of(),
@@ -69,62 +73,80 @@ record Progress(
     }
 
     Progress in(Phase next) {
-        return new Progress(next, before, changed, passed, build, usual, baseline, reason);
+        return new Progress(next, before, starts, changed, passed, build, usual, baseline, reason);
     }
 
     Progress with(Usual measured) {
-        return new Progress(phase, before, changed, passed, build, measured, baseline, reason);
+        return new Progress(
+                phase, before, starts, changed, passed, build, measured, baseline, reason);
+    }
+
+    Progress with(NodeBaseline measured) {
+        return new Progress(phase, before, starts, changed, passed, build, usual, measured, reason);
     }
 
     /** Notes the builds of the nodes that it does not know yet. */
     Progress withBuilds(Map<String, String> builds) {
         Map<String, String> all = new TreeMap<>(builds);
         all.putAll(before);
-        return new Progress(phase, all, changed, passed, build, usual, baseline, reason);
+        return new Progress(phase, all, starts, changed, passed, build, usual, baseline, reason);
+    }
+
+    /** Notes the starts of the nodes that it does not know yet. */
+    Progress withStarts(Map<String, Long> startSeconds) {
+        Map<String, Long> all = new TreeMap<>(startSeconds);
+        all.putAll(starts);
+        return new Progress(phase, before, all, changed, passed, build, usual, baseline, reason);
     }
 
     /** Adds the nodes that are not changed yet. */
     Progress withAll(Collection<String> nodes) {
         SequencedSet<String> more = new LinkedHashSet<>(changed);
         more.addAll(nodes);
-        return new Progress(phase, before, more, passed, build, usual, baseline, reason);
+        return new Progress(phase, before, starts, more, passed, build, usual, baseline, reason);
     }
 
     Progress restarting(String node, NodeBaseline measured) {
         SequencedSet<String> more = new LinkedHashSet<>(changed);
         more.addLast(node);
-        return new Progress(Phase.RESTARTING, before, more, passed, build, usual, measured, reason);
+        return new Progress(
+                Phase.RESTARTING, before, starts, more, passed, build, usual, measured, reason);
     }
 
     Progress watching(String newBuild) {
         return new Progress(
-                Phase.WATCHING, before, changed, passed, newBuild, usual, baseline, reason);
+                Phase.WATCHING, before, starts, changed, passed, newBuild, usual, baseline, reason);
     }
 
     Progress withCurrentPassed(long startSecond) {
         Map<String, Long> more = new TreeMap<>(passed);
         more.put(current(), startSecond);
-        return new Progress(Phase.BETWEEN, before, changed, more, build, usual, baseline, reason);
+        return new Progress(
+                Phase.BETWEEN, before, starts, changed, more, build, usual, baseline, reason);
     }
 
     Progress withNonePassed() {
-        return new Progress(phase, before, changed, Map.of(), build, usual, baseline, reason);
+        return new Progress(
+                phase, before, starts, changed, Map.of(), build, usual, baseline, reason);
     }
 
     Progress withNotPassed(String node) {
         Map<String, Long> fewer = new TreeMap<>(passed);
         fewer.remove(node);
-        return new Progress(phase, before, changed, fewer, build, usual, baseline, reason);
+        return new Progress(phase, before, starts, changed, fewer, build, usual, baseline, reason);
     }
 
     Progress goingBack(String why) {
-        return new Progress(Phase.GOING_BACK, before, changed, passed, build, usual, baseline, why);
+        return new Progress(
+                Phase.GOING_BACK, before, starts, changed, passed, build, usual, baseline, why);
     }
 
     Progress without(String node) {
         SequencedSet<String> fewer = new LinkedHashSet<>(changed);
         fewer.remove(node);
-        return new Progress(phase, before, fewer, passed, build, usual, baseline, reason);
+        Map<String, Long> others = new TreeMap<>(starts);
+        others.remove(node);
+        return new Progress(phase, before, others, fewer, passed, build, usual, baseline, reason);
     }
 
     String current() {
@@ -148,15 +170,13 @@ record Progress(
     String toJson() {
         List<Json.Member> nodes = new ArrayList<>();
         before.forEach((node, earlier) -> nodes.add(new Json.Member(node, new Json.Text(earlier))));
-        List<Json.Member> starts = new ArrayList<>();
-        passed.forEach(
-                (node, start) -> starts.add(new Json.Member(node, new Json.Raw(start.toString()))));
         return new Json.Obj(
                         List.of(
                                 new Json.Member("Phase", new Json.Text(phase.name())),
                                 new Json.Member("Before", new Json.Obj(nodes)),
+                                seconds("Starts", starts),
                                 texts("Changed", changed),
-                                new Json.Member("Passed", new Json.Obj(starts)),
+                                seconds("Passed", passed),
                                 new Json.Member("Build", new Json.Text(build)),
                                 number("UsualRate", usual.requestsPerSecond),
                                 number("UsualFailedShare", usual.failedShare),
@@ -173,9 +193,6 @@ record Progress(
             members(json.member("Before"))
                     .forEach(node -> before.put(node.name(), node.value().text()));
             SequencedSet<String> changed = new LinkedHashSet<>(json.member("Changed").texts(""));
-            Map<String, Long> passed = new TreeMap<>();
-            members(json.member("Passed"))
-                    .forEach(node -> passed.put(node.name(), Long.parseLong(node.value().text())));
             Phase phase = Phase.valueOf(json.member("Phase").text());
             if (changed.isEmpty() && (phase == Phase.RESTARTING || phase == Phase.WATCHING)) {
                 return Optional.empty();
@@ -184,8 +201,9 @@ record Progress(
                     new Progress(
                             phase,
                             before,
+                            seconds(json.member("Starts")),
                             changed,
-                            passed,
+                            seconds(json.member("Passed")),
                             json.member("Build").text(),
                             new Usual(number(json, "UsualRate"), number(json, "UsualFailedShare")),
                             NodeBaseline.of(json.member("Baseline")),
@@ -193,6 +211,20 @@ record Progress(
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    private static Json.Member seconds(String name, Map<String, Long> ofNodes) {
+        List<Json.Member> nodes = new ArrayList<>();
+        ofNodes.forEach((node, second) ->
+                nodes.add(new Json.Member(node, new Json.Raw(second.toString()))));
+        return new Json.Member(name, new Json.Obj(nodes));
+    }
+
+    private static Map<String, Long> seconds(Json json) {
+        Map<String, Long> ofNodes = new TreeMap<>();
+        members(json)
+                .forEach(node -> ofNodes.put(node.name(), Long.parseLong(node.value().text())));
+        return ofNodes;
     }
 
     static Json.Member texts(String name, Collection<String> values) {

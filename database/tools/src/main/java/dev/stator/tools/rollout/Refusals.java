@@ -28,6 +28,9 @@ final class Refusals {
     private static final int REFUSED_MIN = 20;
     private static final int DOUBTFUL_MIN = 5;
 
+    /** Allows for a few readings that fail. */
+    private static final int AGE_SECONDS_MAX = 60;
+
     private final Set<String> changed;
     private final Map<String, Double> usualRates;
     private Map<String, Map<String, Interval.Counts>> totals = Map.of();
@@ -36,7 +39,7 @@ final class Refusals {
     /** The operations that were refused too often at each of the last readings. */
     private Map<String, Streak> streaks = Map.of();
 
-    private boolean isMeasured;
+    private double comparedSecond = Double.NEGATIVE_INFINITY;
 
     private record Streak(int readings, Interval.Counts counts) {
         static final Streak NONE = new Streak(0, Interval.Counts.NONE);
@@ -63,7 +66,7 @@ final class Refusals {
         metrics.forEach((node, text) -> now.put(node, parse(text)));
         if (now.keySet().equals(totals.keySet())) {
             compare(now, second - readSecond);
-            isMeasured = true;
+            comparedSecond = second;
         }
         totals = now;
         readSecond = second;
@@ -102,11 +105,15 @@ final class Refusals {
                     }
                 });
         streaks = next;
-        beside.forEach((operation, counts) ->
-                usualRates.merge(
-                        operation,
-                        counts.failed() / seconds * now.size() / unchanged.size(),
-                        Math::max));
+        Map<String, Interval.Counts> all = growth(now, now.keySet());
+        beside.forEach((operation, counts) -> {
+            // Clients gather at the routers that have not restarted.
+            double refused =
+                    Math.min(
+                            (double) counts.failed() * now.size() / unchanged.size(),
+                            (double) all.getOrDefault(operation, counts).failed());
+            usualRates.merge(operation, refused / seconds, Math::max);
+        });
     }
 
     private Map<String, Interval.Counts> growth(
@@ -133,8 +140,8 @@ final class Refusals {
         return usualRates;
     }
 
-    boolean isMeasured() {
-        return isMeasured;
+    boolean isMeasured(double second) {
+        return second - comparedSecond <= AGE_SECONDS_MAX;
     }
 
     /** Returns whether refusals have begun, so that the watch must not end yet. */

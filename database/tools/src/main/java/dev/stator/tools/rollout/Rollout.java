@@ -319,7 +319,11 @@ public final class Rollout {
                         .orElseThrow(() -> new StopException(name + " does not answer"));
         log.accept("measuring " + name);
         NodeBaseline baseline = watch.measure(next.get());
-        table.save(context.progress().withBuilds(Map.of(name, build)).restarting(name, baseline));
+        table.save(
+                context.progress()
+                        .withBuilds(Map.of(name, build))
+                        .withStarts(context.processes().lastStarts())
+                        .restarting(name, baseline));
     }
 
     private void requireNewBuild(String name, String build) throws BadBuildException {
@@ -385,15 +389,21 @@ public final class Rollout {
                 builds().notOld(goingBack).stream()
                         .filter(name -> !goingBack.changed().contains(name))
                         .toList();
-        Progress others = context.progress().withAll(left);
+        Progress others =
+                context.progress()
+                        .withAll(left)
+                        .withAll(
+                                context.processes()
+                                        .restartedOutOfTurn(nodes.nodes(), context.progress()));
         if (!others.changed().isEmpty()) {
             log.accept(
-                    "these nodes do not run the old build either: "
+                    "these nodes may have the new build or configuration too: "
                             + String.join(", ", others.changed()));
             takeBack(command, others);
         }
         new LevelLines(nodes).lines().forEach(log);
-        if (result == Result.DONE && !builds().newer().isEmpty()) {
+        boolean isRepeated = !context.options().isSameBuild() && goingBack.keepsBuild();
+        if ((result == Result.DONE || isRepeated) && !builds().newer().isEmpty()) {
             table.save(context.progress().withAll(builds().newer()));
             throw new StopException(
                     "after %s, a build of a higher feature level still runs on %s"

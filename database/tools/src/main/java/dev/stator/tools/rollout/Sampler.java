@@ -31,6 +31,9 @@ final class Sampler implements AutoCloseable {
     /** The canaries of a large cluster share this many rounds a second. */
     private static final int ROUNDS_PER_SECOND_MAX = 4;
 
+    /** A condition that fails is a refusal, and many would hide those of the clients. */
+    private static final int ROUNDS_PER_CONDITION = 10;
+
     /** A node's counts of the last seconds are not complete yet. */
     private static final int COUNTS_LAG_SECONDS = 2;
 
@@ -92,9 +95,13 @@ final class Sampler implements AutoCloseable {
     private void runCanary(String node, CanaryPlan.Target target, Duration pause)
             throws InterruptedException {
         Canary canary = new Canary(TestTables.CANARY, UUID.randomUUID().toString());
-        while (true) {
+        for (long round = 0; ; round++) {
+            List<Check> checks = new ArrayList<>(List.of(Check.values()));
+            if (round % ROUNDS_PER_CONDITION != 0) {
+                checks.remove(Check.CONDITION);
+            }
             try (EndpointConnection connection = cluster.connect(target)) {
-                for (Outcome outcome : canary.round(connection, List.of(Check.values()))) {
+                for (Outcome outcome : canary.round(connection, checks)) {
                     switch (outcome.result()) {
                         case PASSED -> results.passed(node);
                         case WRONG -> results.wrong(node, outcome.problem());

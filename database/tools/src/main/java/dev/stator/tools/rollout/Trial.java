@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,9 +56,11 @@ final class Trial implements AutoCloseable {
                 new Deadline(
                         Collections.max(
                                 List.of(options.watch().plus(options.warmUp()), LIMIT_MIN)));
-        refusals =
-                new Refusals(
-                        context.progress().changed(), context.progress().baseline().refusalRates());
+        Set<String> restarted = new HashSet<>(context.progress().changed());
+        restarted.addAll(
+                context.processes()
+                        .restartedOutOfTurn(cluster.nodes().nodes(), context.progress()));
+        refusals = new Refusals(restarted, context.progress().baseline().refusalRates());
         readRefusals();
         sampler = new Sampler(context, probed);
     }
@@ -80,14 +83,14 @@ final class Trial implements AutoCloseable {
                 || (doAllNodesAnswer()
                         && !judge.isInDoubt()
                         && (context.options().allowsRefusals()
-                                || (refusals.isMeasured() && !refusals.isInDoubt())));
+                                || (refusals.isMeasured(second()) && !refusals.isInDoubt())));
     }
 
     /**
      * Returns the {@link Refusals#usualRates}, and requires that the trial could count refusals.
      */
     Map<String, Double> refusalRates() throws StopException {
-        if (!refusals.isMeasured() && !context.options().allowsRefusals()) {
+        if (!refusals.isMeasured(second()) && !context.options().allowsRefusals()) {
             throw new StopException(
                     "the routers' metrics could not be read, so they may refuse requests unseen; --allow-refusals goes on without them");
         }
@@ -143,8 +146,12 @@ final class Trial implements AutoCloseable {
             return; // The next reading covers this time too.
         }
         if (metrics.size() == routers.size()) {
-            refusals.add(deadline.elapsed().toMillis() / 1e3, metrics);
+            refusals.add(second(), metrics);
         }
+    }
+
+    private double second() {
+        return deadline.elapsed().toMillis() / 1e3;
     }
 
     /** A control plane that fails while all nodes run is the fault of the changed ones. */

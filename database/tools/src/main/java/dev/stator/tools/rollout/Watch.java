@@ -230,7 +230,10 @@ final class Watch {
                                 "%s could not be judged within %s: it does not lead its partitions of the test table, or a node does not answer"
                                         .formatted(node, trial.deadline()));
                     }
-                    var _ = trial.refusalRates();
+                    context.table()
+                            .save(
+                                    context.progress()
+                                            .with(baseline.withRefusalRates(trial.refusalRates())));
                     context.log().accept(summary(node, judge, writes));
                     return;
                 }

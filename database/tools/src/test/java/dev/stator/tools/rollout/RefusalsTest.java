@@ -64,6 +64,13 @@ class RefusalsTest {
     }
 
     @Test
+    void refusalsThatGatherAtTheLastUnchangedNodeDoNotRaiseTheUsualRate() {
+        Refusals second = new Refusals(Set.of("a", "b"), usual(50, 50, 50));
+
+        assertThat(read(second, 3, 0, 0, 150).usualRates()).containsEntry("Query", 10.0);
+    }
+
+    @Test
     void oneBurstOnlyProlongsTheWatch() {
         Refusals refusals = read(new Refusals(Set.of("a"), Map.of()), 2, 100, 0, 0);
         assertThat(refusals.symptom()).isEmpty();
@@ -81,10 +88,11 @@ class RefusalsTest {
 
         refusals.add(0, Map.of("a", "# The metrics were not gathered"));
         refusals.add(15, Map.of("a", "# The metrics were not gathered"));
-        assertThat(refusals.isMeasured()).isFalse();
+        assertThat(refusals.isMeasured(15)).isFalse();
 
         refusals.add(30, Map.of("a", "stator_replicas 3"));
         refusals.add(45, Map.of("a", "stator_replicas 3"));
-        assertThat(refusals.isMeasured()).isTrue();
+        assertThat(refusals.isMeasured(45)).isTrue();
+        assertThat(refusals.isMeasured(120)).isFalse();
     }
 }
