@@ -154,33 +154,19 @@ final class RolloutCommand implements Callable<Integer> {
                         latencyFactor,
                         sameBuild.getValue(),
                         allowRefusals.getValue());
-        boolean goesBack = back.getValue();
         Optional<NodeCommand> forward =
-                goesBack ? Optional.empty() : Optional.of(command(newCommand));
+                back.<Boolean>getValue() ? Optional.empty() : Optional.of(command(newCommand));
         NodeCommand backward = command(oldCommand);
         Thread main = Thread.currentThread();
         CountDownLatch ended = new CountDownLatch(1);
         Thread hook = new Thread(() -> interrupt(main, ended));
         Runtime.getRuntime().addShutdownHook(hook);
         try (ClusterClient cluster = new ClusterClient(plan(server))) {
-            if (dryRun.<Boolean>getValue()) {
-                new Rollout(
-                                cluster,
-                                options,
-                                line -> out.println(DisplayText.text(line, LINE_CHARS_MAX)))
-                        .plan(goesBack);
-                return ToolsCommand.OK;
+            try {
+                return run(cluster, options, forward, backward);
+            } catch (IOException e) {
+                throw cluster.explain(e);
             }
-            Rollout rollout = new Rollout(cluster, options, this::log);
-            Rollout.Result result =
-                    forward.isPresent()
-                            ? rollout.run(forward.get(), backward, takeOver.getValue())
-                            : rollout.back(backward, takeOver.getValue());
-            return switch (result) {
-                case DONE -> ToolsCommand.OK;
-                case ROLLED_BACK -> ROLLED_BACK;
-                case STOPPED -> STOPPED;
-            };
         } catch (InterruptedException e) {
             log("interrupted; run the command again to continue");
             return STOPPED;
@@ -188,6 +174,32 @@ final class RolloutCommand implements Callable<Integer> {
             ended.countDown();
             removeHook(hook);
         }
+    }
+
+    private int run(
+            ClusterClient cluster,
+            RolloutOptions options,
+            Optional<NodeCommand> forward,
+            NodeCommand backward)
+            throws IOException, InterruptedException {
+        if (dryRun.<Boolean>getValue()) {
+            new Rollout(
+                            cluster,
+                            options,
+                            line -> out.println(DisplayText.text(line, LINE_CHARS_MAX)))
+                    .plan(forward.isEmpty());
+            return ToolsCommand.OK;
+        }
+        Rollout rollout = new Rollout(cluster, options, this::log);
+        Rollout.Result result =
+                forward.isPresent()
+                        ? rollout.run(forward.get(), backward, takeOver.getValue())
+                        : rollout.back(backward, takeOver.getValue());
+        return switch (result) {
+            case DONE -> ToolsCommand.OK;
+            case ROLLED_BACK -> ROLLED_BACK;
+            case STOPPED -> STOPPED;
+        };
     }
 
     static CanaryPlan plan(ServerOptions server) {

@@ -223,6 +223,23 @@ public final class ClusterClient implements AutoCloseable {
         return all;
     }
 
+    /** Returns the failure of a call with the nodes that are down, if there are any. */
+    public IOException explain(IOException failure) throws InterruptedException {
+        if (failure instanceof StopException || failure instanceof RefusedCallException) {
+            return failure;
+        }
+        try {
+            Set<String> down = downNodes();
+            return down.isEmpty()
+                    ? failure
+                    : new StopException(
+                            "the cluster fails, and may have no quorum. Start the nodes that are down (%s), with your old command if the new build fails, and run this again. The last error: %s"
+                                    .formatted(String.join(", ", down), failure.getMessage()));
+        } catch (IOException _) {
+            return failure;
+        }
+    }
+
     /** Returns the nodes that are down, or whose replicas are not intact. */
     Faults faults() throws IOException, InterruptedException {
         Health health = ask(client -> client.health(false));

@@ -3,7 +3,6 @@ package dev.stator.tools.rollout;
 import dev.stator.model.admin.NodeCall.Level;
 import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.Nodes;
-import dev.stator.tools.admin.FailedCallException.NoQuorumException;
 import dev.stator.tools.report.LevelLines;
 import java.io.IOException;
 import java.util.List;
@@ -49,13 +48,7 @@ public final class Rollout {
         this.log = log;
         cluster.requireAnswer();
         var _ = cluster.identify();
-        try {
-            nodes = cluster.nodes();
-        } catch (NoQuorumException _) {
-            throw new StopException(
-                    "the cluster has no quorum. Start the nodes that are down (%s), with your old command if the new build fails, and run this again"
-                            .formatted(String.join(", ", cluster.downNodes())));
-        }
+        nodes = cluster.nodes();
         requireLevel(nodes);
         table = new ProgressTable(cluster, log);
         if (!table.isIn(nodes)) {
