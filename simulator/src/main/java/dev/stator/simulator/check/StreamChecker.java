@@ -115,17 +115,25 @@ public final class StreamChecker implements CommitListener {
         }
     }
 
+    /** Returns whether all changes of an item were delivered. */
+    public boolean isRead(byte[] storeKey) {
+        ByteBuffer key = ByteBuffer.wrap(storeKey);
+        return changesRead(key) >= images.getOrDefault(key, NEVER_WRITTEN).size() - 1;
+    }
+
+    private int changesRead(ByteBuffer key) {
+        return recordsRead.getOrDefault(key, earlierChanges.getOrDefault(key, 0));
+    }
+
     /** Checks that all changes of an item were delivered, once the stream is read to its end. */
     public void atEnd(byte[] storeKey) {
         ByteBuffer key = ByteBuffer.wrap(storeKey);
         List<ImageDigest> known = images.getOrDefault(key, NEVER_WRITTEN);
-        int changes = known.size() - 1;
-        int read = recordsRead.getOrDefault(key, earlierChanges.getOrDefault(key, 0));
-        if (read < changes) {
+        if (!isRead(storeKey)) {
             violations.add(
                     Property.STREAMS,
                     "%d of %d changes of an item are streamed, which became %s"
-                            .formatted(read, changes, known.getLast()));
+                            .formatted(changesRead(key), known.size() - 1, known.getLast()));
         }
     }
 

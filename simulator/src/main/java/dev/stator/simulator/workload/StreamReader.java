@@ -20,6 +20,7 @@ import dev.stator.router.operations.tables.DescribeTableRequest;
 import dev.stator.simulator.engine.RareEvent;
 import dev.stator.simulator.engine.Simulation;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Reads the streams of all tables from their beginnings, while clients write or afterwards. It
@@ -50,14 +52,18 @@ public final class StreamReader {
     private final Connection connection;
     private final Deque<SimulatedTable> tables = new ArrayDeque<>();
     private final Deque<ShardCursor> shards = new ArrayDeque<>();
+
+    /** The open shards that seem to be read to their ends. */
+    private final List<ShardCursor> exhausted = new ArrayList<>();
+
     private final Set<String> streamed = new HashSet<>();
 
     /** Whether clients write no more. */
     private boolean finishing;
 
     /**
-     * Whether empty pages need no pause, because no shard rolls over and waits for auto-admin to
-     * record its end.
+     * Whether empty pages get no pause. A shard that rolls over, as after a jump of a clock, needs
+     * one, since it waits for auto-admin to record its end.
      */
     private boolean skipsPauses;
 
@@ -102,7 +108,7 @@ public final class StreamReader {
         return done;
     }
 
-    /** Reads without pauses. Clients must have stopped writing. */
+    /** Pauses only if records are missing. Clients must have stopped writing. */
     void skipPauses() {
         skipsPauses = true;
         finishing = true;
@@ -219,22 +225,25 @@ public final class StreamReader {
             } else {
                 readPage(shard);
             }
+        } else if (skipsPauses && !storeKeys().allMatch(workload.checkers().streams()::isRead)) {
+            skipsPauses = false;
+            exhausted.forEach(each -> each.emptyPages = 0);
+            shards.addAll(exhausted);
+            readNext();
         } else if (!done) {
             done = true;
-            checkEnds();
+            storeKeys().forEach(workload.checkers().streams()::atEnd);
         }
     }
 
-    private void checkEnds() {
+    private Stream<byte[]> storeKeys() {
         SequencedSet<ItemKey> items = new TreeSet<>(workload.keys().allUsed());
         items.addAll(workload.flooded());
         items.addAll(workload.transacted());
         workload.expiring().ifPresent(table -> items.addAll(table.used()));
-        for (ItemKey key : items) {
-            if (streamed.contains(key.table())) {
-                workload.checkers().streams().atEnd(workload.tableOf(key).storeKey(key));
-            }
-        }
+        return items.stream()
+                .filter(key -> streamed.contains(key.table()))
+                .map(key -> workload.tableOf(key).storeKey(key));
     }
 
     private void getIterator(ShardCursor shard) {
@@ -278,6 +287,8 @@ public final class StreamReader {
     private void continueAfter(ShardCursor shard, boolean hasFound) {
         if (shard.emptyPages < EMPTY_PAGES) {
             shards.add(shard);
+        } else {
+            exhausted.add(shard);
         }
         if (skipsPauses || hasFound) {
             readNext();
