@@ -722,6 +722,38 @@ interface Remarks {
   Remarks: Array<string>;
 }
 
+interface WorkerListing {
+  Leader: string;
+  Workers: Array<ListedWorker>;
+  Backlog: Array<Backlog>;
+  Jobs: Array<ListedJobParts>;
+}
+
+interface ListedWorker {
+  Node: string;
+  Parts: Array<ListedPart>;
+  DoneParts: number;
+  Fault?: string;
+}
+
+interface ListedPart {
+  Kind: string;
+  Job?: number;
+  Seconds: number;
+}
+
+interface Backlog {
+  Node: string;
+  LogObjects: number;
+}
+
+interface ListedJobParts {
+  Job: number;
+  Parts: number;
+  DoneParts: number;
+  LeaderWorks: boolean;
+}
+
 interface Events {
   Events: Array<ListedEvent>;
 }
@@ -777,5 +809,6 @@ interface OperatorCallAnswers {
   AcceptLoss: LossListing;
   CheckArchive: ArchiveChecked;
   ListRemarks: Remarks;
+  ListWorkers: WorkerListing;
   ListEvents: Events;
 }

@@ -12,9 +12,13 @@
 (* whether it is the copy's. So each holds for a week what its predecessor *)
 (* needed, and beyond that what other epochs' manifests name.              *)
 (*                                                                         *)
+(* An archiver may give parts of its work to workers, and give a part to   *)
+(* another at any time. A worker may write and report however late, and    *)
+(* may write to a wrong store.                                             *)
+(*                                                                         *)
 (* A restore point stands for a backup or a recovery window, and a sorted  *)
-(* run for its files. Log objects and the loss of manifests are not        *)
-(* specified.                                                              *)
+(* run for its files, or for those of one part. Log objects and the loss   *)
+(* of manifests are not specified.                                         *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences
 
@@ -23,7 +27,8 @@ CONSTANTS
     Fault,         \* a subset of {"COPY", "DAMAGE", "DEPOSED", "LARGE"}
     MaxTerm,
     MaxManifests,  \* of both epochs together
-    MaxWeek
+    MaxWeek,
+    MaxAttempts    \* that each archiver gives to workers
 
 VARIABLES
     cluster,    \* what the system groups have: the epoch, known tokens, and wanted restore points
@@ -32,9 +37,11 @@ VARIABLES
     stored,     \* the sorted runs that were written, and that no archiver has deleted
     missing,    \* those of them that the store has lost
     idle,       \* the epochs without a manifest for longer than any recovery window
-    week        \* the clock of retention
+    week,       \* the clock of retention
+    ordered,    \* the sorted runs that workers may still write
+    reported    \* those that workers have said to be written
 
-vars == <<cluster, archiver, manifest, stored, missing, idle, week>>
+vars == <<cluster, archiver, manifest, stored, missing, idle, week, ordered, reported>>
 
 Epoch == {1, 2}
 In(e, points) == {m \in points : m \div 10 = e}
@@ -45,15 +52,18 @@ Named(m) == m.needs \cup {hold.point : hold \in m.holds}
 Pins(known) == In(known.epoch, Named(known.draft))
 
 NO_SURVEY == [week |-> 0, named |-> {}]
+(* parts: the latest attempt at each part. done: the results that were taken. A sort has no      *)
+(* inputs, and is owed once the draft counts its entries.                                        *)
+NO_WORK == [inputs |-> {}, parts |-> {}, done |-> {}, isOwed |-> FALSE]
 Working(c, e, draft) ==
     [cluster |-> c, epoch |-> e, step |-> "PUBLISH", draft |-> draft, deletionQueue |-> {},
-     survey |-> NO_SURVEY]
+     survey |-> NO_SURVEY, work |-> NO_WORK, attempts |-> 0]
 ENDED == [Working("original", 0, NONE) EXCEPT !.step = "ENDED"]
 
 Deposed(known) == IF "DEPOSED" \in Fault THEN known ELSE ENDED
 
 Init ==
-    LET run == [epoch |-> 1, manifest |-> 0, token |-> 1, points |-> {11}]
+    LET run == [epoch |-> 1, manifest |-> 0, token |-> 1, attempt |-> 0, points |-> {11}]
         first == [NONE EXCEPT !.number = 1, !.token = 1, !.sortedRuns = {run}, !.needs = {11}]
     IN  /\ cluster = [c \in {"original"} |-> [epoch |-> 1, tokens |-> {1}, wants |-> {11}]]
         /\ archiver = <<Deposed([Working("original", 1, first) EXCEPT !.step = "IDLE"])>>
@@ -62,6 +72,8 @@ Init ==
         /\ missing = {}
         /\ idle = {}
         /\ week = 0
+        /\ ordered = {}
+        /\ reported = {}
 
 ------------------------------------------------------------------------------
 (* Clusters, time and the store. *)
@@ -121,6 +133,8 @@ Begun(known) ==
     IF manifest[known.epoch].token = known.draft.token THEN known.draft
     ELSE [known.draft EXCEPT !.holds = Found(manifest[known.epoch])]
 
+HasAllItCounts(known) == ~known.work.isOwed
+
 (* A cluster relies on a new restore point once a manifest has it.                               *)
 Publish(a) ==
     LET known == archiver[a]
@@ -128,6 +142,7 @@ Publish(a) ==
         before == manifest[known.epoch]
         new == IF before.token = a /\ IsCurrentTerm(a) THEN next.needs \ before.needs ELSE {}
     IN  /\ known.step \in {"PUBLISH", "PAUSED"}
+        /\ HasAllItCounts(known)
         /\ manifest[1].number + manifest[2].number < MaxManifests
         /\ IF IsLatest(known)
            THEN /\ manifest' = [manifest EXCEPT ![known.epoch] = next]
@@ -141,7 +156,7 @@ Publish(a) ==
 (* After a large manifest, several tasks share the next one. A term's first does not wait.       *)
 AfterChange == IF "LARGE" \in Fault THEN "PAUSED" ELSE "PUBLISH"
 
-MayRunTask(known) == known.step \in {"IDLE", "PAUSED"}
+MayRunTask(known) == known.step \in {"IDLE", "PAUSED"} /\ HasAllItCounts(known)
 
 (* A task writes its sorted runs and changes the draft. The runs that it removes are queued for  *)
 (* deletion.                                                                                     *)
@@ -166,11 +181,14 @@ ApplyAssignment(a) ==
 
 Written(known, points) ==
     IF points = {} THEN {}
-    ELSE {[epoch |-> known.epoch, manifest |-> known.draft.number, token |-> known.draft.token, points |-> points]}
+    ELSE {[epoch |-> known.epoch, manifest |-> known.draft.number, token |-> known.draft.token,
+           attempt |-> 0, points |-> points]}
+
+NewPoints(known) == In(known.epoch, RestorePoint \ {11}) \ Pins(known)
 
 Compact(a) ==
     LET known == archiver[a] IN
-    \E m \in In(known.epoch, RestorePoint \ {11}) \ Pins(known) :
+    \E m \in NewPoints(known) :
         Change(a, [known.draft EXCEPT !.sortedRuns = @ \cup Written(known, {m}), !.needs = @ \cup {m}])
 
 IsReadable(run) == run \in stored \ missing
@@ -198,6 +216,90 @@ Check(a) ==
            \/ IsReadable(run) /\ Change(a, [draft EXCEPT !.damaged = @ \ {run}])
 
 ------------------------------------------------------------------------------
+(* Workers. A merge has a part for each restore point, which stands for a range of keys.         *)
+
+MayOrder(known) == MayRunTask(known)
+
+Attempt(known, m) ==
+    [epoch |-> known.epoch, manifest |-> known.draft.number, token |-> known.draft.token,
+     attempt |-> known.attempts + 1, points |-> {m}]
+
+Give(a, work) ==
+    /\ archiver[a].attempts < MaxAttempts
+    /\ archiver' = [archiver EXCEPT ![a].work = work, ![a].attempts = @ + 1]
+    /\ ordered' = ordered \cup (work.parts \ archiver[a].work.parts)
+    /\ UNCHANGED <<cluster, manifest, stored, missing, idle, week, reported>>
+
+Order(a) ==
+    LET known == archiver[a]
+        inputs == known.draft.sortedRuns \ known.draft.damaged
+        kept == Pins(known) \cap UNION {run.points : run \in inputs}
+    IN  /\ MayOrder(known)
+        /\ known.work = NO_WORK
+        /\ \/ \E m \in NewPoints(known) : Give(a, [NO_WORK EXCEPT !.parts = {Attempt(known, m)}])
+           \/ kept # {} /\ Give(a, [NO_WORK EXCEPT !.inputs = inputs, !.parts = {Attempt(known, m) : m \in kept}])
+
+NextAttempt(known, part) == [part EXCEPT !.attempt = known.attempts + 1]
+
+(* The worker seems dead, stalled or cut off. *)
+Reassign(a) ==
+    LET known == archiver[a] IN
+    \E part \in known.work.parts \ known.work.done :
+        /\ known.attempts < MaxAttempts
+        /\ archiver' = [archiver EXCEPT ![a].work.parts = (@ \ {part}) \cup {NextAttempt(known, part)},
+                                        ![a].attempts = @ + 1, ![a].deletionQueue = @ \cup {part}]
+        /\ ordered' = ordered \cup {NextAttempt(known, part)}
+        /\ UNCHANGED <<cluster, manifest, stored, missing, idle, week, reported>>
+
+(* The draft takes a sort's outlines, but its versions need edits. *)
+Owe(a) ==
+    LET known == archiver[a] IN
+    \E part \in known.work.parts \cap reported :
+        /\ MayRunTask(known)
+        /\ known.work.inputs = {}
+        /\ known.attempts < MaxAttempts
+        /\ archiver' = [archiver EXCEPT
+               ![a].work = [NO_WORK EXCEPT !.parts = {NextAttempt(known, part)}, !.isOwed = TRUE],
+               ![a].attempts = @ + 1, ![a].step = AfterChange, ![a].draft.needs = @ \cup part.points]
+        /\ ordered' = ordered \cup {NextAttempt(known, part)}
+        /\ UNCHANGED <<cluster, manifest, stored, missing, idle, week, reported>>
+
+Write ==
+    \E part \in ordered :
+        /\ ordered' = ordered \ {part}
+        /\ reported' = reported \cup {part}
+        /\ stored' \in {stored \cup {part}, stored}
+        /\ UNCHANGED <<cluster, archiver, manifest, missing, idle, week>>
+
+Counts(known, result) == result \in known.work.parts
+
+IsListed(result) == result \in stored
+
+Accept(a) ==
+    LET known == archiver[a] IN
+    \E result \in reported, part \in known.work.parts \ known.work.done :
+        /\ result.points = part.points
+        /\ Counts(known, result)
+        /\ IsListed(result)
+        /\ archiver' = [archiver EXCEPT ![a].work.parts = (@ \ {part}) \cup {result}, ![a].work.done = @ \cup {result}]
+        /\ UNCHANGED <<cluster, manifest, stored, missing, idle, week, ordered, reported>>
+
+IsComplete(work) == work.done = work.parts
+
+Commit(a) ==
+    LET known == archiver[a]
+        work == known.work
+        added == IF work.inputs = {} THEN UNION {part.points : part \in work.done} ELSE {}
+    IN  /\ MayRunTask(known) \/ work.isOwed
+        /\ work.done # {} /\ IsComplete(work)
+        /\ work.inputs \subseteq known.draft.sortedRuns \ known.draft.damaged
+        /\ archiver' = [archiver EXCEPT
+               ![a].step = AfterChange, ![a].work = NO_WORK, ![a].survey = NO_SURVEY,
+               ![a].draft.sortedRuns = (@ \ work.inputs) \cup work.done, ![a].draft.needs = @ \cup added,
+               ![a].deletionQueue = @ \cup work.inputs]
+        /\ UNCHANGED <<cluster, manifest, stored, missing, idle, week, ordered, reported>>
+
+------------------------------------------------------------------------------
 (* Holds. *)
 
 Other(known) == 3 - known.epoch
@@ -221,7 +323,10 @@ Release(a) ==
 ------------------------------------------------------------------------------
 (* Deleting. *)
 
-IsOrphan(known, run) == run.manifest <= known.draft.number /\ run \notin known.draft.sortedRuns
+IsBeingWritten(known, run) == run \in known.work.parts
+
+IsOrphan(known, run) ==
+    run.manifest <= known.draft.number /\ run \notin known.draft.sortedRuns /\ ~IsBeingWritten(known, run)
 
 CollectSortedRuns(a) ==
     LET known == archiver[a]
@@ -254,11 +359,14 @@ Delete(a) ==
     /\ UNCHANGED <<cluster, manifest, idle, week>>
 
 Next ==
-    \/ Copy \/ WeekPasses \/ LoseOrReturn
-    \/ \E c \in DOMAIN cluster : Unpin(c) \/ Open(c)
-    \/ \E a \in DOMAIN archiver :
-           \/ Publish(a) \/ ApplyAssignment(a) \/ Compact(a) \/ Merge(a) \/ Check(a)
-           \/ Survey(a) \/ Release(a) \/ CollectSortedRuns(a) \/ CollectEpoch(a) \/ Delete(a)
+    \/ /\ UNCHANGED <<ordered, reported>>
+       /\ \/ Copy \/ WeekPasses \/ LoseOrReturn
+          \/ \E c \in DOMAIN cluster : Unpin(c) \/ Open(c)
+          \/ \E a \in DOMAIN archiver :
+                 \/ Publish(a) \/ ApplyAssignment(a) \/ Compact(a) \/ Merge(a) \/ Check(a)
+                 \/ Survey(a) \/ Release(a) \/ CollectSortedRuns(a) \/ CollectEpoch(a) \/ Delete(a)
+    \/ Write
+    \/ \E a \in DOMAIN archiver : Order(a) \/ Reassign(a) \/ Owe(a) \/ Accept(a) \/ Commit(a)
 
 Spec == Init /\ [][Next]_vars
 
@@ -270,6 +378,13 @@ NothingNeededIsDeleted ==
         /\ \E run \in manifest[e].sortedRuns \cap stored : m \in run.points
 
 NamedSortedRunsAreStored == \A e \in Epoch : manifest[e].sortedRuns \subseteq stored
+
+(* So a garbage collection finds all that workers have left behind, in this term or an earlier.  *)
+LeftoversAreCollected ==
+    \A a \in DOMAIN archiver :
+        LET known == archiver[a] IN
+        known.step = "IDLE" /\ IsLatest(known) /\ known.work = NO_WORK =>
+            \A run \in stored \ known.draft.sortedRuns : run.epoch = known.epoch => IsOrphan(known, run)
 
 TheOriginalsEpochStays == LET own == manifest[cluster["original"].epoch] IN own = NONE \/ own.token # 0
 
@@ -317,4 +432,30 @@ CollectsEpochsWithPins(e) == e \in idle
 
 (* HasExpired: a clock that is ahead makes an epoch old.                                         *)
 CollectsEpochsByTheWallClock(e) == Named(manifest[e]) = {}
+
+(* MayOrder: a new term's workers begin before it has published.                                 *)
+OrdersBeforeItPublishes(known) == known.step # "ENDED" /\ HasAllItCounts(known)
+
+(* NextAttempt: the next worker writes the same objects.                                         *)
+ReusesTheNamesOfAnAttempt(known, part) == part
+
+(* Counts: the result of an abandoned attempt is taken.                                          *)
+AcceptsLateResults(known, result) == TRUE
+
+(* IsListed: the archiver does not look for the files in its own store.                          *)
+BelievesWorkers(result) == TRUE
+
+(* IsComplete: a merge replaces its inputs before all parts are done.                            *)
+CommitsHalfAMerge(work) == TRUE
+
+(* HasAllItCounts: a manifest counts entries that no sorted run has yet.                         *)
+PublishesAnOwedSortedRun(known) == TRUE
+
+(* IsBeingWritten: the garbage collector takes a running part's files.                           *)
+CollectsWhatWorkersWrite(known, run) == FALSE
+
+(* IsOrphan: all files with a listed sorted run's id stay.                                       *)
+KeepsAbandonedAttempts(known, run) ==
+    /\ run.manifest <= known.draft.number /\ ~IsBeingWritten(known, run)
+    /\ \A listed \in known.draft.sortedRuns : listed.manifest # run.manifest \/ listed.token # run.token
 =============================================================================

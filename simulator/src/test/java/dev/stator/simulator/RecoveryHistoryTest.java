@@ -56,7 +56,10 @@ class RecoveryHistoryTest {
         "DELETE_DOUBTED_OBJECT, WRONG_ANSWERS, DURABILITY",
         "HIDE_LOST_BACKUPS, DAMAGE, CLAIMS",
         "HIDE_LOST_WINDOWS, DAMAGE, LOSSES",
-        "LOAD_SKIPS_ITEM, TRANSFER, CONTENTS"
+        "LOAD_SKIPS_ITEM, TRANSFER, CONTENTS",
+        "SKIP_PART_OF_JOB, TRANSFER, CONTENTS",
+        "FORGET_OWED_RUN, TRANSFER, CONTENTS",
+        "SKIP_PART_OF_MERGE, RETENTION, CONTENTS"
     })
     void theSameHistoriesCatchAPlantedBug(
             PlantedBug bug, RecoveryIncident incident, Property broken) {

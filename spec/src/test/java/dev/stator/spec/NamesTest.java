@@ -56,6 +56,7 @@ class NamesTest {
                     "dev.stator.router.operations.globaltables.",
                     "dev.stator.model.table.",
                     "dev.stator.archive.compaction.",
+                    "dev.stator.archive.parts.",
                     "dev.stator.archive.spool.",
                     "dev.stator.archive.manifest.");
     private static final List<String> MODULES =

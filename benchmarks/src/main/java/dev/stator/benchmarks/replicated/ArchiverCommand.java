@@ -11,13 +11,15 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Measures one archiver, and then three storage nodes with the same items. */
+/**
+ * Measures an archiver alone and with a worker, and then three storage nodes with the same items.
+ */
 @Command(
         name = "bin/bench-archiver",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         description =
-                "The writes a second that one archiver compacts, beside those that storage nodes take.")
+                "The writes a second that an archiver compacts alone, and its own cost with workers, beside those that storage nodes take.")
 public final class ArchiverCommand implements Callable<Integer> {
     private static final int ITEMS = 10_000;
     private static final int WRITERS = 32;
@@ -42,14 +44,7 @@ public final class ArchiverCommand implements Callable<Integer> {
             return 2;
         }
         WriteLoad load = new WriteLoad(WRITERS, ITEMS);
-        Path own = Files.createTempDirectory(directory, "bench-archiver-");
-        CompactedWrites.Result compacted;
-        try {
-            compacted =
-                    new CompactedWrites(new DirectoryObjectStore(own), load, groups).run(writes);
-        } finally {
-            StorageComparison.delete(own);
-        }
+        CompactedWrites.Result compacted = compact(load, false);
         double perSecond = writes * NANOS / compacted.elapsedNanos();
         System.out.printf(
                 Locale.ROOT,
@@ -58,6 +53,12 @@ public final class ArchiverCommand implements Callable<Integer> {
                 compacted.cpuNanos() / 1e3 / writes,
                 writes,
                 compacted.timesWritten());
+        CompactedWrites.Result divided = compact(load, true);
+        System.out.printf(
+                Locale.ROOT,
+                "with a worker, the archiver itself: %.2f us of processor time each; it waits for the store once in %,d writes%n",
+                divided.ownNanos() / 1e3 / writes,
+                writes / divided.waits());
         long millis = TimeUnit.SECONDS.toMillis(seconds);
         RoundResult nodes =
                 new StorageComparison(
@@ -85,5 +86,15 @@ public final class ArchiverCommand implements Callable<Integer> {
                 "one archiver keeps up with %.1f times the writes that one such machine adds to a cluster%n",
                 perSecond / nodes.writesPerSecond());
         return 0;
+    }
+
+    private CompactedWrites.Result compact(WriteLoad load, boolean hasWorker) throws IOException {
+        Path own = Files.createTempDirectory(directory, "bench-archiver-");
+        try {
+            return new CompactedWrites(new DirectoryObjectStore(own), load, groups, hasWorker)
+                    .run(writes);
+        } finally {
+            StorageComparison.delete(own);
+        }
     }
 }

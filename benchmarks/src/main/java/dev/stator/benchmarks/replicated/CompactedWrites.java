@@ -8,6 +8,8 @@ import dev.stator.archive.log.LogObjectWriter;
 import dev.stator.archive.objects.BlockSeal;
 import dev.stator.archive.objects.CountingObjectStore;
 import dev.stator.archive.objects.ObjectStore;
+import dev.stator.archive.parts.PartQueue;
+import dev.stator.archive.parts.PartWorker;
 import dev.stator.archive.read.ArchiveReader;
 import dev.stator.archive.read.ArchivedItem;
 import dev.stator.archive.read.ArchivedItems;
@@ -27,8 +29,11 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.ArchiveRecord;
 import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.workers.Work;
+import dev.stator.protocol.workers.WorkPart;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.NodeId;
+import dev.stator.server.roles.archive.PacedStep;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +44,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /**
  * Uploads log objects as spools write them, has an archiver compact, merge and delete them, and
@@ -60,22 +66,41 @@ final class CompactedWrites {
     private static final int OBJECTS_PER_TURN = 16;
 
     /**
-     * @param timesWritten what the archiver has written, as a multiple of the archive's size
+     * @param timesWritten what the archiver and its worker have written, as a multiple of the
+     *     archive's size
+     * @param ownNanos the processor time of the archiver's steps, without its worker's
+     * @param waits its requests to the store, of which the deletes of a step count as one
      */
-    record Result(long elapsedNanos, long cpuNanos, double timesWritten) {}
+    record Result(
+            long elapsedNanos, long cpuNanos, double timesWritten, long ownNanos, long waits) {}
 
     private final ObjectStore store;
     private final CountingObjectStore counted;
+    private final CountingObjectStore ofWorker;
     private final WriteLoad load;
+    private final PartQueue parts = new PartQueue(() -> {});
     private final Archiver archiver;
+    private final PartWorker worker;
     private final NavigableMap<PlacementKey, Partition> partitions = new TreeMap<>();
     private final Map<GroupId, Long> lsns = new HashMap<>();
     private long objects;
     private long checksum;
     private long elapsedNanos;
     private long cpuNanos;
+    private long ownNanos;
+    private long waits;
 
-    CompactedWrites(ObjectStore store, WriteLoad load, int groups) {
+    /**
+     * @param hasWorker whether a worker does the parts, in turns with the archiver
+     */
+    CompactedWrites(ObjectStore store, WriteLoad load, int groups, boolean hasWorker) {
+        Stream.of(Work.Kind.values()).forEach(kind -> parts.setWorkers(kind, hasWorker ? 1 : 0));
+        ofWorker = new CountingObjectStore(store);
+        worker =
+                new PartWorker(
+                        epoch -> new Epoch(ofWorker, BlockSeal.PLAIN, CLUSTER, epoch),
+                        ArchiverOptions.of(MEMORY_BYTES).partSizes(),
+                        () -> {});
         this.store = store;
         this.load = load;
         counted = new CountingObjectStore(store);
@@ -84,7 +109,8 @@ final class CompactedWrites {
                         counted,
                         BlockSeal.PLAIN,
                         CLUSTER,
-                        ArchiverOptions.of(MEMORY_BYTES).withGraceMicros(0));
+                        ArchiverOptions.of(MEMORY_BYTES).withGraceMicros(0),
+                        parts);
         for (int i = 0; i < groups; i++) {
             KeyRange range = KeyRange.segment(i, groups);
             partitions.put(range.from(), new Partition(new GroupId(1_000L + i), range));
@@ -122,7 +148,10 @@ final class CompactedWrites {
         return new Result(
                 elapsedNanos,
                 cpuNanos,
-                (double) counted.writtenBytes() / archiver.status().manifest().storedBytes());
+                (double) (counted.writtenBytes() + ofWorker.writtenBytes())
+                        / archiver.status().manifest().storedBytes(),
+                ownNanos,
+                waits);
     }
 
     /** Uploads a leader's entries, each for a key of its own, and the digests of two followers. */
@@ -146,16 +175,7 @@ final class CompactedWrites {
                             TABLE,
                             lsns.merge(group, 1L, Long::sum),
                             List.of(new ItemVersion(key, micros, item))));
-            digests.merge(
-                    group,
-                    Digests.recordOf(records.getLast()),
-                    (last, next) ->
-                            new ArchiveRecord.EntriesDigest(
-                                    group,
-                                    TABLE,
-                                    next.lsn(),
-                                    last.entries() + 1,
-                                    Digests.join(last.digest(), next.digest())));
+            digests.merge(group, Digests.recordOf(records.getLast()), Digests::join);
             checksum += key.hash() * item.hashCode();
         }
         records.addAll(digests.values());
@@ -211,7 +231,7 @@ final class CompactedWrites {
         boolean hasMore = true;
         while (hasMore) {
             long beganNanos = System.nanoTime();
-            hasMore = archiver.step(assignment, nowMicros(), elapsedNanos + skippedNanos);
+            hasMore = step(assignment, elapsedNanos + skippedNanos) || work();
             ArchiveStatus status = archiver.status();
             elapsedNanos += System.nanoTime() - beganNanos;
             if (!status.lastError().isEmpty() || !status.findings().isEmpty()) {
@@ -220,6 +240,38 @@ final class CompactedWrites {
             }
         }
         cpuNanos += ClosedLoop.processCpuNanos();
+    }
+
+    private boolean step(ArchiveAssignment assignment, long nowNanos) {
+        long deletes = counted.requests(CountingObjectStore.Request.DELETE);
+        waits -= otherRequests();
+        ownNanos -= PacedStep.processorNanos();
+        boolean hasMore = archiver.step(assignment, nowMicros(), nowNanos);
+        ownNanos += PacedStep.processorNanos();
+        waits +=
+                otherRequests()
+                        + Long.signum(
+                                counted.requests(CountingObjectStore.Request.DELETE) - deletes);
+        return hasMore;
+    }
+
+    private long otherRequests() {
+        return Stream.of(CountingObjectStore.Request.values())
+                .filter(kind -> kind != CountingObjectStore.Request.DELETE)
+                .mapToLong(counted::requests)
+                .sum();
+    }
+
+    /** Does the offered parts, and returns whether there was one. */
+    private boolean work() {
+        List<WorkPart> offered = parts.offered();
+        worker.assign(offered);
+        boolean hasMore = true;
+        while (hasMore) {
+            hasMore = worker.step();
+        }
+        worker.reports().forEach(report -> parts.ended(report.id(), report.state()));
+        return !offered.isEmpty();
     }
 
     private static long nowMicros() {

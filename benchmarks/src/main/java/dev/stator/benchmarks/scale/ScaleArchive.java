@@ -3,9 +3,12 @@ package dev.stator.benchmarks.scale;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import dev.stator.archive.compaction.ArchiverOptions;
 import dev.stator.archive.objects.BlockSeal;
 import dev.stator.archive.objects.MemoryObjectStore;
 import dev.stator.archive.objects.ObjectStore;
+import dev.stator.archive.parts.PartWorker;
+import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.archive.spool.Spool;
 import dev.stator.archive.spool.SpoolHost;
 import dev.stator.archive.spool.SpoolOptions;
@@ -43,8 +46,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The archive of a cluster with {@link StubNodes}. Each stub node has a real spool, and the object
- * store is on the heap. The groups of stub nodes are empty, and have no entries.
+ * The archive of a cluster with {@link StubNodes}. Each stub node has a real spool and a real
+ * worker, and the object store is on the heap. The groups of stub nodes are empty, and have no
+ * entries.
  */
 final class ScaleArchive implements AutoCloseable {
     private static final long UPLOAD_MILLIS = 30_000;
@@ -92,6 +96,7 @@ final class ScaleArchive implements AutoCloseable {
                     List.of("heap"),
                     _ -> List.of());
     private final List<NodeSpool> nodes = new CopyOnWriteArrayList<>();
+    private final List<PartWorker> workers = new CopyOnWriteArrayList<>();
     private final StepThread uploads;
     private final LongAdder requestedWatermarks = new LongAdder();
     private volatile String failure = "";
@@ -115,6 +120,22 @@ final class ScaleArchive implements AutoCloseable {
         NodeSpool node = new NodeSpool(id, led);
         nodes.add(node);
         return node.uploader;
+    }
+
+    /** Returns a stub node's worker, which runs on the thread of the uploads. */
+    PartWorker addWorker() {
+        PartWorker worker =
+                new PartWorker(
+                        epoch ->
+                                new Epoch(
+                                        access.store(),
+                                        access.seal(),
+                                        access.cluster().toString(),
+                                        epoch),
+                        ArchiverOptions.of(MEMORY_BYTES).partSizes(),
+                        uploads::wake);
+        workers.add(worker);
+        return worker;
     }
 
     /** Ends the uploads of a stub node. */
@@ -157,6 +178,9 @@ final class ScaleArchive implements AutoCloseable {
                 event.run();
             }
             pauseMillis = node.uploader.step(System.nanoTime()) == 0 ? 0 : pauseMillis;
+        }
+        for (PartWorker worker : workers) {
+            pauseMillis = worker.step() ? 0 : pauseMillis;
         }
         return pauseMillis;
     }

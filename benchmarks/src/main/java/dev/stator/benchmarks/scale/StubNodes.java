@@ -1,5 +1,6 @@
 package dev.stator.benchmarks.scale;
 
+import dev.stator.archive.parts.PartWorker;
 import dev.stator.archive.spool.Uploader;
 import dev.stator.controlplane.autoadmin.placement.Placement;
 import dev.stator.controlplane.memds.MemDs;
@@ -31,6 +32,7 @@ import dev.stator.protocol.messages.MetadataMessage.PushRoutes;
 import dev.stator.protocol.messages.MetadataMessage.PushTables;
 import dev.stator.protocol.messages.MetadataMessage.UsageReported;
 import dev.stator.protocol.messages.SplitMessage;
+import dev.stator.protocol.messages.WorkerMessage;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeUsage;
 import dev.stator.protocol.partitions.Members;
@@ -42,6 +44,7 @@ import dev.stator.protocol.scrub.FileReport;
 import dev.stator.protocol.scrub.ScrubReport;
 import dev.stator.protocol.scrub.ScrubState;
 import dev.stator.protocol.tables.Contents;
+import dev.stator.protocol.workers.WorkPart;
 import dev.stator.replication.Ballot;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.Member;
@@ -281,6 +284,8 @@ final class StubNodes implements AutoCloseable {
         final Set<GroupId> held = new HashSet<>();
         final Map<GroupId, ScaleArchive.LedGroup> led = new ConcurrentHashMap<>();
         private final Uploader uploader;
+        private final PartWorker worker = archive.addWorker();
+        private List<WorkPart> parts = List.of();
 
         /** The node lacks the MemDS role, so this only acknowledges auto-admin's heartbeats. */
         private final MemDs memDs;
@@ -348,6 +353,19 @@ final class StubNodes implements AutoCloseable {
                 case OrderSpool order -> {
                     uploader.apply(order.orders());
                     reply.accept(new SpoolReported(order.callId(), uploader.report()));
+                }
+                case WorkerMessage.OrderParts order -> {
+                    parts =
+                            Stream.concat(
+                                            parts.stream()
+                                                    .filter(part ->
+                                                            order.kept().contains(part.id())),
+                                            order.given().stream())
+                                    .toList();
+                    worker.assign(parts);
+                    reply.accept(
+                            new WorkerMessage.PartsReported(
+                                    order.term(), order.callId(), worker.reports()));
                 }
                 case Message.HostReplica(long callId, ReplicaDescriptor replica) -> {
                     if (!groups.containsKey(replica.group())) {

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.archive.objects.MemoryObjectStore;
 import java.io.IOException;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CompactedWritesTest {
-    @Test
-    void whatWasCompactedIsReadBack() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatWasCompactedIsReadBack(boolean hasWorker) throws IOException {
         CompactedWrites.Result result =
-                new CompactedWrites(new MemoryObjectStore(), new WriteLoad(1, 100), 7).run(9_000);
+                new CompactedWrites(new MemoryObjectStore(), new WriteLoad(1, 100), 7, hasWorker)
+                        .run(9_000);
         assertThat(result.timesWritten()).isBetween(1.0, 1.1);
     }
 }

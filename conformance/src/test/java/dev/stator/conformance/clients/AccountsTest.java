@@ -305,6 +305,7 @@ class AccountsTest {
                     DescribeCapacity | {}                          | "Resources":[
                     ListEvents     | {}                            | "Events":[
                     ListRemarks    | {}                            | "Remarks":[
+                    ListWorkers    | {}                            | "Workers":[]
                     DrainNode      | {"NodeName":"x","Drain":true} | no node 'x'
                     RemoveNode     | {"NodeName":"x"}              | no node 'x'
                     ReplaceNode    | {"NodeName":"x"}              | no node 'x'

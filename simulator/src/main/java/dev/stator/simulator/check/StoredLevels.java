@@ -132,7 +132,11 @@ final class StoredLevels {
             case "backup" ->
                     OptionalInt.of(Math.max(ofFormat(item), ofBackup(BackupRecords.decode(item))));
             case "part" -> OptionalInt.of(6);
-            case "jobs" -> OptionalInt.of(item.get("Attempts") == null ? ofFormat(item) : 10);
+            case "jobs" ->
+                    OptionalInt.of(
+                            item.get("Parts") != null
+                                    ? 11
+                                    : item.get("Attempts") == null ? ofFormat(item) : 10);
             case "transfer" -> OptionalInt.of(ofFormat(item));
             case "throttling" -> OptionalInt.of(9);
             default -> OptionalInt.empty();

@@ -127,6 +127,17 @@ final class AdminProcess {
         }
 
         @Override
+        public boolean dividesWork() {
+            return process.node().cluster().sharedTableChanges().isEmpty();
+        }
+
+        /** This is so small that the jobs of a few items have several parts. */
+        @Override
+        public long jobPartBytesMin() {
+            return 64;
+        }
+
+        @Override
         public JobWorker jobWorker() {
             return process.archive().map(ArchiveProcess::jobWorker).orElse(JobWorker.NONE);
         }

@@ -7,6 +7,8 @@ import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.jobs.JobWorker;
+import dev.stator.protocol.workers.PartSourcePort;
+import dev.stator.protocol.workers.PartWorkerPort;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -46,7 +48,7 @@ final class ArchiveProcess implements ArchivePort {
     }
 
     JobWorker jobWorker() {
-        return jobs.worker();
+        return jobs;
     }
 
     @Override
@@ -89,6 +91,16 @@ final class ArchiveProcess implements ArchivePort {
     @Override
     public void assign(ArchiveAssignment next) {
         archiver.assign(next);
+    }
+
+    @Override
+    public PartSourcePort partSource() {
+        return archiver.partSource();
+    }
+
+    @Override
+    public PartWorkerPort partWorker() {
+        return archiver.partWorker();
     }
 
     @Override

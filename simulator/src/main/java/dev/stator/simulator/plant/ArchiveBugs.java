@@ -2,12 +2,19 @@ package dev.stator.simulator.plant;
 
 import dev.stator.archive.objects.MissingObjectException;
 import dev.stator.archive.objects.ObjectStore;
+import dev.stator.archive.parts.ArchivePart;
+import dev.stator.archive.parts.PartCodec;
+import dev.stator.archive.parts.PartResult;
+import dev.stator.archive.sortedrun.SortedRunRange;
+import dev.stator.model.key.KeyRange;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.RestorableSpans;
 import dev.stator.protocol.format.ArchiveRecord;
+import dev.stator.protocol.jobs.JobScope;
 import dev.stator.protocol.jobs.LoadPort;
+import dev.stator.protocol.workers.PartState;
 import dev.stator.replication.GroupId;
 import dev.stator.replication.LogEntry;
 import dev.stator.simulator.feature.Feature;
@@ -16,7 +23,9 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /** The bugs that are planted at the ports of the spool, the archiver and the loader. */
@@ -37,6 +46,35 @@ public final class ArchiveBugs {
     /** Returns the rows that a loader with this bug sends of a batch. */
     public static List<LoadPort.Row> plant(PlantedBug bug, List<LoadPort.Row> rows) {
         return bug == PlantedBug.LOAD_SKIPS_ITEM && rows.size() > 1 ? butLast(rows) : rows;
+    }
+
+    /** Returns how much of a job a worker with this bug does. */
+    public static JobScope plant(PlantedBug bug, JobScope scope) {
+        return bug == PlantedBug.SKIP_PART_OF_JOB
+                        && scope instanceof JobScope.Keys(int part, int parts, KeyRange range)
+                        && part == parts - 1
+                ? new JobScope.Keys(part, parts, new KeyRange(range.from(), range.from()))
+                : scope;
+    }
+
+    /** Returns the end of a part as an archiver with this bug takes it. */
+    public static PartState plant(PlantedBug bug, ArchivePart part, PartState end) {
+        if (bug == PlantedBug.SKIP_PART_OF_MERGE
+                && part instanceof ArchivePart.MergeOrder merge
+                && merge.keys().end().equals(SortedRunRange.ALL.end())
+                && !merge.keys().equals(SortedRunRange.ALL)) {
+            return new PartState.Done(
+                    PartCodec.encode(
+                            new PartResult.Merged(
+                                    Optional.empty(), new TreeMap<>(), new TreeMap<>())));
+        }
+        if (bug == PlantedBug.FORGET_OWED_RUN
+                && part instanceof ArchivePart.SortOrder sort
+                && sort.edits().isPresent()) {
+            return new PartState.Done(
+                    PartCodec.encode(new PartResult.Sorted(List.of(), Optional.empty())));
+        }
+        return end;
     }
 
     /** Returns the store as an archiver with this bug uses it. */

@@ -78,6 +78,9 @@ public enum PlantedBug {
     SETTLE_ABOVE_PREPARED("a watermark closes the timestamps of writes and transactions in flight"),
     BASE_SKIPS_ITEM("each page of a full copy lacks its last item"),
     LOAD_SKIPS_ITEM("each batch of a restore lacks its last item"),
+    SKIP_PART_OF_JOB("the last part of a job counts as done without its items"),
+    SKIP_PART_OF_MERGE("the last part of a merge counts as done without its files"),
+    FORGET_OWED_RUN("a sorted run that is owed counts as written without its files"),
     DELETE_DOUBTED_OBJECT(
             "the archiver deletes an object that has once been answered with NoSuchKey"),
     HIDE_LOST_BACKUPS("the archiver calls a backup intact, whatever its check has found"),
@@ -143,7 +146,12 @@ public enum PlantedBug {
             case RUN_AHEAD_OF_LEVEL -> List.of(Feature.UPGRADE, Feature.INDEXES);
             case SEND_TO_OLDER_NODE, RAISE_LEVEL_ALONE -> List.of(Feature.UPGRADE);
             case SETTLE_ABOVE_PREPARED -> List.of(Feature.ARCHIVE, Feature.TRANSACTIONS);
-            case BASE_SKIPS_ITEM, LOAD_SKIPS_ITEM -> List.of(Feature.ARCHIVE);
+            case BASE_SKIPS_ITEM,
+                    LOAD_SKIPS_ITEM,
+                    SKIP_PART_OF_JOB,
+                    SKIP_PART_OF_MERGE,
+                    FORGET_OWED_RUN ->
+                    List.of(Feature.ARCHIVE);
             case DELETE_DOUBTED_OBJECT, HIDE_LOST_BACKUPS, HIDE_LOST_WINDOWS ->
                     List.of(Feature.RECOVERY);
             case EXPIRE_RENEWED_ITEM, FORGET_FOUND_EXPIRIES, KEEP_OLD_EXPIRIES ->

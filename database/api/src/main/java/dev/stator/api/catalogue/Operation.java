@@ -349,6 +349,7 @@ public enum Operation {
             "ConfigureThrottling", OPERATORS, stator("ConfigureThrottling"), WRITE, NONE),
     DESCRIBE_CAPACITY("DescribeCapacity", OPERATORS, stator("DescribeCapacity"), READ, NONE),
     DESCRIBE_ARCHIVE("DescribeArchive", OPERATORS, stator("DescribeArchive"), READ, NONE),
+    LIST_WORKERS("ListWorkers", OPERATORS, stator("ListWorkers"), READ, NONE),
     CHECK_ARCHIVE("CheckArchive", OPERATORS, stator("CheckArchive"), READ, NONE),
     LIST_LOSSES("ListLosses", OPERATORS, stator("ListLosses"), READ, NONE),
 

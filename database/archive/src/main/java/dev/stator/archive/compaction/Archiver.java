@@ -5,6 +5,7 @@ import dev.stator.archive.manifest.Manifests;
 import dev.stator.archive.objects.BlockSeal;
 import dev.stator.archive.objects.DamagedObjectException;
 import dev.stator.archive.objects.ObjectStore;
+import dev.stator.archive.parts.PartQueue;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveAssignment.Claim;
@@ -36,13 +37,12 @@ import org.jspecify.annotations.Nullable;
  * <p>If another archiver publishes first, this one discards its draft and opens the epoch again.
  */
 public final class Archiver {
-    /** Compaction is behind once one node has this many uncompacted log objects. */
-    private static final int BEHIND_OBJECTS = 4;
 
     private final ObjectStore store;
     private final BlockSeal seal;
     private final String cluster;
     private final ArchiverOptions options;
+    private final PartQueue parts;
 
     private Claim claim = new Claim(0, 0, List.of(), false, 0);
     private TaskRetry opening = new TaskRetry();
@@ -56,8 +56,16 @@ public final class Archiver {
 
     /**
      * @param cluster the first part of the names of all objects of the cluster, without a slash
+     * @param parts leads to the workers
      */
-    public Archiver(ObjectStore store, BlockSeal seal, String cluster, ArchiverOptions options) {
+    public Archiver(
+            ObjectStore store,
+            BlockSeal seal,
+            String cluster,
+            ArchiverOptions options,
+            PartQueue parts) {
+        this.parts = parts;
+        parts.clear();
         this.store = store;
         this.seal = seal;
         this.cluster = cluster;
@@ -86,7 +94,7 @@ public final class Archiver {
         if (latest.epoch() != claim.epoch() || latest.token() != claim.token()) {
             epoch = openEpoch(latest.epoch());
             opening = new TaskRetry();
-            open = null;
+            close();
             foreignReason = "";
         }
         claim = latest;
@@ -94,15 +102,21 @@ public final class Archiver {
             return foreignReason.isEmpty() && opening.run(() -> open(nowMicros), nowMicros);
         }
         boolean hasMore = open.step(assignment, nowMicros, passedMicros);
-        if (open.isOvertaken()) {
-            open = null;
+        if (open.isVoid()) {
+            close();
         }
         return hasMore;
     }
 
+    /** Discards the draft, and with it all results that workers may still have. */
+    private void close() {
+        open = null;
+        parts.clear();
+    }
+
     /** Returns whether log objects pile up, so that the archiver must not yield to clients. */
     public boolean isBehind() {
-        return open != null && open.uncompactedMax() >= BEHIND_OBJECTS;
+        return open != null && open.isBehind();
     }
 
     /** Returns what the archiver knows after its last step. */
@@ -150,7 +164,7 @@ public final class Archiver {
             draft.inheritRetention(TimeUnit.MILLISECONDS.toMicros(claim.retentionMillis()));
             draft.tick(nowMicros, 0);
             damage.forEach(detail -> draft.addFinding(Kind.OBJECT_ALTERED, detail, false));
-            open = new OpenEpoch(epoch, options, latest, draft);
+            open = new OpenEpoch(epoch, options, latest, draft, parts);
         }
         return open != null;
     }

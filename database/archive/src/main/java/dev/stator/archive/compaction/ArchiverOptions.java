@@ -2,6 +2,7 @@ package dev.stator.archive.compaction;
 
 import dev.stator.archive.manifest.Manifest;
 import dev.stator.archive.manifest.Manifests;
+import dev.stator.archive.parts.PartRun;
 import dev.stator.generator.Withers;
 import java.util.concurrent.TimeUnit;
 
@@ -20,6 +21,8 @@ import java.util.concurrent.TimeUnit;
  *     to pin the window's start
  * @param sectionGroups a manifest with more groups is large: it is stored in sections of up to
  *     twice as many groups, and followed by a pause
+ * @param deletesAtOnce whether run files and log objects are deleted side by side, which pays where
+ *     a request takes long
  */
 @Withers
 public record ArchiverOptions(
@@ -30,11 +33,13 @@ public record ArchiverOptions(
         long mergePeriodMicros,
         long graceMicros,
         long slackMicros,
-        int sectionGroups)
+        int sectionGroups,
+        boolean deletesAtOnce)
         implements ArchiverOptionsWithers {
 
     private static final int MEMORY_BYTES_MIN = 4 << 10;
     private static final int FILE_BYTES_MAX = 8 << 20;
+    private static final int PART_GROUPS_MIN = 8;
     private static final int BUFFER_BYTES_MAX = 64 << 20;
     private static final long SECTION_PAUSE_MICROS = TimeUnit.MILLISECONDS.toMicros(500);
 
@@ -60,7 +65,8 @@ public record ArchiverOptions(
                 TimeUnit.DAYS.toMicros(1),
                 TimeUnit.SECONDS.toMicros(10),
                 TimeUnit.MINUTES.toMicros(10),
-                Manifests.SECTION_GROUPS);
+                Manifests.SECTION_GROUPS,
+                false);
     }
 
     /**
@@ -85,8 +91,17 @@ public record ArchiverOptions(
                 : Math.min(PAUSE_MICROS_MAX, SECTION_PAUSE_MICROS * groups / sectionGroups);
     }
 
-    long bufferBytes() {
-        return Math.min(BUFFER_BYTES_MAX, memoryBytes / 4);
+    /** Returns what this node may hold for parts, as the archiver or as a worker. */
+    public PartRun.Sizes partSizes() {
+        return new PartRun.Sizes(Math.min(BUFFER_BYTES_MAX, memoryBytes / 4), fileBytes());
+    }
+
+    /**
+     * Returns the groups after which a part of a merge ends with its table, since its order has
+     * their histories.
+     */
+    int partGroups() {
+        return Math.max(PART_GROUPS_MIN, sectionGroups / 4);
     }
 
     long digestBytes() {

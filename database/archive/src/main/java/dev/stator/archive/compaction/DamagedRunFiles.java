@@ -4,6 +4,7 @@ import dev.stator.archive.manifest.DamageGap;
 import dev.stator.archive.manifest.TableHistory;
 import dev.stator.archive.sortedrun.Damage;
 import dev.stator.archive.sortedrun.SortedRun;
+import dev.stator.archive.sortedrun.SortedRunRange;
 import dev.stator.protocol.encoding.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ final class DamagedRunFiles {
             SortedRun.Id sortedRun,
             SortedRun.RunFile before,
             Optional<Damage> damage) {
-        List<Damage.Keys> lost = damage.map(Damage::lost).orElse(List.of());
+        List<SortedRunRange> lost = damage.map(Damage::lost).orElse(List.of());
         table.damageGaps()
                 .narrow(
                         sortedRun,

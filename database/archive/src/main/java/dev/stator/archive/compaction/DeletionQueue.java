@@ -3,6 +3,7 @@ package dev.stator.archive.compaction;
 import dev.stator.archive.log.LogObjectName;
 import dev.stator.archive.manifest.Manifests;
 import dev.stator.archive.objects.ObjectStore;
+import dev.stator.archive.objects.ParallelCalls;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.archive.sortedrun.SortedRun;
 import dev.stator.protocol.encoding.FeatureLevel;
@@ -12,10 +13,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes objects that no manifest needs, a few in each step. An added object waits until the draft
@@ -26,15 +29,27 @@ import java.util.stream.Stream;
  */
 final class DeletionQueue {
     private static final int QUEUED_MAX = 10_000;
-    private static final int DELETES_PER_STEP_MAX = 32;
+    private static final int BATCH_OBJECTS_MAX = 32;
 
-    private record Prefix(String prefix, long dueMicros) {}
+    /**
+     * Where a batch takes the time of one request, a step has several, to keep up with many
+     * workers.
+     */
+    private static final int BATCHES_AT_ONCE_MAX = 16;
+
+    /**
+     * The objects with a prefix.
+     *
+     * @param files of a replaced sorted run, which need no listing; otherwise null
+     */
+    private record Prefix(String prefix, long dueMicros, @Nullable Iterator<String> files) {}
 
     /** A log object, with the number of the manifest that has compacted it. */
     private record CompactedObject(String name, long manifest) {}
 
     private final Epoch epoch;
     private final DraftManifest draft;
+    private final boolean deletesAtOnce;
     private final Deque<String> names = new ArrayDeque<>();
     private final PriorityQueue<Prefix> prefixes =
             new PriorityQueue<>(
@@ -51,7 +66,8 @@ final class DeletionQueue {
     /** The name prefixes of the kept manifests' chunks. The set is never iterated. */
     private Set<String> keptChunks = Set.of();
 
-    DeletionQueue(Epoch epoch, DraftManifest draft) {
+    DeletionQueue(Epoch epoch, DraftManifest draft, boolean deletesAtOnce) {
+        this.deletesAtOnce = deletesAtOnce;
         this.epoch = epoch;
         this.draft = draft;
     }
@@ -79,18 +95,33 @@ final class DeletionQueue {
         }
     }
 
+    /** Deletes what attempts have written of a sorted run that no draft has got. */
     void add(SortedRun.Id sortedRun) {
-        add(sortedRun, 0);
+        addAll(epoch.prefixOf(sortedRun), 0);
     }
 
-    void add(SortedRun.Id sortedRun, long graceMicros) {
-        addAll(epoch.prefixOf(sortedRun), graceMicros);
+    /** Deletes the files of a sorted run that a merge has replaced, after a grace period. */
+    void add(SortedRun replaced, long graceMicros) {
+        Iterator<String> files =
+                replaced.files().stream()
+                        .flatMap(file -> {
+                            String name = epoch.nameOf(replaced.id(), file.number());
+                            return file.hasCopy()
+                                    ? Stream.of(name, name + Epoch.COPY)
+                                    : Stream.of(name);
+                        })
+                        .iterator();
+        hold(new Prefix(epoch.prefixOf(replaced.id()), graceMicros, files));
     }
 
     /** Deletes the objects with a prefix in the order of their names, after a grace period. */
     void addAll(String prefix, long graceMicros) {
+        hold(new Prefix(prefix, graceMicros, null));
+    }
+
+    private void hold(Prefix prefix) {
         if (prefixes.size() + heldPrefixes.size() < QUEUED_MAX) {
-            heldPrefixes.add(new Prefix(prefix, graceMicros));
+            heldPrefixes.add(prefix);
         }
     }
 
@@ -118,7 +149,9 @@ final class DeletionQueue {
                     held.dueMicros() == 0
                             ? held
                             : new Prefix(
-                                    held.prefix(), draft.retentionMicros() + held.dueMicros()));
+                                    held.prefix(),
+                                    draft.retentionMicros() + held.dueMicros(),
+                                    held.files()));
         }
         heldNames.clear();
         heldPrefixes.clear();
@@ -126,33 +159,73 @@ final class DeletionQueue {
 
     /** Returns whether there was something to delete. */
     boolean step() throws IOException {
-        int deleted = 0;
-        for (; deleted < DELETES_PER_STEP_MAX && !names.isEmpty(); deleted++) {
-            String name = names.getFirst();
-            delete(name);
-            if (draft.level() >= FeatureLevel.MANIFESTS_2
-                    && new Manifests(epoch).numberOf(name).isPresent()) {
-                delete(name + Epoch.COPY);
-            }
-            names.removeFirst();
+        int batches = 0;
+        while (batches < (deletesAtOnce ? BATCHES_AT_ONCE_MAX : 1) && deleteBatch()) {
+            batches++;
         }
-        while (deleted < DELETES_PER_STEP_MAX
-                && !prefixes.isEmpty()
-                && prefixes.element().dueMicros() <= draft.retentionMicros()) {
-            List<ObjectStore.Listed> page =
-                    epoch.store().list(prefixes.element().prefix(), "", DELETES_PER_STEP_MAX);
-            for (ObjectStore.Listed object : page) {
-                delete(object.name());
+        return batches > 0;
+    }
+
+    private boolean deleteBatch() throws IOException {
+        for (Iterator<String> files = dueFiles();
+                files != null && names.size() < BATCH_OBJECTS_MAX;
+                files = dueFiles()) {
+            if (files.hasNext()) {
+                names.add(files.next());
+            } else {
+                prefixes.remove();
             }
-            if (page.size() < DELETES_PER_STEP_MAX) {
+        }
+        int deleted = deleteNames();
+        while (deleted < BATCH_OBJECTS_MAX && isPrefixDue() && dueFiles() == null) {
+            List<ObjectStore.Listed> page =
+                    epoch.store().list(prefixes.element().prefix(), "", BATCH_OBJECTS_MAX);
+            for (ObjectStore.Listed object : page) {
+                checkUnneeded(object.name());
+                epoch.store().delete(object.name());
+            }
+            if (page.size() < BATCH_OBJECTS_MAX) {
                 prefixes.remove();
             }
             deleted += 1 + page.size();
         }
-        return deleted > 0;
+        return deleted > 0 || isPrefixDue();
     }
 
-    private void delete(String name) throws IOException {
+    private boolean isPrefixDue() {
+        return !prefixes.isEmpty() && prefixes.element().dueMicros() <= draft.retentionMicros();
+    }
+
+    private @Nullable Iterator<String> dueFiles() {
+        return isPrefixDue() ? prefixes.element().files() : null;
+    }
+
+    /** Deletes the first of the queued names, and returns how many. */
+    private int deleteNames() throws IOException {
+        List<String> first = names.stream().limit(BATCH_OBJECTS_MAX).toList();
+        if (deletesAtOnce) {
+            first.forEach(this::checkUnneeded);
+            ParallelCalls.forEach(first, this::deleteWithCopy);
+            first.forEach(_ -> names.removeFirst());
+        } else {
+            for (String name : first) {
+                checkUnneeded(name);
+                deleteWithCopy(name);
+                names.removeFirst();
+            }
+        }
+        return first.size();
+    }
+
+    private void deleteWithCopy(String name) throws IOException {
+        epoch.store().delete(name);
+        if (draft.level() >= FeatureLevel.MANIFESTS_2
+                && new Manifests(epoch).numberOf(name).isPresent()) {
+            epoch.store().delete(name + Epoch.COPY);
+        }
+    }
+
+    private void checkUnneeded(String name) {
         Invariants.check(
                 new Manifests(epoch).ownerOf(name).orElse(0L) < draft.number()
                         && !isKeptChunk(name),
@@ -161,10 +234,13 @@ final class DeletionQueue {
                 draft.number());
         Invariants.check(
                 Stream.concat(publishedSortedRuns.stream(), draft.sortedRuns().stream())
-                        .noneMatch(sortedRun -> name.startsWith(epoch.prefixOf(sortedRun.id()))),
-                "the manifest's sorted runs stay",
+                        .filter(sortedRun -> name.startsWith(epoch.prefixOf(sortedRun.id())))
+                        .flatMap(sortedRun ->
+                                sortedRun.files().stream()
+                                        .map(file -> epoch.nameOf(sortedRun.id(), file.number())))
+                        .noneMatch(name::startsWith),
+                "the manifest's run files stay",
                 name,
                 draft.number());
-        epoch.store().delete(name);
     }
 }

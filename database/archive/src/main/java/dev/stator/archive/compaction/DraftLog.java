@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,22 +172,36 @@ final class DraftLog {
 
     // ---- Entries, watermarks and splits
 
-    /** Notes an entry, and returns whether the sorted runs still need it. */
-    boolean addEntry(long lsn) {
-        if (lsn <= reachedLsn) {
+    /**
+     * Returns the LSNs after which the log treats entries differently, from one LSN up to another,
+     * which is excluded.
+     */
+    LongStream cutsWithin(long fromLsn, long toLsn) {
+        if (fromLsn > Math.max(reachedLsn, clock.watermark().lsn()) && !hasHole()) {
+            return LongStream.empty();
+        }
+        LongStream.Builder cuts = LongStream.builder().add(reachedLsn).add(clock.watermark().lsn());
+        ahead.forEach((first, last) -> cuts.add(first - 1).add(last));
+        watermarks.forEach(watermark -> cuts.add(watermark.lsn));
+        return cuts.build().filter(lsn -> fromLsn <= lsn && lsn < toLsn);
+    }
+
+    /** Notes consecutive entries, and returns whether the sorted runs still need any of them. */
+    boolean addEntries(long firstLsn, long lastLsn) {
+        Map.Entry<Long, Long> before = ahead.floorEntry(firstLsn);
+        if (lastLsn <= reachedLsn || (before != null && before.getValue() >= lastLsn)) {
             return false;
         }
-        if (lsn == reachedLsn + 1) {
-            reach(lsn);
+        if (firstLsn <= reachedLsn + 1) {
+            reach(lastLsn);
             return true;
         }
-        Map.Entry<Long, Long> before = ahead.floorEntry(lsn);
-        if (before != null && before.getValue() >= lsn) {
-            return false;
-        }
-        Long last = ahead.remove(lsn + 1);
-        long first = before != null && before.getValue() == lsn - 1 ? before.getKey() : lsn;
-        ahead.put(first, last == null ? lsn : last);
+        long first =
+                before != null && before.getValue() >= firstLsn - 1 ? before.getKey() : firstLsn;
+        NavigableMap<Long, Long> joined = ahead.subMap(first, true, lastLsn + 1, true);
+        long last = joined.isEmpty() ? lastLsn : Math.max(lastLsn, joined.lastEntry().getValue());
+        joined.clear();
+        ahead.put(first, last);
         if (ahead.size() > RANGES_MAX) {
             // The dropped range becomes a hole. The highest range must stay, since it bounds what
             // may be lost.

@@ -2,132 +2,201 @@ package dev.stator.archive.compaction;
 
 import dev.stator.archive.log.Digests;
 import dev.stator.model.key.KeyRange;
-import dev.stator.protocol.format.ArchiveRecord;
 import dev.stator.protocol.format.ArchiveRecord.EntriesDigest;
 import dev.stator.replication.GroupId;
-import java.util.Arrays;
+import dev.stator.replication.NodeId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.SequencedSet;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers a digest of each recently compacted entry, for comparison with the other replicas'
- * copies. The oldest digests are evicted, so a very late copy is not compared.
+ * Remembers the digests of recently compacted ranges of entries, for comparison with the other
+ * replicas' copies.
+ *
+ * <p>Replicas end their ranges at different entries. So a node's copies are gathered until they end
+ * where a remembered range does; see {@link Digests#continues}. When memory is short, the ranges of
+ * one interval are joined, and then the oldest are evicted. So a very late copy is not compared.
  */
 final class EntryDigests {
-    private static final int ENTRIES_PER_CHUNK_MAX = 1024;
-    private static final int CHUNK_OVERHEAD_BYTES = 160;
+    /** The heap of a range, with the copies of two nodes. */
+    private static final int RANGE_BYTES = 256;
 
-    /** Replaces the digest of an entry whose copies differ, so a third copy ends no second span. */
-    private static final long DISPUTED = 0;
+    private static final int RANGES_MIN = 32;
+
+    /** Copies that have met no common end within so many ranges are not compared. */
+    private static final int RANGES_PER_COMPARISON_MAX = 256;
 
     /**
      * The keys and times that cannot be trusted because two copies differ.
      *
+     * @param copies the entries among which they differ
      * @param range contains the keys of both copies
      * @param fromMicros is not above the timestamps of either copy
      */
-    record Difference(KeyRange range, long fromMicros) {}
+    record Difference(EntriesDigest copies, KeyRange range, long fromMicros) {}
 
-    /** The digests of consecutive entries. */
-    private static final class DigestChunk {
-        private final GroupId group;
-        private final long firstLsn;
-        private final KeyRange range;
-        private long[] entries = new long[4];
-        private int count;
+    /** The first copies of consecutive entries. */
+    private static final class Range {
+        EntriesDigest entries;
+        final KeyRange keys;
 
-        DigestChunk(GroupId group, long firstLsn, KeyRange range) {
-            this.group = group;
-            this.firstLsn = firstLsn;
-            this.range = range;
+        /** Whether other copies have differed, so that a third ends no second span. */
+        boolean isDisputed;
+
+        /** For each node, the latest copies that end in this range. */
+        List<Copies> copies = List.of();
+
+        Range(EntriesDigest entries, KeyRange keys) {
+            this.entries = entries;
+            this.keys = keys;
         }
 
-        long at(long lsn) {
-            return entries[(int) (lsn - firstLsn)];
+        void put(Copies latest) {
+            copies =
+                    Stream.concat(
+                                    copies.stream()
+                                            .filter(each -> !each.node().equals(latest.node())),
+                                    Stream.of(latest))
+                            .toList();
         }
 
-        long sizeBytes() {
-            return CHUNK_OVERHEAD_BYTES + (long) entries.length * Long.BYTES;
+        /** Takes over the range before it. */
+        void prepend(Range before) {
+            List<Copies> own = copies;
+            copies = before.copies;
+            for (Copies each : own) {
+                put(
+                        each.entries().firstLsn() == entries.firstLsn()
+                                ? new Copies(
+                                        each.node(), Digests.join(before.entries, each.entries()))
+                                : each);
+            }
+            entries = Digests.join(before.entries, entries);
+            isDisputed |= before.isDisputed;
         }
     }
 
-    private final long bytesMax;
-    private final Map<GroupId, NavigableMap<Long, DigestChunk>> byGroup = new HashMap<>();
+    private record Copies(NodeId node, EntriesDigest entries) {}
 
-    /** The chunks by the age of their newest entries, whose copies are still to come. */
-    private final SequencedSet<DigestChunk> byAge = new LinkedHashSet<>();
+    private final long rangesMax;
 
-    private long sizeBytes;
+    /** Each group's ranges by their first LSNs. */
+    private final Map<GroupId, NavigableMap<Long, Range>> byGroup = new HashMap<>();
+
+    /** The ranges by their age: those that may still be joined, and the others. */
+    private final Deque<Range> recent = new ArrayDeque<>();
+
+    private final Deque<Range> joined = new ArrayDeque<>();
 
     EntryDigests(long bytesMax) {
-        this.bytesMax = bytesMax;
+        this.rangesMax = Math.max(RANGES_MIN, bytesMax / RANGE_BYTES);
     }
 
     /**
-     * Remembers an entry's digest.
+     * Remembers the first copies of some entries.
      *
-     * @param range contains the entry's keys
+     * @param keys contains the entries' keys
      */
-    void remember(ArchiveRecord entry, KeyRange range) {
-        DigestChunk chunk = chunkBefore(entry.group(), entry.lsn());
-        if (chunk == null
-                || chunk.firstLsn + chunk.count != entry.lsn()
-                || chunk.count == ENTRIES_PER_CHUNK_MAX
-                || !chunk.range.equals(range)) {
-            chunk = new DigestChunk(entry.group(), entry.lsn(), range);
-            byGroup.computeIfAbsent(entry.group(), _ -> new TreeMap<>()).put(entry.lsn(), chunk);
-            sizeBytes += chunk.sizeBytes();
-        }
-        if (chunk.count == chunk.entries.length) {
-            sizeBytes += (long) chunk.count * Long.BYTES;
-            chunk.entries = Arrays.copyOf(chunk.entries, 2 * chunk.count);
-        }
-        chunk.entries[chunk.count++] = Digests.of(entry);
-        byAge.addLast(chunk);
-        while (sizeBytes > bytesMax && byAge.size() > 1) {
-            DigestChunk oldest = byAge.removeFirst();
-            sizeBytes -= oldest.sizeBytes();
-            byGroup.computeIfPresent(
-                    oldest.group,
-                    (_, chunks) -> {
-                        chunks.remove(oldest.firstLsn, oldest);
-                        return chunks.isEmpty() ? null : chunks;
-                    });
+    void remember(EntriesDigest entries, KeyRange keys) {
+        Range range = new Range(entries, keys);
+        byGroup.computeIfAbsent(entries.group(), _ -> new TreeMap<>())
+                .put(entries.firstLsn(), range);
+        recent.add(range);
+        while (recent.size() + joined.size() > rangesMax) {
+            if (recent.size() > Math.ceilDiv(rangesMax, 4)) {
+                joinOldest();
+            } else {
+                forget(joined.remove());
+            }
         }
     }
 
-    /** Returns null if the copies equal the first ones, or one of those is forgotten. */
-    @Nullable Difference compare(EntriesDigest copies) {
-        long firstLsn = copies.lsn() - copies.entries() + 1;
-        long expected = Digests.NONE;
-        KeyRange range = null;
-        for (long lsn = firstLsn; lsn <= copies.lsn(); lsn++) {
-            DigestChunk chunk = chunkBefore(copies.group(), lsn);
-            if (chunk == null || lsn >= chunk.firstLsn + chunk.count || chunk.at(lsn) == DISPUTED) {
+    private void joinOldest() {
+        Range oldest = recent.remove();
+        NavigableMap<Long, Range> ranges = rangesOf(oldest.entries.group());
+        Range next = ranges.get(oldest.entries.lsn() + 1);
+        if (next != null
+                && next.keys.equals(oldest.keys)
+                && Digests.continues(oldest.entries, next.entries)) {
+            ranges.remove(next.entries.firstLsn());
+            next.prepend(oldest);
+            ranges.put(next.entries.firstLsn(), next);
+        } else {
+            joined.add(oldest);
+        }
+    }
+
+    private void forget(Range range) {
+        byGroup.computeIfPresent(
+                range.entries.group(),
+                (_, ranges) -> {
+                    ranges.remove(range.entries.firstLsn(), range);
+                    return ranges.isEmpty() ? null : ranges;
+                });
+    }
+
+    private NavigableMap<Long, Range> rangesOf(GroupId group) {
+        return byGroup.getOrDefault(group, Collections.emptyNavigableMap());
+    }
+
+    /** Returns null if the copies equal the first ones, or cannot be compared yet. */
+    @Nullable Difference compare(NodeId node, EntriesDigest more) {
+        NavigableMap<Long, Range> ranges = rangesOf(more.group());
+        EntriesDigest copies = withWaiting(ranges, node, more);
+        List<Range> covered = new ArrayList<>();
+        for (long lsn = copies.firstLsn();
+                lsn <= copies.lsn();
+                lsn = covered.getLast().entries.lsn() + 1) {
+            Range next = ranges.get(lsn);
+            if (next == null || next.isDisputed || covered.size() == RANGES_PER_COMPARISON_MAX) {
                 return null;
             }
-            expected = Digests.join(expected, chunk.at(lsn));
-            range = range == null ? chunk.range : range;
+            covered.add(next);
         }
-        if (range == null || expected == copies.digest()) {
+        if (covered.isEmpty()) {
             return null;
         }
-        for (long lsn = firstLsn; lsn <= copies.lsn(); lsn++) {
-            DigestChunk chunk = Objects.requireNonNull(chunkBefore(copies.group(), lsn));
-            chunk.entries[(int) (lsn - chunk.firstLsn)] = DISPUTED;
+        Range last = covered.getLast();
+        if (last.entries.lsn() > copies.lsn()) {
+            last.put(new Copies(node, copies));
+            return null;
         }
-        return new Difference(range, Digests.oldestMicros(Digests.join(expected, copies.digest())));
+        EntriesDigest first =
+                covered.stream().map(range -> range.entries).reduce(Digests::join).orElseThrow();
+        if (first.digest() == copies.digest()) {
+            last.put(new Copies(node, last.entries));
+            return null;
+        }
+        covered.forEach(range -> range.isDisputed = true);
+        return new Difference(
+                copies,
+                covered.getFirst().keys,
+                Math.min(
+                        Digests.oldestMicros(first.digest()),
+                        Digests.oldestMicros(copies.digest())));
     }
 
-    private @Nullable DigestChunk chunkBefore(GroupId group, long lsn) {
-        NavigableMap<Long, DigestChunk> chunks = byGroup.get(group);
-        Map.Entry<Long, DigestChunk> floor = chunks == null ? null : chunks.floorEntry(lsn);
-        return floor == null ? null : floor.getValue();
+    /**
+     * Returns some copies, joined to those of their node that end before them in the same range.
+     */
+    private static EntriesDigest withWaiting(
+            NavigableMap<Long, Range> ranges, NodeId node, EntriesDigest more) {
+        return Stream.ofNullable(ranges.lowerEntry(more.firstLsn()))
+                .map(Map.Entry::getValue)
+                .filter(within -> within.entries.lsn() >= more.firstLsn())
+                .flatMap(within -> within.copies.stream())
+                .filter(before ->
+                        before.node().equals(node) && before.entries().lsn() + 1 == more.firstLsn())
+                .map(before -> Digests.join(before.entries(), more))
+                .findFirst()
+                .orElse(more);
     }
 }

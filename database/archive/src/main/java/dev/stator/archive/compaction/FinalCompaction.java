@@ -3,6 +3,7 @@ package dev.stator.archive.compaction;
 import dev.stator.archive.log.LogObjectName;
 import dev.stator.archive.manifest.Manifest;
 import dev.stator.archive.objects.ObjectStore;
+import dev.stator.archive.parts.PartQueue;
 import dev.stator.archive.sortedrun.Damage;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.archive.sortedrun.SortedRun;
@@ -12,11 +13,13 @@ import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.replication.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,16 +31,21 @@ import org.jspecify.annotations.Nullable;
  * nothing.
  */
 public final class FinalCompaction {
-    /**
-     * The most sorted runs that it creates. Nothing merges them, and a reader holds a block of
-     * each.
-     */
+    /** The most sorted runs that it adds. A reader holds a block of each. */
     private static final int SORTED_RUNS_MAX = 512;
+
+    /**
+     * At that limit, so many become one, once. Where three replicas have uploaded, a sort fills
+     * only a third of its memory.
+     */
+    private static final int MERGED_RUNS = 4;
 
     private final Epoch epoch;
     private final Manifest published;
     private final DraftManifest draft;
     private final LogObjects logObjects;
+    private final ArchiverOptions options;
+    private final Delegation delegation;
     private final LogCompaction compaction;
     private final PendingWatermarks waiting;
     private final Predicate<LogObjectName> belongs;
@@ -48,6 +56,10 @@ public final class FinalCompaction {
     /** The name up to which the log objects are listed; null once all are. */
     private @Nullable String listedUpTo = "";
 
+    /** The sorted runs that are published or merged. The set is never iterated. */
+    private final Set<SortedRun.Id> settled = new HashSet<>();
+
+    private @Nullable Merge merge;
     private int uncompacted;
     private int leftOut;
 
@@ -61,7 +73,7 @@ public final class FinalCompaction {
             Manifest.Head head,
             long memoryBytes,
             Predicate<LogObjectName> belongs) {
-        ArchiverOptions options = ArchiverOptions.of(memoryBytes).withHoleWaitMicros(0);
+        options = ArchiverOptions.of(memoryBytes).withHoleWaitMicros(0);
         this.epoch = epoch;
         this.published = published;
         this.belongs = belongs;
@@ -70,9 +82,18 @@ public final class FinalCompaction {
         draft.takeEveryTable();
         draft.raiseLevel(FeatureLevel.HIGHEST);
         logObjects = new LogObjects(epoch.cluster(), published.compacted());
+        delegation =
+                new Delegation(
+                        epoch, options.partSizes(), draft, new PartQueue(() -> {}), () -> false);
         compaction =
                 new LogCompaction(
-                        epoch, options, draft, logObjects, new DeletionQueue(epoch, draft));
+                        epoch,
+                        options,
+                        draft,
+                        logObjects,
+                        new DeletionQueue(epoch, draft, false),
+                        delegation);
+        published.sortedRuns().forEach(sortedRun -> settled.add(sortedRun.id()));
         waiting = new PendingWatermarks(epoch, published, draft);
     }
 
@@ -91,11 +112,36 @@ public final class FinalCompaction {
             waiting.step();
             return true;
         }
-        compaction.store();
-        if (isCutShort()) {
-            return false;
+        if (!compaction.store()) {
+            return true;
         }
-        return compaction.step() || confirmNextIncarnations();
+        if (isCutShort()) {
+            return mergeSome();
+        }
+        return compaction.step(true) || confirmNextIncarnations();
+    }
+
+    /** Takes a step towards fewer sorted runs, and returns false if none is left to merge. */
+    private boolean mergeSome() throws IOException {
+        if (merge == null) {
+            List<SortedRun> inputs =
+                    draft.sortedRuns().stream()
+                            .filter(sortedRun -> !settled.contains(sortedRun.id()))
+                            .limit(MERGED_RUNS)
+                            .toList();
+            if (inputs.size() < MERGED_RUNS) {
+                return false;
+            }
+            merge = new Merge(draft, inputs, false, options);
+        }
+        if (merge.hasLocalPart() || merge.beginPart(delegation)) {
+            merge.step();
+        } else {
+            merge.replaceInputs(draft);
+            settled.add(merge.id());
+            merge = null;
+        }
+        return true;
     }
 
     private void list(String after) throws IOException {
@@ -147,6 +193,11 @@ public final class FinalCompaction {
         logObjects.confirm(next);
         logObjects.expectAll();
         return !next.isEmpty();
+    }
+
+    /** Returns whether no step can succeed any more, so that a new compaction must begin. */
+    public boolean isVoid() {
+        return compaction.isVoid();
     }
 
     /** Returns whether log objects remain because their sorted runs would be too many. */

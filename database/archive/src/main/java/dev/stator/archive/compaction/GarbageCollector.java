@@ -19,10 +19,12 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Finds the objects that crashes and other epochs have left behind, and queues them for deletion.
@@ -30,7 +32,8 @@ import java.util.regex.Pattern;
  * These are garbage:
  *
  * <ul>
- *   <li>old manifests, and sorted runs that no manifest will name;
+ *   <li>old manifests, and run files that no manifest will name, such as those of abandoned
+ *       attempts;
  *   <li>epochs that have published nothing for longer than any recovery window, and name no pin;
  *   <li>compacted log objects, unless one may have been skipped as bad, or another epoch may still
  *       compact them;
@@ -45,7 +48,7 @@ final class GarbageCollector {
     private static final int ORPHANS_MAX = 10_000;
 
     private static final Pattern FILE =
-            Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{16})/[0-9a-f]{8}(\\.copy)?");
+            Pattern.compile("([0-7][0-9a-f]{15})-([0-9a-f]{16})/([0-7][0-9a-f]{7})(\\.copy)?");
 
     private enum Stage {
         IDLE,
@@ -103,7 +106,11 @@ final class GarbageCollector {
         boolean isStageDone =
                 switch (stages.element()) {
                     case MANIFESTS -> collectManifests();
-                    case SORTED_RUNS -> collectPage(epoch.sortedRunsPrefix(), this::isOrphanFile);
+                    case SORTED_RUNS -> {
+                        Map<SortedRun.Id, Set<Integer>> listed = new HashMap<>();
+                        yield collectPage(
+                                epoch.sortedRunsPrefix(), name -> isOrphanFile(name, listed));
+                    }
                     case EPOCHS -> collectEpoch();
                     case LOGS ->
                             collectPage(LogObjectName.prefix(epoch.cluster()), this::isUnneededLog);
@@ -148,9 +155,12 @@ final class GarbageCollector {
 
     /**
      * Returns whether no manifest will name a run file. A successor's files are safe: their ids
-     * have manifest numbers that this archiver has not published.
+     * have manifest numbers that this archiver has not published. A sorted run gets no further file
+     * once a draft has it.
+     *
+     * @param listed caches the numbers of the draft's files
      */
-    private boolean isOrphanFile(String name) {
+    private boolean isOrphanFile(String name, Map<SortedRun.Id, Set<Integer>> listed) {
         Matcher matcher = FILE.matcher(name.substring(epoch.sortedRunsPrefix().length()));
         if (!matcher.matches()) {
             return false;
@@ -159,9 +169,17 @@ final class GarbageCollector {
                 new SortedRun.Id(
                         HexFormat.fromHexDigitsToLong(matcher.group(1)),
                         HexFormat.fromHexDigitsToLong(matcher.group(2)));
-        return id.manifest() <= draft.number()
-                && draft.sortedRun(id) == null
-                && !isBeingWritten.test(id);
+        SortedRun sortedRun = draft.sortedRun(id);
+        if (sortedRun == null) {
+            return id.manifest() <= draft.number() && !isBeingWritten.test(id);
+        }
+        return !listed.computeIfAbsent(
+                        id,
+                        _ ->
+                                sortedRun.files().stream()
+                                        .map(SortedRun.RunFile::number)
+                                        .collect(Collectors.toSet()))
+                .contains(HexFormat.fromHexDigits(matcher.group(3)));
     }
 
     /** Examines the next of the other epochs, and returns true if none was left. */

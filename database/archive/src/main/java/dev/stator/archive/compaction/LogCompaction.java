@@ -1,340 +1,343 @@
 package dev.stator.archive.compaction;
 
-import dev.stator.archive.log.Digests;
 import dev.stator.archive.log.LogObjectName;
-import dev.stator.archive.log.LogObjectReader;
-import dev.stator.archive.manifest.ArchivedLog;
-import dev.stator.archive.manifest.Span;
 import dev.stator.archive.objects.DamagedObjectException;
-import dev.stator.archive.objects.ObjectStore;
+import dev.stator.archive.objects.MissingObjectException;
+import dev.stator.archive.parts.ArchivePart;
+import dev.stator.archive.parts.ArchivePart.Cut;
+import dev.stator.archive.parts.ArchivePart.Edit;
+import dev.stator.archive.parts.ArchivePart.SortOrder;
+import dev.stator.archive.parts.ArchivePart.Source;
+import dev.stator.archive.parts.Outline;
+import dev.stator.archive.parts.PartResult.Sorted;
+import dev.stator.archive.parts.UnreadSourceException;
 import dev.stator.archive.sortedrun.Epoch;
-import dev.stator.archive.sortedrun.Rank;
 import dev.stator.archive.sortedrun.SortedRun;
-import dev.stator.archive.sortedrun.SortedRunWriter;
-import dev.stator.model.key.KeyRange;
-import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
-import dev.stator.protocol.format.ArchiveRecord;
+import dev.stator.protocol.workers.Work;
+import dev.stator.replication.Invariants;
 import dev.stator.replication.NodeId;
-import dev.stator.storageengine.background.BackgroundWork;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Compacts log objects into sorted runs.
+ * Compacts log objects into sorted runs, by several sorts at once. Each node's objects are in at
+ * most one of them, so they are noted in their order.
  *
- * <p>A log object has the records of many groups in the order of one node's spool, and several
- * nodes may upload the same entry. A step notes each record in its group's {@link DraftLog}. It
- * buffers the versions of an entry's first copy, and compares later copies by their digests. An
- * object that stays missing or damaged is skipped.
+ * <p>A sort yields a sorted run, and outlines for the {@link DraftRecords}. Usually the draft takes
+ * both at once. There are two detours:
  *
- * <p>After a step, the draft counts entries that are only in the buffer. So {@link #store} must
- * succeed before the draft is published.
+ * <ul>
+ *   <li>A line has entries that need different treatment. The draft takes nothing, and the sort is
+ *       repeated with more cuts.
+ *   <li>The draft has taken the outlines, but some versions must be left out or get other
+ *       timestamps. The sorted run is then <i>owed</i>, and a sort with edits writes it.
+ * </ul>
+ *
+ * <p>While a sorted run is owed, the draft counts entries that it lacks. So {@link #store} must
+ * succeed before the draft is published, and before any other task runs.
  */
 final class LogCompaction {
-    private static final int OBJECTS_PER_STEP_MAX = 64;
+    private static final int SOURCES_MAX = 64;
 
     /**
-     * A step reads at most this multiple of the buffer's size. Duplicate entries do not fill the
-     * buffer.
+     * An unreadable log object holds up all manifests for this many tries, which take half a
+     * minute.
      */
-    private static final int READ_FACTOR = 4;
+    private static final int OWED_READS_MAX = 60;
 
-    private static final int OUTAGE_HOLE_WAITS = 30;
-    private static final long RETRY_MICROS = 30_000_000;
-
-    private final Epoch epoch;
     private final ArchiverOptions options;
     private final DraftManifest draft;
     private final LogObjects logObjects;
     private final DeletionQueue deletions;
-    private final EntryDigests digests;
-    private final VersionBuffer buffer = new VersionBuffer();
-    private final ArrayDeque<LogObjectName> retries = new ArrayDeque<>();
-    private long retryAtMicros;
+    private final Delegation delegation;
+    private final DraftRecords records;
+    private final BadLogObjects badObjects;
+    private final List<Sort> sorts = new ArrayList<>();
+    private final List<Sort> owed = new ArrayList<>();
 
-    /** The last manifest at which no archived log had a hole. */
-    private long completeAtManifest = -1;
+    /**
+     * How many records are noted of each half read object. A successor reads it from its start. The
+     * map is never iterated.
+     */
+    private final Map<LogObjectName, Integer> positions = new HashMap<>();
 
-    /** The object that the last step has left half read. A successor reads it again. */
-    private @Nullable OpenObject reading;
+    /** What each node's last sort has shown. The map is never iterated. */
+    private final Map<NodeId, LastSort> lastSorts = new HashMap<>();
 
-    /** The sorted run that the store has not confirmed yet. */
-    private SortedRun.@Nullable Id writing;
+    private boolean isVoid;
 
-    private record OpenObject(LogObjectName name, LogObjectReader records) {}
+    /** It predicts the node's next sort. */
+    private record LastSort(long objectBytes, boolean hadEdits) {}
+
+    /** One sort, through its attempts. */
+    private final class Sort {
+        final List<Source> sources;
+        final List<Cut> cuts;
+        final Optional<List<Edit>> edits;
+
+        /** False if the sorted run would probably need edits, or could not be deleted then. */
+        final boolean writes;
+
+        final Delegation.Attempts<Sorted> attempts;
+
+        /** The sorted run of the latest attempt. */
+        Optional<SortedRun.Id> output = Optional.empty();
+
+        int failedReads;
+
+        Sort(List<Source> sources, List<Cut> cuts, Optional<List<Edit>> edits) {
+            this.sources = sources;
+            this.cuts = cuts;
+            this.edits = edits;
+            this.writes =
+                    edits.isPresent()
+                            || (cuts.isEmpty()
+                                    && !draft.isLast()
+                                    && nodes().noneMatch(node -> lastSortOf(node).hadEdits()));
+            this.attempts =
+                    sources.stream().anyMatch(source -> logObjects.wasBad(source.name()))
+                                    && edits.isEmpty()
+                            ? delegation.beginLocally(Sorted.class, this::nextAttempt)
+                            : delegation.begin(Work.Kind.SORT, Sorted.class, this::nextAttempt);
+        }
+
+        Stream<NodeId> nodes() {
+            return sources.stream().map(source -> source.name().node());
+        }
+
+        private ArchivePart nextAttempt() {
+            discardOutput();
+            output = writes ? Optional.of(draft.newSortedRunId()) : Optional.empty();
+            return new SortOrder(sources, cuts, output, edits);
+        }
+
+        void discardOutput() {
+            output.ifPresent(deletions::add);
+            output = Optional.empty();
+        }
+    }
 
     LogCompaction(
             Epoch epoch,
             ArchiverOptions options,
             DraftManifest draft,
             LogObjects logObjects,
-            DeletionQueue deletions) {
-        this.epoch = epoch;
+            DeletionQueue deletions,
+            Delegation delegation) {
         this.options = options;
         this.draft = draft;
         this.logObjects = logObjects;
         this.deletions = deletions;
-        this.digests = new EntryDigests(options.digestBytes());
+        this.delegation = delegation;
+        this.records = new DraftRecords(draft, options.digestBytes());
+        this.badObjects = new BadLogObjects(epoch, options, draft, logObjects);
     }
 
-    /** Fills the buffer, and returns whether there was something to read. */
-    boolean step() throws IOException {
-        int objects = 0;
-        long readBytes = 0;
-        while (objects < OBJECTS_PER_STEP_MAX
-                && readBytes < READ_FACTOR * options.bufferBytes()
-                && !isFull()) {
-            LogObjectName name = reading != null ? reading.name() : next();
-            if (name == null) {
-                break;
-            }
-            objects++;
-            try {
-                readBytes += read(name);
-            } catch (IOException e) {
-                reading = null;
-                BadObject bad = BadObject.of(e);
-                if (!logObjects.isCompacted(name)
-                        && logObjects.givesUp(name, draft.holds().runMicros(), waitMicros(name))) {
-                    skip(name, bad);
-                }
-            }
-        }
-        return objects > 0;
+    private LastSort lastSortOf(NodeId node) {
+        return lastSorts.getOrDefault(node, new LastSort(0, false));
+    }
+
+    /** Returns whether a sort may still add this sorted run to the draft. */
+    boolean writes(SortedRun.Id sortedRun) {
+        return Stream.concat(sorts.stream(), owed.stream())
+                .anyMatch(sort -> sort.output.equals(Optional.of(sortedRun)));
     }
 
     /**
-     * Returns the next object to read, or null. Skipped objects are retried while there is a hole,
-     * since they may have become readable.
+     * Returns whether a log object has become unreadable while its sorted run was owed. The draft
+     * must then be discarded.
      */
-    private @Nullable LogObjectName next() throws IOException {
-        long runMicros = draft.holds().runMicros();
-        LogObjectName name = logObjects.next(runMicros);
-        if (name == null
-                && runMicros >= retryAtMicros
-                && retries.isEmpty()
-                && draft.keepsLogObjects()
-                && hasHole()) {
-            String prefix = LogObjectName.prefix(epoch.cluster());
-            for (var object : epoch.store().list(prefix, "", ObjectStore.LIST_MAX)) {
-                LogObjectName.parse(object.name())
-                        .filter(logObjects::isCompacted)
-                        .ifPresent(retries::add);
-            }
-            retryAtMicros = runMicros + RETRY_MICROS * Math.max(1, retries.size());
-        }
-        return name != null ? name : retries.poll();
-    }
-
-    private boolean hasHole() {
-        // The final compaction of a lost cluster never changes the draft's number.
-        boolean hasHole =
-                (draft.isLast() || completeAtManifest != draft.number())
-                        && draft.unexaminedTables()
-                                .anyMatch(
-                                        table -> table.logs().stream().anyMatch(DraftLog::hasHole));
-        completeAtManifest = hasHole ? -1 : draft.number();
-        return hasHole;
+    boolean isVoid() {
+        return isVoid;
     }
 
     /**
-     * Returns how long a bad object is retried. If the store lists it while no node's objects are
-     * readable, an outage is likely, and the wait is longer.
+     * Takes the results of workers, begins sorts, and does a local one. Returns whether there was
+     * something to do.
+     *
+     * @param mayBegin false while the merges must catch up
      */
-    private long waitMicros(LogObjectName bad) throws IOException {
-        String name = bad.toString();
-        boolean mayBeOutage =
-                !draft.isLast()
-                        && !logObjects.hasGoodReadSince(bad.node())
-                        && !epoch.store().list(name, "", 1).isEmpty();
-        return mayBeOutage
-                ? OUTAGE_HOLE_WAITS * options.holeWaitMicros()
-                : options.holeWaitMicros() / 2;
-    }
-
-    private boolean isFull() {
-        return buffer.sizeBytes() >= options.bufferBytes();
-    }
-
-    private int read(LogObjectName name) throws IOException {
-        int sizeBytes = 0;
-        if (reading == null) {
-            byte[] bytes = epoch.store().read(name.toString());
-            sizeBytes = bytes.length;
-            reading = new OpenObject(name, new LogObjectReader(name, bytes, epoch.seal()));
-        }
-        LogObjectReader records = reading.records();
-        while (!isFull()) {
-            BackgroundWork.yieldIfDue();
-            ArchiveRecord record = records.next();
-            if (record == null) {
-                reading = null;
-
-                done(name);
-                break;
-            }
-            if (record instanceof ArchiveRecord.Watermark watermark
-                    && logObjects.isCompacted(name)) {
-                draft.clocks().takeLate(watermark);
-            } else {
-                take(name.node(), record);
-                draft.changed();
+    boolean step(boolean mayBegin) throws IOException {
+        Invariants.check(
+                owed.isEmpty(),
+                "no task runs while a sorted run is owed",
+                owed.size(),
+                sorts.size());
+        boolean hasWorked = false;
+        for (Sort sort : List.copyOf(sorts)) {
+            Sorted result = sort.attempts.poll();
+            if (result != null) {
+                take(sort, result);
+                hasWorked = true;
             }
         }
-        return sizeBytes;
+        while (mayBegin
+                && sorts.size() < Math.max(1, delegation.workers(Work.Kind.SORT))
+                && begin()) {
+            hasWorked = true;
+        }
+        // One local sort at a time holds memory.
+        Optional<Sort> local =
+                sorts.stream()
+                        .filter(sort -> sort.attempts.isLocal())
+                        .max(Comparator.comparing(sort -> sort.attempts.hasBegunLocally()));
+        if (local.isPresent() && owed.isEmpty()) {
+            sortLocally(local.get());
+        }
+        return hasWorked || local.isPresent();
     }
 
-    private void done(LogObjectName name) {
-        if (logObjects.isCompacted(name)) {
-            return;
-        }
-        logObjects.noteGoodRead(name, draft.holds().runMicros());
-        logObjects.done(name);
-        if (!logObjects.isShared(name)) {
-            deletions.add(name.toString());
-        }
-        draft.changed();
-    }
-
-    /**
-     * Skips a bad object. Other replicas upload its entries too, so only the archived logs show
-     * whether this leaves a hole.
-     */
-    private void skip(LogObjectName name, BadObject bad) throws IOException {
-        LogObjectName last = bad.kind() == Kind.OBJECT_MISSING ? lastMissingFrom(name) : name;
-        if (bad.kind() != Kind.OBJECT_MISSING || !logObjects.mayBeDeleted(last)) {
-
-            long more = last.sequence() - name.sequence();
-            draft.addFinding(
-                    bad.kind(),
-                    bad.detail() + (more == 0 ? "" : ", and the next " + more + " too"),
-                    false);
-        }
-        logObjects.done(last);
-        draft.changed();
-    }
-
-    private LogObjectName lastMissingFrom(LogObjectName first) throws IOException {
-        String name = first.toString();
-        long last = logObjects.confirmedOf(first);
-        for (ObjectStore.Listed next :
-                epoch.store().list(name.substring(0, name.lastIndexOf('/') + 1), name, 1)) {
-            long present = LogObjectName.parse(next.name()).map(LogObjectName::sequence).orElse(0L);
-            last = Math.min(last, present - 1);
-        }
-        return new LogObjectName(
-                first.cluster(),
-                first.node(),
-                first.incarnation(),
-                Math.max(first.sequence(), last));
-    }
-
-    private void take(NodeId node, ArchiveRecord record) {
-        DraftTable table = draft.table(record.table());
-        if (table == null) {
-            return;
-        }
-        DraftLog log = table.log(record.group());
-        if (record instanceof ArchiveRecord.Watermark watermark
-                && draft.clocks().isRoutine(log, watermark)) {
-            draft.watermarkAdvanced(table);
-        } else {
-            draft.changed(table);
-        }
-        switch (record) {
-            case ArchiveRecord.Entry entry -> {
-                if (isNew(table, log, entry)) {
-                    buffer.add(
-                            table.id(),
-                            Rank.ofEntry(entry.lsn()),
-                            draft.clocks().take(table, log, entry));
-                }
+    /** Begins a sort of the nodes that have waited longest, and returns whether there was any. */
+    private boolean begin() throws IOException {
+        Set<NodeId> busy = sorts.stream().flatMap(Sort::nodes).collect(Collectors.toSet());
+        List<List<LogObjectName>> queues = new ArrayList<>();
+        long expectedBytes = 0;
+        for (NodeId node : logObjects.nodesInTurn(draft.holds().runMicros())) {
+            if (!busy.contains(node)
+                    && queues.size() < SOURCES_MAX
+                    && (expectedBytes < options.partSizes().bufferBytes() / 2
+                            || delegation.workers(Work.Kind.SORT) == 0)) {
+                queues.add(logObjects.uncompacted(node, SOURCES_MAX));
+                expectedBytes += queues.getLast().size() * lastSortOf(node).objectBytes();
             }
-            case ArchiveRecord.Split split -> {
-                if (isNew(table, log, split)) {
-                    log.add(new ArchivedLog.Split(split.lsn(), split.child(), split.childRange()));
-                }
-            }
-            case ArchiveRecord.Watermark watermark -> {
-                beginIfComplete(table, log, watermark.range(), watermark.lsn());
-                draft.clocks().take(table, log, watermark);
-                log.noteRequest(watermark);
-            }
-            case ArchiveRecord.FullCopyPage page -> {
-                if (log.addPage(node, page)) {
-                    buffer.add(table.id(), Rank.ofFullCopy(page.lsn()), page.versions());
-                }
-            }
-            case ArchiveRecord.FullCopyEnd end -> {
-                beginIfComplete(table, log, end.range(), end.lsn());
-                if (log.addEnd(node, end)) {
-                    draft.clocks().take(table, log, end);
-                    table.beginAt(log, end);
-                }
-            }
-            case ArchiveRecord.EntriesDigest copies -> compare(table, log, copies);
         }
-        table.passSpanToChildren(log);
+        if (queues.isEmpty() && sorts.stream().noneMatch(this::isRetry)) {
+            Optional.ofNullable(badObjects.nextRetry())
+                    .ifPresent(name -> queues.add(List.of(name)));
+        }
+        List<Source> sources =
+                IntStream.range(0, SOURCES_MAX)
+                        .boxed()
+                        .flatMap(round ->
+                                queues.stream()
+                                        .filter(queue -> round < queue.size())
+                                        .map(queue -> queue.get(round)))
+                        .limit(SOURCES_MAX)
+                        .map(name -> new Source(name, positions.getOrDefault(name, 0), Source.END))
+                        .toList();
+        return !sources.isEmpty() && sorts.add(new Sort(sources, List.of(), Optional.empty()));
     }
 
-    /** Begins a span for a new log that has all entries from the first up to an LSN. */
-    private void beginIfComplete(DraftTable table, DraftLog log, KeyRange range, long lsn) {
-        if (log.isCompleteFromStart(lsn)) {
-
-            log.begin(new Span(range, 0, 0, 0), 0);
-            table.passSpanToChildren(log);
-        }
+    private boolean isRetry(Sort sort) {
+        return logObjects.isCompacted(sort.sources.getFirst().name());
     }
 
-    /** Notes the first copy of an entry, and compares every other with it. */
-    private boolean isNew(DraftTable table, DraftLog log, ArchiveRecord entry) {
-        if (log.addEntry(entry.lsn())) {
-            digests.remember(entry, log.range());
-            return true;
-        }
-        compare(table, log, Digests.recordOf(entry));
-        return false;
-    }
-
-    private void compare(DraftTable table, DraftLog log, ArchiveRecord.EntriesDigest copies) {
-        EntryDigests.Difference difference = digests.compare(copies);
-        if (difference != null) {
-            table.invalidate(
-                    range -> range.intersect(difference.range()).isPresent(),
-                    difference.fromMicros());
-            draft.addFinding(
-                    Kind.COPIES_DIFFER,
-                    log,
-                    copies.lsn(),
-                    "two replicas have uploaded different entries for LSN "
-                            + copies.lsn()
-                            + (copies.entries() == 1
-                                    ? ""
-                                    : " or the " + (copies.entries() - 1) + " before"));
-        }
-    }
-
-    /**
-     * Writes the buffer as a sorted run of the draft. The draft must not be published before that.
-     */
-    void store() throws IOException {
-        if (buffer.sizeBytes() == 0) {
-            return;
-        }
-        SortedRun.Id id = writing != null ? writing : draft.newSortedRunId();
-        writing = id;
+    private void sortLocally(Sort sort) throws IOException {
         try {
-            draft.put(
-                    buffer.writeTo(
-                            new SortedRunWriter(
-                                    epoch.quick(), id, options.fileBytes(), draft.level()),
-                            draft.nowMicros()));
-            writing = null;
+            take(sort, step(sort));
+        } catch (UnreadSourceException e) {
+            sorts.remove(sort);
+            LogObjectName name = sort.sources.getFirst().name();
+            logObjects.hadTurn(name.node());
+            badObjects.failed(name, BadObject.of(e.failure()));
+            if (logObjects.isCompacted(name)) {
+                positions.remove(name);
+            }
+        }
+    }
+
+    /** Does a sort locally. After a failure of the store, the next call writes the same files. */
+    private Sorted step(Sort sort) throws IOException {
+        try {
+            Sorted result = null;
+            while (result == null) {
+                result = sort.attempts.step();
+            }
+            return result;
         } catch (DamagedObjectException e) {
-            deletions.add(id);
-            writing = null;
+            sort.attempts.abandon();
             throw e;
         }
+    }
+
+    private void take(Sort sort, Sorted result) {
+        sorts.remove(sort);
+        List<Cut> missing = records.missingCuts(result.outlines());
+        if (!missing.isEmpty()) {
+            result.written().ifPresent(_ -> sort.discardOutput());
+            sorts.addFirst(
+                    new Sort(
+                            sort.sources,
+                            Stream.concat(sort.cuts.stream(), missing.stream()).toList(),
+                            Optional.empty()));
+            return;
+        }
+        DraftRecords.Needed needed = records.take(result.outlines(), logObjects::isCompacted);
+        result.outlines()
+                .forEach(outline ->
+                        noteRead(outline, needed.hasVersions() && !needed.edits().isEmpty()));
+        if (sort.writes && needed.edits().isEmpty()) {
+            add(result);
+            return;
+        }
+        result.written().ifPresent(_ -> sort.discardOutput());
+        if (needed.hasVersions()) {
+            owed.add(
+                    new Sort(
+                            result.outlines().stream().map(Outline::read).toList(),
+                            sort.cuts,
+                            Optional.of(needed.edits())));
+        }
+    }
+
+    private void noteRead(Outline outline, boolean hadEdits) {
+        LogObjectName name = outline.read().name();
+        boolean isRetry = logObjects.isCompacted(name);
+        logObjects.hadTurn(name.node());
+        lastSorts.put(name.node(), new LastSort(outline.sizeBytes(), hadEdits));
+        if (!outline.isComplete()) {
+            positions.put(name, outline.read().to());
+            if (isRetry) {
+                badObjects.retryRest(name);
+            }
+            return;
+        }
+        positions.remove(name);
+        if (!isRetry) {
+            logObjects.noteGoodRead(name, draft.holds().runMicros());
+            logObjects.done(name);
+            if (!logObjects.isShared(name)) {
+                deletions.add(name.toString());
+            }
+            draft.changed();
+        }
+    }
+
+    private void add(Sorted result) {
+        result.written().ifPresent(sortedRun -> draft.put(sortedRun.checkedAt(draft.nowMicros())));
+    }
+
+    /** Advances the sorted runs that are owed, and returns whether the draft has them all. */
+    boolean store() throws IOException {
+        for (Sort sort : List.copyOf(owed)) {
+            Sorted result = sort.attempts.poll();
+            try {
+                result = result == null && sort.attempts.isLocal() ? step(sort) : result;
+            } catch (UnreadSourceException e) {
+                boolean isBad =
+                        e.failure() instanceof MissingObjectException
+                                || e.failure() instanceof DamagedObjectException;
+                isVoid = ++sort.failedReads >= (isBad ? Epoch.READS : OWED_READS_MAX);
+                if (isBad && draft.isLast()) {
+                    return false; // The archiver of a cluster that still runs may have deleted the
+                    // object.
+                }
+                throw e;
+            }
+            if (result != null) {
+                add(result);
+                owed.remove(sort);
+            }
+        }
+        return owed.isEmpty();
     }
 }

@@ -8,6 +8,7 @@ import dev.stator.protocol.archive.ArchiveReport.Uploaded;
 import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import dev.stator.replication.NodeId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,9 @@ final class LogObjects {
     /** Nodes that report no more are forgotten beyond this number. */
     private static final int NODES_MAX = 1024;
 
+    /** Compaction is behind once one node has this many uncompacted log objects. */
+    private static final int BEHIND_OBJECTS = 4;
+
     private static final long RETRY_MICROS = TimeUnit.SECONDS.toMicros(1);
 
     private final String cluster;
@@ -42,7 +46,11 @@ final class LogObjects {
     private final Map<NodeId, List<Uploaded>> inherited = new HashMap<>();
 
     private BooleanSupplier mayOthersCompact = () -> false;
-    private NodeId lastNode = new NodeId(0, 0);
+
+    /** The number of each node's last turn. The map is never iterated. */
+    private final Map<NodeId, Long> turns = new HashMap<>();
+
+    private long lastTurn;
     private long goodReadMicros = -1;
 
     /** The nodes whose most recently read object was missing or altered. */
@@ -132,10 +140,8 @@ final class LogObjects {
                 .allMatch(node -> firstUncompacted(node.node(), node.incarnations()) == null);
     }
 
-    /**
-     * Returns how many confirmed objects are not compacted, of the node that has the most of them.
-     */
-    long uncompactedMax() {
+    /** Returns whether the objects of some node pile up. */
+    boolean isBehind() {
         long most = 0;
         for (var node : confirmed.entrySet()) {
             long uncompacted = 0;
@@ -148,7 +154,7 @@ final class LogObjects {
             }
             most = Math.max(most, uncompacted);
         }
-        return most;
+        return most >= BEHIND_OBJECTS;
     }
 
     /** Returns the highest confirmed sequence of the object's incarnation. */
@@ -204,19 +210,39 @@ final class LogObjects {
         return bad != null && bad.isPaused() && nowMicros - bad.lastMicros() < RETRY_MICROS;
     }
 
-    /** Returns the object to compact next, or null if there is none. */
-    @Nullable LogObjectName next(long nowMicros) {
-        for (var nodes :
-                List.of(confirmed.tailMap(lastNode, false), confirmed.headMap(lastNode, true))) {
-            for (var node : nodes.entrySet()) {
-                LogObjectName name = firstUncompacted(node.getKey(), node.getValue());
-                if (name != null && !isPaused(name.node(), nowMicros)) {
-                    lastNode = name.node();
-                    return name;
-                }
+    /** Returns whether the archiver has read this object badly, or has skipped it. */
+    boolean wasBad(LogObjectName name) {
+        BadReads bad = badReads.get(name.node());
+        return isCompacted(name) || (bad != null && bad.name().equals(name));
+    }
+
+    /**
+     * Returns the nodes that have an object to compact now, the one that has waited longest first.
+     */
+    List<NodeId> nodesInTurn(long nowMicros) {
+        return confirmed.entrySet().stream()
+                .filter(node ->
+                        firstUncompacted(node.getKey(), node.getValue()) != null
+                                && !isPaused(node.getKey(), nowMicros))
+                .map(Map.Entry::getKey)
+                .sorted(Comparator.comparingLong(node -> turns.getOrDefault(node, 0L)))
+                .toList();
+    }
+
+    void hadTurn(NodeId node) {
+        turns.put(node, ++lastTurn);
+    }
+
+    /** Returns a node's first objects that are confirmed and not compacted. */
+    List<LogObjectName> uncompacted(NodeId node, int limit) {
+        List<LogObjectName> names = new ArrayList<>();
+        for (Uploaded incarnation : confirmed.getOrDefault(node, List.of())) {
+            long sequence = sequenceOf(node, incarnation.incarnation());
+            while (sequence < incarnation.sequence() && names.size() < limit) {
+                names.add(new LogObjectName(cluster, node, incarnation.incarnation(), ++sequence));
             }
         }
-        return null;
+        return names;
     }
 
     private @Nullable LogObjectName firstUncompacted(NodeId node, List<Uploaded> incarnations) {

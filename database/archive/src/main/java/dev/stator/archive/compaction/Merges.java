@@ -1,15 +1,16 @@
 package dev.stator.archive.compaction;
 
 import dev.stator.archive.manifest.DamageGap;
-import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.archive.sortedrun.SortedRun;
 import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.workers.Work;
 import dev.stator.replication.Invariants;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Chooses the merges and runs them. Sorted runs of about one size are merged when there are enough
  * of them, so a version is written about once for each sixfold growth. All sorted runs are merged
  * once in a period, which is when expired data is deleted. A much smaller merge may interrupt a
- * running one, so the sorted runs stay few during a merge that takes hours.
+ * running one, so the sorted runs stay few during a merge that takes hours. With workers, merges of
+ * about one size also run side by side.
  */
 final class Merges {
     private static final int INPUTS_MIN = 6;
@@ -36,7 +38,14 @@ final class Merges {
     /** With this many idle sorted runs, the compaction of log objects waits. */
     private static final int IDLE_SORTED_RUNS_MAX = 40;
 
-    private static final int RUNNING_MAX = 3;
+    /** The most merges that hold memory on this node. */
+    private static final int LOCAL_MAX = 3;
+
+    /** The most merges of about one size. Readers hold a block of each of their inputs. */
+    private static final int SIDE_BY_SIDE_MAX = 8;
+
+    /** Merges do not run side by side while they hold the histories of more groups. */
+    private static final int SIDE_BY_SIDE_GROUPS_MAX = 65_536;
 
     /** A merge may interrupt one that is this many times as large. */
     private static final int INTERRUPT_FACTOR = 16;
@@ -47,13 +56,13 @@ final class Merges {
     /** A sorted run of this size lives long enough to be compressed thoroughly. */
     private static final long LASTING_BYTES = 1 << 30;
 
-    private final Epoch epoch;
+    private final Delegation delegation;
     private final ArchiverOptions options;
     private final DraftManifest draft;
     private final DeletionQueue deletions;
     private final SizeBound sizeBound;
 
-    /** The running merges. The last is the smallest, and only it advances. */
+    /** The running merges, the smallest first. It has the first claim to workers. */
     private final List<Merge> running = new ArrayList<>();
 
     /** The merge that the size bound waits for. */
@@ -62,12 +71,12 @@ final class Merges {
     private final ObjectCheck check;
 
     Merges(
-            Epoch epoch,
+            Delegation delegation,
             ArchiverOptions options,
             DraftManifest draft,
             DeletionQueue deletions,
             ObjectCheck check) {
-        this.epoch = epoch;
+        this.delegation = delegation;
         this.options = options;
         this.draft = draft;
         this.deletions = deletions;
@@ -102,15 +111,39 @@ final class Merges {
     boolean step() throws IOException {
         running.stream().filter(this::isOutdated).toList().forEach(this::abort);
         choose();
-        if (running.isEmpty()) {
-            return false;
+        boolean hasWorked = false;
+        for (Merge merge : running) {
+            hasWorked |= merge.poll();
         }
-        Merge merge = running.getLast();
-        try {
-            SortedRun merged = merge.step();
-            if (merged != null) {
-                commit(merge, merged);
+        int workers = delegation.workers(Work.Kind.MERGE);
+        int parts = running.stream().mapToInt(Merge::runningParts).sum();
+        for (Merge merge : running) {
+            for (;
+                    (workers == 0 ? !merge.hasLocalPart() : parts < workers)
+                            && merge.beginPart(delegation);
+                    parts++) {
+                hasWorked = true;
             }
+        }
+        boolean isMemoryFull = running.stream().filter(Merge::hasBegunLocally).count() >= LOCAL_MAX;
+        Optional<Merge> local =
+                running.stream()
+                        .filter(isMemoryFull ? Merge::hasBegunLocally : Merge::hasLocalPart)
+                        .findFirst();
+        if (local.isPresent()) {
+            stepLocally(local.get());
+        }
+        Optional<Merge> complete =
+                running.stream()
+                        .filter(merge -> merge.isComplete() && !isOutdated(merge))
+                        .findFirst();
+        complete.ifPresent(this::commit);
+        return hasWorked || local.isPresent() || complete.isPresent();
+    }
+
+    private void stepLocally(Merge merge) throws IOException {
+        try {
+            merge.step();
         } catch (IOException e) {
             BadObject bad = BadObject.of(e);
             abort(merge);
@@ -118,7 +151,6 @@ final class Merges {
                 throw e;
             }
         }
-        return true;
     }
 
     /**
@@ -137,6 +169,7 @@ final class Merges {
 
     private void abort(Merge merge) {
         running.remove(merge);
+        merge.abandon();
         deletions.add(merge.id());
         urgent = merge.equals(urgent) ? null : urgent;
     }
@@ -144,25 +177,40 @@ final class Merges {
     private void choose() {
         if (urgent == null && sizeBound.needsMerge()) {
             List.copyOf(running).forEach(this::abort);
-            urgent = begin(epoch, draft.mergeable());
+            urgent = begin(draft.mergeable(), true);
             return;
         }
         List<SortedRun> idle = idleSortedRuns();
         boolean isFullDue = !idle.isEmpty() && isFullMergeDue();
         if (isFullDue && running.isEmpty()) {
-            begin(epoch, idle);
+            begin(idle, true);
         } else if (running.isEmpty() && idle.stream().anyMatch(SortedRun::isDamaged)) {
-            begin(epoch, idle.stream().filter(SortedRun::isDamaged).limit(INPUTS_MAX).toList());
-        } else if (running.size() < RUNNING_MAX
-                && (!isFullDue || idle.size() >= IDLE_SORTED_RUNS_HIGH)) {
+            begin(idle.stream().filter(SortedRun::isDamaged).limit(INPUTS_MAX).toList(), true);
+        } else if (!isFullDue || idle.size() >= IDLE_SORTED_RUNS_HIGH) {
             List<SortedRun> tier = tierOf(idle);
             long sizeBytes = tier.stream().mapToLong(SortedRun::sizeBytes).sum();
-            if (!tier.isEmpty()
-                    && (running.isEmpty()
-                            || sizeBytes * INTERRUPT_FACTOR <= running.getLast().inputBytes())) {
-                begin(sizeBytes < LASTING_BYTES ? epoch.quick() : epoch, tier);
+            if (!tier.isEmpty() && hasRoomFor(sizeBytes, isFullDue)) {
+                begin(tier, sizeBytes >= LASTING_BYTES);
             }
         }
+    }
+
+    /**
+     * Returns whether a merge of this size may join the running ones. A merge of all sorted runs
+     * waits until they have ended, so none then joins that is about as large as the largest.
+     */
+    private boolean hasRoomFor(long sizeBytes, boolean isFullDue) {
+        boolean holdMuch =
+                running.stream().mapToLong(Merge::groups).sum() > SIDE_BY_SIDE_GROUPS_MAX;
+        int sideBySide =
+                holdMuch ? 1 : Math.clamp(delegation.workers(Work.Kind.MERGE), 1, SIDE_BY_SIDE_MAX);
+        long similar =
+                running.stream()
+                        .filter(merge -> sizeBytes * INTERRUPT_FACTOR > merge.inputBytes())
+                        .count();
+        return similar < sideBySide
+                && running.size() < LOCAL_MAX + 2 * (sideBySide - 1)
+                && (!isFullDue || similar < running.size());
     }
 
     private boolean isFullMergeDue() {
@@ -200,9 +248,10 @@ final class Merges {
         return idle.size() >= IDLE_SORTED_RUNS_HIGH ? idle.subList(0, INPUTS_MAX) : List.of();
     }
 
-    private Merge begin(Epoch target, List<SortedRun> inputs) {
-        Merge merge = new Merge(target, draft, inputs, options.fileBytes());
+    private Merge begin(List<SortedRun> inputs, boolean isLasting) {
+        Merge merge = new Merge(draft, inputs, isLasting, options);
         running.add(merge);
+        running.sort(Comparator.comparingLong(Merge::inputBytes));
         return merge;
     }
 
@@ -221,21 +270,12 @@ final class Merges {
         }
     }
 
-    private void commit(Merge merge, SortedRun merged) {
+    private void commit(Merge merge) {
         checkReplaceable(merge);
         running.remove(merge);
-        for (SortedRun input : merge.inputs()) {
-            draft.remove(input.id());
-            deletions.add(input.id(), urgent == null ? options.graceMicros() : 0);
-        }
-        draft.put(merged);
-        for (DraftTable table : draft.tablesIn(merge.inputs())) {
-            for (DraftLog log : table.logs()) {
-                long exactFromLsn = merge.exactFrom().getOrDefault(log.group(), 0L);
-                draft.changedIf(exactFromLsn > log.exactFromLsn(), table);
-                log.versionsDroppedBelow(exactFromLsn);
-            }
-        }
+        SortedRun merged = merge.replaceInputs(draft);
+        merge.inputs()
+                .forEach(input -> deletions.add(input, urgent == null ? options.graceMicros() : 0));
         if (merge.isFull()) {
             urgent = null;
             draft.mergedFully(merge.beganMicros());

@@ -1,12 +1,16 @@
 package dev.stator.archive.compaction;
 
 import dev.stator.archive.manifest.Manifests;
+import dev.stator.archive.parts.ArchivePart;
+import dev.stator.archive.parts.PartResult;
 import dev.stator.archive.sortedrun.Damage;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.archive.sortedrun.RunFileCheck;
 import dev.stator.archive.sortedrun.SortedRun;
+import dev.stator.protocol.workers.Work;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
@@ -17,13 +21,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads every object of the manifest, one in each step. A sorted run is read when half a period has
- * passed since it was last read, at a rate at which all sorted runs take the other half. On
- * request, and when damage is found, all are read at once. Damaged run files are read again every
- * few seconds, since an operator may have restored them.
+ * Has every object of the manifest read. A sorted run is read when half a period has passed since
+ * it was last read, at a rate at which all sorted runs take the other half. On request, and when
+ * damage is found, all are read at once. Damaged run files are read again every few seconds, since
+ * an operator may have restored them.
+ *
+ * <p>Workers read the files that are believed to be intact. Whether a file is damaged, only the
+ * archiver's own read decides.
  */
 final class ObjectCheck {
     private static final double BYTES_PER_MICRO_MIN = 1;
@@ -42,7 +50,11 @@ final class ObjectCheck {
      */
     private static final int CHANGED_FILES_MAX = 16;
 
+    /** The most files in one part for a worker. */
+    private static final int PART_FILES_MAX = 8;
+
     private final Epoch epoch;
+    private final Delegation delegation;
     private final DraftManifest draft;
     private final long periodMicros;
 
@@ -71,9 +83,20 @@ final class ObjectCheck {
     private long recheckedMicros;
     private long recheckPauseMicros;
 
+    /** The parts of the current sorted run that workers have. */
+    private final List<CheckedFiles> delegated = new ArrayList<>();
+
+    /** The indexes of its files that a worker has not found intact. */
+    private final Deque<Integer> doubted = new ArrayDeque<>();
+
     private record FileIndex(SortedRun.Id sortedRun, int index) {}
 
-    ObjectCheck(Epoch epoch, DraftManifest draft, long periodMicros) {
+    /** The files from one index up to another, which is excluded. */
+    private record CheckedFiles(
+            int from, int to, Delegation.Attempts<PartResult.Checked> attempts) {}
+
+    ObjectCheck(Epoch epoch, DraftManifest draft, long periodMicros, Delegation delegation) {
+        this.delegation = delegation;
         this.epoch = epoch;
         this.draft = draft;
         this.periodMicros = periodMicros;
@@ -110,7 +133,14 @@ final class ObjectCheck {
 
     void requestAll() {
         draft.sortedRuns().forEach(sortedRun -> requested.add(sortedRun.id()));
+        leaveCurrent();
+    }
+
+    private void leaveCurrent() {
         current = null;
+        delegated.forEach(files -> files.attempts().abandon());
+        delegated.clear();
+        doubted.clear();
     }
 
     /**
@@ -138,11 +168,16 @@ final class ObjectCheck {
             servedRequest = request;
             return true;
         }
+        SortedRun sortedRun = current == null ? null : draft.sortedRun(current);
+        if (sortedRun == null) {
+            leaveCurrent();
+        } else if (takeResults(sortedRun)) {
+            return true;
+        }
         long pausedMicros = draft.nowMicros() - lastReadMicros;
         if (requested.isEmpty() && pausedMicros >= 0 && pausedMicros < pauseMicros) {
             return false;
         }
-        SortedRun sortedRun = current == null ? null : draft.sortedRun(current);
         if (sortedRun == null) {
             sortedRun =
                     draft.sortedRuns().stream()
@@ -156,7 +191,25 @@ final class ObjectCheck {
             nextFile = 0;
             beganMicros = draft.nowMicros();
         }
-        checkNextFile(sortedRun);
+        return checkNextFiles(sortedRun);
+    }
+
+    /** Takes the results of workers, and reads a doubted file. Returns whether there was any. */
+    private boolean takeResults(SortedRun sortedRun) throws IOException {
+        int before = delegated.size();
+        for (CheckedFiles files : List.copyOf(delegated)) {
+            boolean areIntact = files.attempts().poll() != null;
+            if (areIntact || files.attempts().isLocal()) {
+                delegated.remove(files);
+                IntStream.range(files.from(), files.to())
+                        .forEach(areIntact ? index -> noteRead(sortedRun, index) : doubted::add);
+            }
+        }
+        if (doubted.isEmpty()) {
+            return delegated.size() < before;
+        }
+        check(sortedRun, doubted.element());
+        doubted.remove();
         return true;
     }
 
@@ -166,22 +219,49 @@ final class ObjectCheck {
                 : requested.contains(sortedRun.id());
     }
 
-    private void checkNextFile(SortedRun sortedRun) throws IOException {
-        if (nextFile == sortedRun.files().size()) {
+    /** Returns false if it must wait for workers. */
+    private boolean checkNextFiles(SortedRun sortedRun) throws IOException {
+        List<SortedRun.RunFile> files = sortedRun.files();
+        int workers = delegation.workers(Work.Kind.CHECK);
+        if (!delegated.isEmpty() && (nextFile == files.size() || delegated.size() >= workers)) {
+            return false;
+        }
+        if (nextFile == files.size()) {
             draft.put(sortedRun.checkedAt(beganMicros));
             requested.remove(sortedRun.id());
             current = null;
-            return;
+            return true;
         }
-        SortedRun.RunFile file = sortedRun.files().get(nextFile);
-        int end = Math.min(sortedRun.files().size(), nextFile + CHANGED_FILES_MAX);
-        do {
-            check(sortedRun, nextFile);
+        int from = nextFile;
+        while (workers > 0
+                && nextFile < Math.min(files.size(), from + PART_FILES_MAX)
+                && files.get(nextFile).damage().isEmpty()) {
             nextFile++;
-        } while (draft.isChanged() && nextFile < end);
+        }
+        if (nextFile > from) {
+            ArchivePart part = new ArchivePart.CheckOrder(sortedRun.slice(from, nextFile));
+            delegated.add(
+                    new CheckedFiles(
+                            from,
+                            nextFile,
+                            delegation.begin(
+                                    Work.Kind.CHECK, PartResult.Checked.class, () -> part)));
+        } else {
+            do {
+                check(sortedRun, nextFile);
+                nextFile++;
+            } while (draft.isChanged()
+                    && nextFile < Math.min(files.size(), from + CHANGED_FILES_MAX));
+        }
         lastReadMicros = draft.nowMicros();
         double rate = Math.max(BYTES_PER_MICRO_MIN, 2.0 * draft.sizeBytes() / periodMicros);
-        pauseMicros = (long) (file.sizeBytes() / rate);
+        pauseMicros =
+                (long)
+                        (files.subList(from, nextFile).stream()
+                                        .mapToLong(SortedRun.RunFile::sizeBytes)
+                                        .sum()
+                                / rate);
+        return true;
     }
 
     /** Checks a run file whose read has failed, and returns whether the draft has changed. */
@@ -202,15 +282,19 @@ final class ObjectCheck {
         Optional<Damage> known = sortedRun.files().get(index).damage();
         Optional<Damage> damage = RunFileCheck.damageOf(epoch, sortedRun, index);
         draft.checked(sortedRun.id(), index, damage);
+        noteRead(sortedRun, index);
+        if (known.isEmpty() && damage.isPresent() && requested.isEmpty()) {
+            draft.sortedRuns().forEach(other -> requested.add(other.id()));
+        }
+    }
+
+    private void noteRead(SortedRun sortedRun, int index) {
         BitSet files = unread.get(sortedRun.id());
         if (files != null) {
             files.clear(index);
             if (files.isEmpty()) {
                 unread.remove(sortedRun.id());
             }
-        }
-        if (known.isEmpty() && damage.isPresent() && requested.isEmpty()) {
-            draft.sortedRuns().forEach(other -> requested.add(other.id()));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.stator.archive.compaction;
 
 import dev.stator.archive.manifest.Manifest;
 import dev.stator.archive.manifest.Manifests;
+import dev.stator.archive.parts.PartQueue;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.archive.ArchiveAssignment;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * Runs the archiver's tasks on an epoch whose latest manifest it has read. Each step runs one task,
  * and then publishes the draft if it has changed. Nothing is written before auto-admin has
  * confirmed its claim.
+ *
+ * <p>A task leaves the reading and writing of items to workers where there are any; see {@link
+ * Delegation}. Since a term publishes before its first task, a deposed archiver can tell these
+ * workers' files from garbage.
  *
  * <p>A manifest whose creation fails is retried unchanged, and no task runs meanwhile. If another
  * archiver has published first, this one is <i>overtaken</i>, and its draft is discarded.
@@ -103,7 +108,12 @@ final class OpenEpoch {
     private int mergeSteps;
     private boolean isOvertaken;
 
-    OpenEpoch(Epoch epoch, ArchiverOptions options, Manifest latest, DraftManifest draft) {
+    OpenEpoch(
+            Epoch epoch,
+            ArchiverOptions options,
+            Manifest latest,
+            DraftManifest draft,
+            PartQueue parts) {
         this.draft = draft;
         this.options = options;
         manifests = new Manifests(epoch);
@@ -112,13 +122,20 @@ final class OpenEpoch {
         logObjects = new LogObjects(epoch.cluster(), latest.compacted());
         monitor = new EpochMonitor(epoch, draft);
         logObjects.shareWhile(() -> options.isShared() && monitor.mayCompact());
-        deletions = new DeletionQueue(epoch, draft);
-        compaction = new LogCompaction(epoch, options, draft, logObjects, deletions);
-        check = new ObjectCheck(epoch, draft, options.checkPeriodMicros());
+        deletions = new DeletionQueue(epoch, draft, options.deletesAtOnce());
+        Delegation delegation =
+                new Delegation(epoch, options.partSizes(), draft, parts, logObjects::isBehind);
+        compaction = new LogCompaction(epoch, options, draft, logObjects, deletions, delegation);
+        check = new ObjectCheck(epoch, draft, options.checkPeriodMicros(), delegation);
         backups = new BackupCheck(epoch, draft, check);
-        merges = new Merges(epoch, options, draft, deletions, check);
+        merges = new Merges(delegation, options, draft, deletions, check);
         garbageCollector =
-                new GarbageCollector(monitor, draft, logObjects, deletions, merges::writes);
+                new GarbageCollector(
+                        monitor,
+                        draft,
+                        logObjects,
+                        deletions,
+                        id -> compaction.writes(id) || merges.writes(id));
         waiting = new PendingWatermarks(epoch, latest, draft);
         wanted = new WantedFullCopies(draft, logObjects, options.holeWaitMicros());
         if (latest.head().number() != draft.number()
@@ -130,14 +147,16 @@ final class OpenEpoch {
         }
     }
 
-    /** Returns whether another archiver has published, so that this draft is void. */
-    boolean isOvertaken() {
-        return isOvertaken;
+    /**
+     * Returns whether the draft must be discarded, as it must when another archiver has published.
+     */
+    boolean isVoid() {
+        return isOvertaken || compaction.isVoid();
     }
 
-    /** See {@link LogObjects#uncompactedMax}. */
-    long uncompactedMax() {
-        return logObjects.uncompactedMax();
+    /** See {@link LogObjects#isBehind}. */
+    boolean isBehind() {
+        return logObjects.isBehind();
     }
 
     /** Returns whether there may be more to do at once. */
@@ -164,7 +183,7 @@ final class OpenEpoch {
         boolean isDue = pausedMicros >= pauseMicros;
         boolean wasLarge = pauseMicros > 0;
         if (!publishing.run(() -> publish(wasLarge), nowMicros)) {
-            return isOvertaken;
+            return isVoid();
         }
         if (draft.isPublished()
                 && (Math.abs(nowMicros - published.head().publishedMicros()) > IDLE_MICROS_MAX
@@ -177,7 +196,7 @@ final class OpenEpoch {
             wanted.update(assignment);
         }
         if (!publishing.run(() -> publish(pauses), nowMicros)) {
-            return isOvertaken;
+            return isVoid();
         }
         if (isDue && pauseMicros > 0) {
             pausedMicros = -1;
@@ -212,7 +231,7 @@ final class OpenEpoch {
 
     private boolean run(Task task) throws IOException {
         return switch (task) {
-            case COMPACT -> !merges.stallsCompaction() && compaction.step();
+            case COMPACT -> compaction.step(!merges.stallsCompaction());
             case MERGE -> merges.step();
             case DELETE -> deletions.step();
             case CHECK -> check.step();
@@ -221,11 +240,15 @@ final class OpenEpoch {
         };
     }
 
-    /** Returns false if another archiver has published first. */
+    /**
+     * Returns false if another archiver has published first, or a worker still owes a sorted run.
+     */
     private boolean publish(boolean pauses) throws IOException {
         while (proposed != null || !draft.isPublished()) {
             if (proposed == null) {
-                compaction.store();
+                if (!compaction.store()) {
+                    return false;
+                }
                 if (pauses) {
                     draft.postpone();
                     return true;

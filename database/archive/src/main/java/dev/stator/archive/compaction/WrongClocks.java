@@ -8,17 +8,17 @@ import static dev.stator.protocol.format.TimeRecord.TOLERANCE_MICROS;
 import dev.stator.archive.manifest.ArchivedLog;
 import dev.stator.archive.manifest.Clocks.Reading;
 import dev.stator.archive.manifest.Clocks.Refusal;
+import dev.stator.archive.parts.Outline;
 import dev.stator.protocol.archive.ArchiveStatus.Finding.Kind;
 import dev.stator.protocol.archive.ArchiveStatus.Gap;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.format.ArchiveRecord;
-import dev.stator.protocol.format.ArchiveRecord.ItemVersion;
 import dev.stator.protocol.format.TimeRecord;
 import dev.stator.replication.Invariants;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -71,37 +71,38 @@ final class WrongClocks {
     // ---- Entries and full copies
 
     /**
-     * Returns a new entry's versions, with timestamps above the closed timestamp, so that they
-     * change no restorable time.
+     * Takes new entries, among which no watermark lies. Returns the time to which their timestamps
+     * must be raised so that they change no restorable time, or nothing if they are above the
+     * closed timestamp.
      */
-    List<ItemVersion> take(DraftTable table, DraftLog log, ArchiveRecord.Entry entry) {
-        takeUncertainty(table, log, entry);
+    OptionalLong take(DraftTable table, DraftLog log, Outline.Entries entries) {
+        long lsn = entries.record().lsn();
+        takeUncertainty(table, log, entries.uncertainty(), lsn, lsn - 1);
+        if (!entries.hasVersions()) {
+            return OptionalLong.empty();
+        }
+        long oldest = entries.oldestMicros();
         long created = table.createdMicros() - 2 * TOLERANCE_MICROS;
-        if (created <= draft.nowMicros()
-                && log.clock().refusals.isEmpty()
-                && entry.versions().stream().anyMatch(each -> each.timestampMicros() < created)) {
-            log.add(new ArchivedLog.Watermark(entry.lsn() - 1, created));
+        if (created <= draft.nowMicros() && log.clock().refusals.isEmpty() && oldest < created) {
+            log.add(new ArchivedLog.Watermark(entries.record().firstLsn() - 1, created));
         }
-        long first = log.closedMicros(entry.lsn() - 1) + 1;
-        long oldest = first;
-        for (ItemVersion version : entry.versions()) {
-            oldest = Math.min(oldest, version.timestampMicros());
-            noteTimestamp(
-                    table,
-                    log,
-                    new Reading(entry.lsn(), Math.max(first, version.timestampMicros())));
+        long first = log.closedMicros(lsn - 1) + 1;
+        long highest = Math.max(first, entries.highest().micros());
+        boolean mayAllCount = highest == first || highest >= draft.nowMicros() + TOLERANCE_MICROS;
+        noteTimestamp(
+                table, log, new Reading(mayAllCount ? lsn : entries.highest().lsn(), highest));
+        if (oldest >= first) {
+            return OptionalLong.empty();
         }
-        if (oldest == first) {
-            return entry.versions();
-        }
+        long limit = first - SET_BACK_MICROS_MAX;
         refuse(
                 table,
                 log,
-                entry.lsn(),
-                new Gap(first - oldest <= SET_BACK_MICROS_MAX ? oldest : first, Gap.OPEN));
-        return entry.versions().stream()
-                .map(version -> version.at(Math.max(first, version.timestampMicros())))
-                .toList();
+                lsn,
+                new Gap(
+                        entries.highest().micros() >= limit ? Math.max(oldest, limit) : first,
+                        Gap.OPEN));
+        return OptionalLong.of(first);
     }
 
     void take(DraftTable table, DraftLog log, ArchiveRecord.FullCopyEnd fullCopy) {
@@ -120,14 +121,24 @@ final class WrongClocks {
         }
     }
 
-    private void takeUncertainty(DraftTable table, DraftLog log, ArchiveRecord record) {
-        TimeRecord.UncertainInterval uncertainty = record.timeRecord().uncertainty();
+    private void takeUncertainty(
+            DraftTable table, DraftLog log, ArchiveRecord.Watermark watermark) {
+        takeUncertainty(
+                table, log, watermark.timeRecord().uncertainty(), watermark.lsn(), watermark.lsn());
+    }
+
+    /**
+     * @param passedLsn the watermarks up to it show which times the group had passed by then
+     */
+    private void takeUncertainty(
+            DraftTable table,
+            DraftLog log,
+            TimeRecord.UncertainInterval uncertainty,
+            long lsn,
+            long passedLsn) {
         long from = uncertainty.fromMicros();
         if (uncertainty.isSkipped()) {
-            // Only the watermarks before an entry show which times the group had passed by then.
-            long closedMicros =
-                    log.closedMicros(
-                            record.lsn() - (record instanceof ArchiveRecord.Watermark ? 0 : 1));
+            long closedMicros = log.closedMicros(passedLsn);
             from =
                     Math.max(
                             from,
@@ -136,7 +147,7 @@ final class WrongClocks {
                                     : table.closedTimestampsOfFirst(SIBLINGS_MAX).min().orElse(0)
                                             - AHEAD_BEFORE_MICROS);
         }
-        refuse(table, log, record.lsn(), new Gap(from, uncertainty.toMicros()));
+        refuse(table, log, lsn, new Gap(from, uncertainty.toMicros()));
     }
 
     // ---- Watermarks

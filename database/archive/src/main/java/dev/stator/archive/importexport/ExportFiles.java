@@ -1,5 +1,7 @@
 package dev.stator.archive.importexport;
 
+import static dev.stator.protocol.importexport.ImportExportFailure.FILES_MAX;
+
 import dev.stator.api.rules.Arns;
 import dev.stator.interchange.ExportRecord;
 import dev.stator.interchange.files.ExportLayout;
@@ -11,34 +13,41 @@ import dev.stator.protocol.importexport.ImportExport;
 import dev.stator.protocol.importexport.ImportExportFailure;
 import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobScope;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
- * The objects of one export. A data file's name has its number, its count of records and its
- * checksum. So the manifest follows from a listing of the bucket, a checkpoint needs no entry for
- * each file, and the late write of a deposed worker replaces a file by the same bytes.
+ * The objects of one export. A data file's name has its part if the export is divided, its number,
+ * its count of records and its checksum. So the manifest follows from a listing of the bucket, a
+ * checkpoint needs no entry for each file, and the late write of a deposed worker replaces a file
+ * by the same bytes.
  */
 final class ExportFiles {
-    /** The most data files, which is as many as an import reads. */
-    static final int FILES_MAX = 50_000;
 
     private static final Pattern DATA_FILE =
-            Pattern.compile("(\\d{6})-(\\d{1,18})-([0-9a-f]{32})\\.(json|ion)\\.gz");
+            Pattern.compile("((?:\\d{3}-)?\\d{6})-(\\d{1,18})-([0-9a-f]{32})\\.(json|ion)\\.gz");
 
     private final ImportExport export;
     private final ImportExportSpec.Export spec;
+    private final JobScope scope;
     private final Bucket bucket;
     private final LongSupplier wallMillis;
     private final ExportLayout layout;
@@ -47,7 +56,8 @@ final class ExportFiles {
     /** What the keys of the data files begin with. */
     private final String dataPrefix;
 
-    ExportFiles(ImportExport export, Bucket bucket, LongSupplier wallMillis) {
+    ExportFiles(ImportExport export, JobScope scope, Bucket bucket, LongSupplier wallMillis) {
+        this.scope = scope;
         this.wallMillis = wallMillis;
         this.export = export;
         this.spec = (ImportExportSpec.Export) export.spec();
@@ -59,9 +69,18 @@ final class ExportFiles {
                         : layout.dataFolder(false);
     }
 
-    /** Shows that the bucket can be written, before anything is read. */
+    /**
+     * Shows that the bucket can be written, before anything is read. A part shows that its node has
+     * the same bucket as the one that has divided the export.
+     */
     void begin() throws IOException {
-        bucket.write(layout.startedKey(), new byte[0], spec.sse());
+        if (!(scope instanceof JobScope.Keys)) {
+            bucket.write(layout.startedKey(), new byte[0], spec.sse());
+        } else if (bucket.list(layout.startedKey(), "").isEmpty()) {
+            throw new BucketException(
+                    ImportExportFailure.BUCKET_ERROR,
+                    "The object " + layout.startedKey() + " was deleted while the export ran");
+        }
     }
 
     /** Appends a record's line to the text of a data file. */
@@ -84,23 +103,53 @@ final class ExportFiles {
      * @param number counts from 1
      */
     void writeData(long number, long records, byte[] compressed) throws IOException {
-        if (number > FILES_MAX) {
-            throw new BucketException(
-                    ImportExportFailure.LIMIT_EXCEEDED,
-                    "The export would have more than " + FILES_MAX + " data files");
-        }
+        checkCount(number);
         String md5 = HexFormat.of().formatHex(ExportLayout.md5(compressed).unsafeArray());
         bucket.write(
                 String.format(
                         Locale.ROOT,
-                        "%s%06d-%d-%s.%s.gz",
+                        "%s%s-%d-%s.%s.gz",
                         dataPrefix,
-                        number,
+                        scope instanceof JobScope.Keys keys
+                                ? label(keys.part(), number)
+                                : label(number),
                         records,
                         md5,
                         isIon() ? "ion" : "json"),
                 compressed,
                 spec.sse());
+    }
+
+    private static void checkCount(long files) throws BucketException {
+        if (files > FILES_MAX) {
+            throw new BucketException(
+                    ImportExportFailure.TOO_MANY_FILES.code(),
+                    ImportExportFailure.TOO_MANY_FILES.message());
+        }
+    }
+
+    private static String label(long number) {
+        return String.format(Locale.ROOT, "%06d", number);
+    }
+
+    private static String label(int part, long number) {
+        return String.format(Locale.ROOT, "%03d-%06d", part + 1, number);
+    }
+
+    /**
+     * Returns the beginnings of the data files' names. The empty file of a divided export belongs
+     * to no part.
+     */
+    private Stream<String> labels(long files) {
+        if (scope instanceof JobScope.ExportManifests(List<Long> counts)
+                && counts.stream().anyMatch(count -> count > 0)) {
+            return IntStream.range(0, counts.size())
+                    .boxed()
+                    .flatMap(part ->
+                            LongStream.rangeClosed(1, counts.get(part))
+                                    .mapToObj(number -> label(part, number)));
+        }
+        return LongStream.rangeClosed(1, files).mapToObj(ExportFiles::label);
     }
 
     /** Writes the next object of the manifests, and returns whether it was the last. */
@@ -116,6 +165,7 @@ final class ExportFiles {
 
     /** Fails unless the bucket has all files that were written. */
     private void prepareManifests(JobProgress written) throws IOException {
+        checkCount(written.files().files());
         List<ExportLayout.FileEntry> files = listData(written.files().files());
         if (files.size() != written.files().files()
                 || files.stream().mapToLong(ExportLayout.FileEntry::items).sum()
@@ -157,14 +207,13 @@ final class ExportFiles {
      * with one number, and either is valid.
      */
     private List<ExportLayout.FileEntry> listData(long count) throws IOException {
+        Set<String> wanted = labels(count).collect(Collectors.toCollection(HashSet::new));
         List<ExportLayout.FileEntry> files = new ArrayList<>();
         List<Bucket.Listed> page = bucket.list(dataPrefix, "");
         for (int pages = 0; pages * Bucket.LIST_MAX < 2 * FILES_MAX; pages++) {
             for (Bucket.Listed object : page) {
                 Matcher name = DATA_FILE.matcher(object.key().substring(dataPrefix.length()));
-                if (files.size() < count
-                        && name.matches()
-                        && Integer.parseInt(name.group(1)) == files.size() + 1) {
+                if (name.matches() && wanted.remove(name.group(1))) {
                     files.add(
                             new ExportLayout.FileEntry(
                                     object.key(),

@@ -14,6 +14,7 @@ import dev.stator.protocol.importexport.ImportExport;
 import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobScope;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -44,12 +45,11 @@ final class ExportRecords {
     private boolean needsPresent = true;
     private boolean needsPast = true;
 
-    ExportRecords(ItemSource archive, JobOrder.Export task, JobProgress from) {
+    ExportRecords(ItemSource archive, JobOrder.Export task, JobScope scope, JobProgress from) {
         export = task.importExport();
         spec = (ImportExportSpec.Export) export.spec();
         filter = spec.filter().bindTo(export.table().key());
-        Optional<KeyRange> rest =
-                filter.range().intersect(CursorFeed.rest(from)).filter(range -> !range.isEmpty());
+        Optional<KeyRange> rest = CursorFeed.rest(scope, from).flatMap(filter.range()::intersect);
         present = open(archive, task, Optional.of(export.atMicros()), rest);
         past = open(archive, task, export.fromMicros(), rest);
     }
@@ -59,9 +59,9 @@ final class ExportRecords {
             JobOrder.Export task,
             Optional<Long> micros,
             Optional<KeyRange> range) {
-        return micros.isEmpty() || range.isEmpty()
+        return micros.isEmpty()
                 ? () -> null
-                : new ResumingCursor(archive, task.sourceAt(micros.get()), range.get());
+                : ResumingCursor.of(archive, task.sourceAt(micros.get()), range);
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.stator.archive.jobs.JobRun;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.jobs.FileProgress;
 import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobScope;
 import dev.stator.protocol.jobs.JobWorker;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Writes the records of an export, chunk by chunk. A chunk is one data file, or none if it has no
  * record, and its end is a checkpoint. Where it ends depends only on where it began, so every
  * worker cuts the same chunks.
+ *
+ * <p>The run of a whole export then writes the manifests. Those of a divided one have a run of
+ * their own, which reads no record.
  */
 final class ExportRun implements JobRun {
     /**
@@ -26,7 +30,9 @@ final class ExportRun implements JobRun {
      */
     static final int TEXT_BYTES = 8 << 20;
 
-    /** From this file on, chunks are four times as large. */
+    /**
+     * From this file of an export on, chunks are four times as large. Its parts share the number.
+     */
     private static final int SMALL_FILES = 1_024;
 
     /**
@@ -44,6 +50,7 @@ final class ExportRun implements JobRun {
 
     private final ExportRecords records;
     private final ExportFiles files;
+    private final JobScope scope;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
     private JobProgress progress;
     private @Nullable Chunk chunk;
@@ -72,7 +79,9 @@ final class ExportRun implements JobRun {
         }
     }
 
-    ExportRun(ExportRecords records, ExportFiles files, JobProgress from) {
+    ExportRun(ExportRecords records, ExportFiles files, JobScope scope, JobProgress from) {
+        this.scope = scope;
+        this.hasReadAll = scope instanceof JobScope.ExportManifests;
         this.records = records;
         this.files = files;
         this.progress = from;
@@ -82,7 +91,7 @@ final class ExportRun implements JobRun {
     @Override
     public long step(boolean mayRead) throws IOException {
         if (hasReadAll && chunk == null) {
-            isDone = files.finish(progress);
+            finish();
             return 0;
         }
         Chunk open = chunk == null ? new Chunk(progress.after()) : chunk;
@@ -92,13 +101,28 @@ final class ExportRun implements JobRun {
             add(records.next(), open);
         }
         if (hasReadAll || isFull(open)) {
-            end(open);
+            write(open, open.records > 0 ? 1 : 0);
         }
         return 0;
     }
 
+    /**
+     * Writes the next object that follows the data. An export without records gets one empty file.
+     */
+    private void finish() throws IOException {
+        long count = progress.files().files();
+        if (scope instanceof JobScope.Keys) {
+            isDone = true;
+        } else if (count == 0) {
+            write(new Chunk(progress.after()), 1);
+        } else {
+            isDone = files.finish(progress);
+        }
+    }
+
     private boolean isFull(Chunk open) {
-        long bytes = progress.files().files() < SMALL_FILES ? TEXT_BYTES : 4L * TEXT_BYTES;
+        int parts = scope instanceof JobScope.Keys keys ? keys.parts() : 1;
+        long bytes = progress.files().files() < SMALL_FILES / parts ? TEXT_BYTES : 4L * TEXT_BYTES;
         return open.textBytes >= bytes || open.readBytes >= READ_FACTOR * bytes;
     }
 
@@ -119,14 +143,11 @@ final class ExportRun implements JobRun {
         }
     }
 
-    /**
-     * Writes a chunk and advances the checkpoint. An export without records gets one empty file.
-     */
-    private void end(Chunk open) throws IOException {
+    /** Writes a chunk as one file or none, and advances the checkpoint. */
+    private void write(Chunk open, int newFiles) throws IOException {
         open.text.close();
-        long count = progress.files().files();
-        if (open.records > 0 || (hasReadAll && count == 0)) {
-            count++;
+        long count = progress.files().files() + newFiles;
+        if (newFiles > 0) {
             files.writeData(count, open.records, open.compressed.toByteArray());
         }
         progress =

@@ -1,5 +1,7 @@
 package dev.stator.archive.importexport;
 
+import static dev.stator.protocol.jobs.FileProgress.ERRORS_MAX;
+
 import dev.stator.api.rules.IndexKeyRules;
 import dev.stator.archive.jobs.Loader;
 import dev.stator.interchange.BadRecordException;
@@ -12,11 +14,11 @@ import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.protocol.importexport.ImportExport;
 import dev.stator.protocol.importexport.ImportExportFailure;
-import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.FileProgress;
 import dev.stator.protocol.jobs.FileProgress.Position;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobScope;
 import dev.stator.protocol.jobs.LoadPort.Row;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -36,11 +38,6 @@ import org.slf4j.LoggerFactory;
  * parsed ends its object.
  */
 final class ImportFeed implements Loader.Feed {
-    /** The quota of DynamoDB. */
-    static final int OBJECTS_MAX = 50_000;
-
-    /** An import stops reading at this many errors. */
-    static final int ERRORS_MAX = 100_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ImportFeed.class);
     private static final int ERRORS_LOGGED_MAX = 100;
@@ -57,6 +54,11 @@ final class ImportFeed implements Loader.Feed {
 
     private final ImportExport importExport;
     private final Bucket bucket;
+    private final ImportObjects objects;
+
+    /** The last object of a part; null for a whole import. */
+    private final @Nullable String lastKey;
+
     private final boolean storesChecksums;
     private final Deque<Bucket.Listed> listed = new ArrayDeque<>();
     private boolean hasListedAll;
@@ -89,10 +91,13 @@ final class ImportFeed implements Loader.Feed {
     /** How many records of its first object this feed has to skip. */
     private long skipped;
 
-    ImportFeed(JobOrder.Import order, Bucket bucket, JobProgress from) throws IOException {
+    ImportFeed(JobOrder.Import order, JobScope scope, Bucket bucket, JobProgress from)
+            throws IOException {
         this.importExport = order.importExport();
         this.storesChecksums = order.storesChecksums();
         this.bucket = bucket;
+        objects = new ImportObjects(importExport.spec(), bucket);
+        lastKey = scope instanceof JobScope.ObjectsUpTo(String key) ? key : null;
         items = from.items();
         sizeBytes = from.sizeBytes();
         files = from.files().files();
@@ -104,12 +109,12 @@ final class ImportFeed implements Loader.Feed {
         firstTextBytes = textBytes;
         String key = position.key();
         Optional<Bucket.Listed> first;
-        if (key.isEmpty()) {
+        if (key.isEmpty() && lastKey == null) {
             position = Position.START;
             summedKey = "";
         }
         if (position.records() == FileProgress.ALL_RECORDS) {
-            first = page(key).stream().filter(object -> object.sizeBytes() > 0).findFirst();
+            first = objects.page(key).stream().filter(object -> object.sizeBytes() > 0).findFirst();
         } else {
             first = bucket.find(key).filter(object -> ObjectBytes.isOf(object, position));
             open(first.orElseThrow(() -> BucketException.changed(key)));
@@ -121,18 +126,6 @@ final class ImportFeed implements Loader.Feed {
         }
     }
 
-    private List<Bucket.Listed> page(String after) throws IOException {
-        String prefix = importExport.spec().path().keyPrefix();
-        List<Bucket.Listed> page = bucket.list(prefix, after);
-        if (importExport.spec() instanceof ImportExportSpec.ObjectImport
-                && page.stream().anyMatch(object -> !object.key().equals(prefix))) {
-            throw new BucketException(
-                    ImportExportFailure.ACCESS_DENIED,
-                    "Other objects have the prefix too, but the caller's policies allow s3:GetObject only on the object whose key is the prefix");
-        }
-        return page;
-    }
-
     /** Returns whether {@link #fetch} must succeed before there is another row. */
     boolean needsFetch() {
         return !hasFetchedAll && errors < ERRORS_MAX && (open == null || open.bytes().needsFetch());
@@ -141,7 +134,7 @@ final class ImportFeed implements Loader.Feed {
     /** Makes the next call to the bucket. It can be retried after a failure. */
     void fetch() throws IOException {
         if (summedKey != null) {
-            sum(page(summedKey));
+            sum(objects.page(summedKey));
             return;
         }
         if (open == null) {
@@ -154,7 +147,7 @@ final class ImportFeed implements Loader.Feed {
 
     private void sum(List<Bucket.Listed> page) throws BucketException {
         summedObjects += page.size();
-        checkCount(summedObjects);
+        ImportObjects.checkCount(summedObjects);
         if (summedObjects == 0 && importExport.spec().path().hasExtraSlashes()) {
             // The bucket may have keys with exactly those slashes, so an empty table could be
             // wrong.
@@ -166,14 +159,6 @@ final class ImportFeed implements Loader.Feed {
         position =
                 new Position("", "", FileProgress.ALL_RECORDS, 0, 0, position.bytesTotal() + bytes);
         summedKey = page.size() < Bucket.LIST_MAX ? null : page.getLast().key();
-    }
-
-    private static void checkCount(long objects) throws BucketException {
-        if (objects > OBJECTS_MAX) {
-            throw new BucketException(
-                    ImportExportFailure.LIMIT_EXCEEDED,
-                    "The prefix has more than " + OBJECTS_MAX + " objects");
-        }
     }
 
     private void open(Bucket.Listed object) {
@@ -216,13 +201,15 @@ final class ImportFeed implements Loader.Feed {
     }
 
     private void openNext() throws IOException {
-        if (listed.isEmpty() && !hasListedAll) {
-            listed.addAll(page(position.key()));
+        boolean isPartDone = position.key().equals(lastKey);
+        if (listed.isEmpty() && !hasListedAll && !isPartDone) {
+            listed.addAll(objects.page(position.key()));
             hasListedAll = listed.size() < Bucket.LIST_MAX;
         }
-        Bucket.Listed object = listed.poll();
+        Bucket.Listed object = isPartDone ? null : listed.poll();
         if (object == null) {
-            if (position.bytesBefore() < position.bytesTotal()) {
+            if (position.bytesBefore() < position.bytesTotal()
+                    || (lastKey != null && !isPartDone)) {
                 throw new BucketException(
                         ImportExportFailure.BUCKET_ERROR,
                         "Objects were deleted or replaced while the import ran");
@@ -230,7 +217,7 @@ final class ImportFeed implements Loader.Feed {
             hasFetchedAll = true;
             return;
         }
-        checkCount(files + 1);
+        ImportObjects.checkCount(files + 1);
         position =
                 new Position(
                         object.key(),

@@ -8,9 +8,12 @@ import dev.stator.archive.read.ArchivedItems;
 import dev.stator.archive.read.NotRestorableException;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.jobs.JobScope;
 import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +46,17 @@ public final class ArchiveSource implements ItemSource {
                     ? null
                     : new Entry(next.key(), StoredItem.parse(next.item().unsafeArray()));
         };
+    }
+
+    @Override
+    public List<PlacementKey> cuts(
+            RestorePoint restorePoint, KeyRange range, JobScope.Dividing bounds)
+            throws IOException {
+        ArchiveReader reader = new ArchiveReader(epochs.apply(restorePoint.epoch()), memoryBytes);
+        // A job that waits for its point in time must not be divided by an earlier manifest.
+        var _ = read(() -> reader.at(restorePoint.table(), range, restorePoint.atMicros()));
+        return TableCuts.of(
+                reader.excerpt().manifest().sortedRuns(), restorePoint.table(), range, bounds);
     }
 
     /** Runs a read, and turns permanent failures into an {@link ItemsLostException}. */

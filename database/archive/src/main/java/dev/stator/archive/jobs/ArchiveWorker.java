@@ -6,6 +6,7 @@ import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobScope;
 import dev.stator.protocol.jobs.JobWorker;
 import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
@@ -280,15 +281,19 @@ public final class ArchiveWorker implements JobWorker {
         return taken < concurrency.slots() && own < concurrency.slots() - 1;
     }
 
-    private JobRun open(JobOrder.Task task, JobProgress from, JobRun.Context own)
+    private JobRun open(JobOrder.Task task, JobScope scope, JobProgress from, JobRun.Context own)
             throws IOException {
-        if (task instanceof JobOrder.Load(RestorePoint restorePoint, TableId target)) {
-            return new Loader(
-                    own,
-                    target,
-                    new CursorFeed(
-                            new ResumingCursor(source, restorePoint, CursorFeed.rest(from)), from));
+        if (!(task instanceof JobOrder.Load(RestorePoint restorePoint, TableId target))) {
+            return others.open(task, scope, from, own);
         }
-        return others.open(task, from, own);
+        if (scope instanceof JobScope.Dividing bounds) {
+            return Division.ofKeys(source, restorePoint, KeyRange.ALL, bounds);
+        }
+        return new Loader(
+                own,
+                target,
+                new CursorFeed(
+                        ResumingCursor.of(source, restorePoint, CursorFeed.rest(scope, from)),
+                        from));
     }
 }

@@ -8,6 +8,7 @@ import dev.stator.protocol.jobs.JobWorker.State;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -194,7 +195,7 @@ final class AssignedJob {
         hasFailed = false;
         try {
             if (run == null) {
-                run = opener.open(order.task(), report.progress(), context);
+                run = opener.open(order.task(), order.scope(), report.progress(), context);
                 workedNanos = nowNanos() - STUCK_NANOS;
                 return;
             }
@@ -227,7 +228,9 @@ final class AssignedJob {
             isStalled = false;
             losses = 0;
         }
-        report = new Report(order.id(), state, progress, reason);
+        report =
+                new Report(
+                        order.id(), state, progress, reason, run == null ? List.of() : run.parts());
     }
 
     static String reasonOf(Exception e) {

@@ -2,6 +2,7 @@ package dev.stator.archive.jobs;
 
 import dev.stator.model.key.KeyRange;
 import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobScope;
 import dev.stator.protocol.jobs.LoadPort.Row;
 import java.io.IOException;
 import java.util.Optional;
@@ -23,9 +24,12 @@ public final class CursorFeed implements Loader.Feed {
         this.progress = from;
     }
 
-    /** Returns the keys that follow a checkpoint. */
-    public static KeyRange rest(JobProgress from) {
-        return from.after().map(key -> new KeyRange(key.next(), null)).orElse(KeyRange.ALL);
+    /** Returns the keys of a scope that follow a checkpoint, if there are any. */
+    public static Optional<KeyRange> rest(JobScope scope, JobProgress from) {
+        return from.after()
+                .map(key -> new KeyRange(key.next(), null))
+                .orElse(KeyRange.ALL)
+                .intersect(scope instanceof JobScope.Keys keys ? keys.range() : KeyRange.ALL);
     }
 
     @Override

@@ -3,8 +3,10 @@ package dev.stator.archive.jobs;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.format.StoredItem;
+import dev.stator.protocol.jobs.JobScope;
 import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,4 +53,15 @@ public interface ItemSource {
      *     an {@link ItemsLostException}
      */
     Cursor open(RestorePoint restorePoint, KeyRange range) throws IOException;
+
+    /**
+     * Returns rising keys that cut a range into parts of about equal size; none if it is small.
+     *
+     * @throws IOException as {@link #open} does
+     */
+    default List<PlacementKey> cuts(
+            RestorePoint restorePoint, KeyRange range, JobScope.Dividing bounds)
+            throws IOException {
+        return List.of();
+    }
 }

@@ -1,10 +1,13 @@
 package dev.stator.archive.jobs;
 
 import dev.stator.protocol.jobs.JobOrder;
+import dev.stator.protocol.jobs.JobPart;
 import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobScope;
 import dev.stator.protocol.jobs.JobWorker;
 import dev.stator.protocol.jobs.LoadPort;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /** The work on one job during one turn, from a checkpoint on. One thread uses it at a time. */
@@ -27,7 +30,8 @@ public interface JobRun extends AutoCloseable {
          *
          * @throws IOException as {@link JobRun#step} does
          */
-        JobRun open(JobOrder.Task task, JobProgress from, Context context) throws IOException;
+        JobRun open(JobOrder.Task task, JobScope scope, JobProgress from, Context context)
+                throws IOException;
     }
 
     /**
@@ -47,6 +51,11 @@ public interface JobRun extends AutoCloseable {
 
     /** Returns why the job waits or has failed; otherwise nothing. */
     String reason();
+
+    /** Returns the result of {@link JobScope.Dividing}. */
+    default List<JobPart> parts() {
+        return List.of();
+    }
 
     /** Returns whether no work is lost if the run ends now. */
     boolean isDrained();

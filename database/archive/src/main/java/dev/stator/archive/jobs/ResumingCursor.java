@@ -6,6 +6,7 @@ import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A cursor that its first read opens, and whose read can be retried after any failure. */
@@ -23,7 +24,15 @@ public final class ResumingCursor implements ItemSource.Cursor {
     private @Nullable PlacementKey last;
     private int failures;
 
-    public ResumingCursor(ItemSource source, RestorePoint restorePoint, KeyRange range) {
+    /** Returns a cursor over a range, which has no items if the range is absent or empty. */
+    public static ItemSource.Cursor of(
+            ItemSource source, RestorePoint restorePoint, Optional<KeyRange> range) {
+        return range.isEmpty() || range.get().isEmpty()
+                ? () -> null
+                : new ResumingCursor(source, restorePoint, range.get());
+    }
+
+    private ResumingCursor(ItemSource source, RestorePoint restorePoint, KeyRange range) {
         this.source = source;
         this.restorePoint = restorePoint;
         this.range = range;

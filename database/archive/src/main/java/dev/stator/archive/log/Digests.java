@@ -17,8 +17,7 @@ public final class Digests {
     private static final long SECONDS_MAX = 0xFFFF_FFFFL;
     private static final long MIX = 0x9E3779B97F4A7C15L;
 
-    /** The digest of no entry. */
-    public static final long NONE = SECONDS_MAX;
+    private static final long INTERVAL_SECONDS = 32;
 
     private Digests() {}
 
@@ -28,9 +27,41 @@ public final class Digests {
     }
 
     /** Returns the digest of some entries and the one after them. */
-    public static long join(long before, long next) {
+    private static long join(long before, long next) {
         return ((before & ~SECONDS_MAX) * MIX + (next & ~SECONDS_MAX))
                 | Math.min(before & SECONDS_MAX, next & SECONDS_MAX);
+    }
+
+    /**
+     * Returns the record that stands for the entries of two, of which the second follows the first.
+     */
+    public static EntriesDigest join(EntriesDigest before, EntriesDigest next) {
+        long shifted = before.digest() & ~SECONDS_MAX;
+        long factor = MIX;
+        for (int left = next.entries() - 1; left > 0; left >>= 1, factor *= factor) {
+            shifted *= (left & 1) == 0 ? 1 : factor;
+        }
+        long digest = join(shifted | (before.digest() & SECONDS_MAX), next.digest());
+        return new EntriesDigest(
+                before.group(),
+                before.table(),
+                next.lsn(),
+                before.entries() + next.entries(),
+                digest);
+    }
+
+    /**
+     * Returns whether an entry belongs into one digest with those before it. A digest ends where
+     * the timestamps enter another interval of 32 s. So the digests of all replicas have ends in
+     * common, at which they can be compared.
+     */
+    public static boolean continues(EntriesDigest before, EntriesDigest next) {
+        long earlier = before.digest() & SECONDS_MAX;
+        long later = next.digest() & SECONDS_MAX;
+        return before.lsn() + 1 == next.firstLsn()
+                && (earlier == SECONDS_MAX
+                        || later == SECONDS_MAX
+                        || earlier / INTERVAL_SECONDS == later / INTERVAL_SECONDS);
     }
 
     /** Returns a time that is not above any timestamp of the entries. */

@@ -4,6 +4,7 @@ import dev.stator.archive.manifest.Sharing.Order;
 import dev.stator.archive.objects.ObjectStore;
 import dev.stator.archive.sortedrun.Damage;
 import dev.stator.archive.sortedrun.SortedRun;
+import dev.stator.archive.sortedrun.SortedRunRange;
 import dev.stator.model.codec.BinaryReader;
 import dev.stator.model.codec.BinaryWriter;
 import dev.stator.model.codec.MalformedEncodingException;
@@ -32,7 +33,7 @@ import java.util.function.Supplier;
  * copies have eight bytes. A list, a key or a text has its length first; what may be absent has a
  * byte 0 or 1.
  */
-final class ManifestCodec {
+public final class ManifestCodec {
     /** A kind's code is its index in this list. */
     private static final List<Kind> KINDS =
             List.of(
@@ -52,6 +53,24 @@ final class ManifestCodec {
 
     private ManifestCodec(int version) {
         this.version = version;
+    }
+
+    /** Writes a sorted run as a manifest of version 2 has it. */
+    public static void writeSortedRun(BinaryWriter out, SortedRun sortedRun) {
+        new ManifestCodec(2).write(out, sortedRun);
+    }
+
+    public static SortedRun readSortedRun(BinaryReader in) {
+        return new ManifestCodec(2).sortedRun(in);
+    }
+
+    /** Writes a table as a manifest of version 2 has it. */
+    public static void writeTable(BinaryWriter out, TableHistory table) {
+        new ManifestCodec(2).write(out, table);
+    }
+
+    public static TableHistory readTable(BinaryReader in) {
+        return new ManifestCodec(2).table(in);
     }
 
     static byte[] encode(Manifest manifest) {
@@ -226,7 +245,7 @@ final class ManifestCodec {
         return new Damage(
                 in.readBoolean(),
                 in.readString(),
-                list(in, () -> new Damage.Keys(in.readBytes(), in.readBytes())));
+                list(in, () -> new SortedRunRange(in.readBytes(), in.readBytes())));
     }
 
     private static void write(BinaryWriter out, DamageGap gap) {

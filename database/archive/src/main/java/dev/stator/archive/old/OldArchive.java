@@ -210,6 +210,9 @@ public final class OldArchive implements AutoCloseable {
     public void step(long nowMicros) throws IOException {
         if (mustLoad) {
             load();
+        } else if (compaction != null && compaction.isVoid()) {
+            compactions += isOvertaken() ? 1 : 0;
+            mustLoad = true;
         } else if (!unchecked.isEmpty()) {
             checkNextFile();
         } else if (compaction == null && !isCurrent) {
@@ -323,6 +326,12 @@ public final class OldArchive implements AutoCloseable {
                 .anyMatch(incarnation -> incarnation.incarnation() == name.incarnation());
     }
 
+    /** Returns whether a running archiver has published since the last load. */
+    private boolean isOvertaken() throws IOException {
+        return new Manifests(stored).numbersAbove(published.head().number()).size()
+                > manifestDamage.size();
+    }
+
     private void finish(FinalCompaction done) throws IOException {
         Manifest manifest = done.finish();
         List<Finding> findings =
@@ -335,9 +344,7 @@ public final class OldArchive implements AutoCloseable {
                 compactions < COMPACTIONS_MAX
                         && done.uncompacted() > 0
                         && findings.stream().anyMatch(this::isNew);
-        if (mayBeOvertaken
-                && new Manifests(stored).numbersAbove(published.head().number()).size()
-                        > manifestDamage.size()) {
+        if (mayBeOvertaken && isOvertaken()) {
             compactions++;
             mustLoad = true;
             return;

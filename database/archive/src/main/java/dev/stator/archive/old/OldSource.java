@@ -2,11 +2,16 @@ package dev.stator.archive.old;
 
 import dev.stator.archive.jobs.ArchiveSource;
 import dev.stator.archive.jobs.ItemSource;
+import dev.stator.archive.jobs.TableCuts;
+import dev.stator.archive.manifest.Manifest;
 import dev.stator.archive.read.NotRestorableException;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.model.key.KeyRange;
+import dev.stator.model.key.PlacementKey;
+import dev.stator.protocol.jobs.JobScope;
 import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
+import java.util.List;
 
 /** Reads the items of jobs from old archives, and delegates reads of the cluster's own archive. */
 public final class OldSource implements ItemSource {
@@ -44,6 +49,18 @@ public final class OldSource implements ItemSource {
                 throw classify(e, archive);
             }
         };
+    }
+
+    @Override
+    public List<PlacementKey> cuts(
+            RestorePoint restorePoint, KeyRange range, JobScope.Dividing bounds)
+            throws IOException {
+        if (restorePoint.old().isEmpty()) {
+            return own.cuts(restorePoint, range, bounds);
+        }
+        Manifest manifest =
+                archives.viewed(restorePoint.old().get()).view().orElseThrow().manifest();
+        return TableCuts.of(manifest.sortedRuns(), restorePoint.table(), range, bounds);
     }
 
     /**

@@ -1,8 +1,6 @@
 package dev.stator.archive.sortedrun;
 
 import dev.stator.model.Bytes;
-import dev.stator.model.key.PlacementKey;
-import dev.stator.model.table.TableId;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,9 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MergingCursor {
     private static final int READ_AHEAD_BYTES_MAX = 2 << 20;
-
-    /** Above every key: no table has the highest id. */
-    private static final Bytes END = SortedRunKey.of(new TableId(-1), PlacementKey.FIRST);
 
     private final PriorityQueue<SortedRunCursor> waiting =
             new PriorityQueue<>(MergingCursor::compare);
@@ -44,11 +39,6 @@ public final class MergingCursor {
                                 readAheadBytes / Math.max(1, sortedRuns.size()));
         sortedRuns.forEach(
                 sortedRun -> spent.add(new SortedRunCursor(epoch, sortedRun, from, end, each)));
-    }
-
-    /** Reads all keys. */
-    public MergingCursor(Epoch epoch, List<SortedRun> sortedRuns, long readAheadBytes) {
-        this(epoch, sortedRuns, Bytes.EMPTY, END, readAheadBytes);
     }
 
     private static int compare(SortedRunCursor a, SortedRunCursor b) {

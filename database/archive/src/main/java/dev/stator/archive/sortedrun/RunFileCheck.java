@@ -23,9 +23,9 @@ public final class RunFileCheck {
     private final BlockSeal seal;
     private final String name;
     private final SortedRun.RunFile file;
-    private final Damage.Keys keys;
+    private final SortedRunRange keys;
     private final List<RunFileFormat.Block> blocks = new ArrayList<>();
-    private final List<Damage.Keys> lost = new ArrayList<>();
+    private final List<SortedRunRange> lost = new ArrayList<>();
     private byte[] bytes = {};
     private @Nullable IOException failure;
 
@@ -159,7 +159,7 @@ public final class RunFileCheck {
                 boolean beginsTable =
                         !file.tables().isEmpty() && !SortedRunKey.table(before).equals(table);
                 lose(
-                        Damage.Keys.between(
+                        SortedRunRange.between(
                                 beginsTable ? SortedRunKey.of(table, PlacementKey.FIRST) : before,
                                 block.lastKey()));
             }
@@ -167,9 +167,9 @@ public final class RunFileCheck {
         }
     }
 
-    private void lose(Damage.Keys more) {
+    private void lose(SortedRunRange more) {
         boolean adjoins = !lost.isEmpty() && lost.getLast().overlaps(more.from(), more.end());
-        lost.add(adjoins ? new Damage.Keys(lost.removeLast().from(), more.end()) : more);
+        lost.add(adjoins ? new SortedRunRange(lost.removeLast().from(), more.end()) : more);
     }
 
     /**
@@ -183,7 +183,7 @@ public final class RunFileCheck {
             try {
                 last = lastKeyOf(new BinaryReader(open(offset, offset + length)));
             } catch (DamagedObjectException | MalformedEncodingException _) {
-                lose(Damage.Keys.between(last, file.lastBound()));
+                lose(SortedRunRange.between(last, file.lastBound()));
                 return;
             }
             blocks.add(new RunFileFormat.Block(offset, length, last));

@@ -4,9 +4,12 @@ import dev.stator.model.Bytes;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.model.table.TableId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Describes an immutable sorted sequence of item versions. They are sorted by {@link SortedRunKey},
@@ -76,7 +79,7 @@ public record SortedRun(Id id, Bytes firstBound, List<RunFile> files, long check
         }
 
         /** Returns whether the keys are known to be lost. */
-        public boolean hasLost(Damage.Keys keys) {
+        public boolean hasLost(SortedRunRange keys) {
             return damage.stream()
                     .flatMap(known -> known.lost().stream())
                     .anyMatch(lost -> lost.contains(keys));
@@ -92,13 +95,68 @@ public record SortedRun(Id id, Bytes firstBound, List<RunFile> files, long check
     }
 
     /** Returns a range that has all keys of the run file at an index. */
-    public Damage.Keys keysOf(int index) {
+    public SortedRunRange keysOf(int index) {
         Bytes lowest = index == 0 ? firstBound : files.get(index - 1).lastBound();
         SortedMap<TableId, Long> tables = files.get(index).tables();
         if (!tables.isEmpty() && !SortedRunKey.table(lowest).equals(tables.firstKey())) {
             lowest = SortedRunKey.of(tables.firstKey(), PlacementKey.FIRST);
         }
-        return Damage.Keys.between(lowest, files.get(index).lastBound());
+        return SortedRunRange.between(lowest, files.get(index).lastBound());
+    }
+
+    /**
+     * Returns the run files from one index up to another, which is excluded, with the keys that
+     * they have here.
+     */
+    public SortedRun slice(int from, int to) {
+        return new SortedRun(
+                id,
+                from == 0 ? firstBound : files.get(from - 1).lastBound(),
+                files.subList(from, to),
+                checkedMicros);
+    }
+
+    /** Returns the run files that may have keys of a range. */
+    public SortedRun slice(SortedRunRange keys) {
+        int from = 0;
+        for (int high = files.size(); from < high; ) {
+            int middle = (from + high) >>> 1;
+            if (keysOf(middle).end().compareTo(keys.from()) <= 0) {
+                from = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        int to = from;
+        while (to < files.size() && keysOf(to).overlaps(keys.from(), keys.end())) {
+            to++;
+        }
+        return slice(from, to);
+    }
+
+    /**
+     * Returns rising keys that cut some sorted runs into ranges of about a size. No cut parts the
+     * versions of a key.
+     */
+    public static List<Bytes> cutsOf(List<SortedRun> sortedRuns, long rangeBytes) {
+        List<RunFile> files =
+                sortedRuns.stream()
+                        .flatMap(sortedRun -> sortedRun.files().stream())
+                        .sorted(Comparator.comparing(RunFile::lastBound))
+                        .toList();
+        long leftBytes = files.stream().mapToLong(RunFile::sizeBytes).sum();
+        long bytes = 0;
+        SortedSet<Bytes> cuts = new TreeSet<>();
+        for (RunFile file : files) {
+            bytes += file.sizeBytes();
+            leftBytes -= file.sizeBytes();
+
+            if (bytes >= rangeBytes && leftBytes >= rangeBytes / 2) {
+                cuts.add(SortedRunKey.above(file.lastBound()));
+                bytes = 0;
+            }
+        }
+        return List.copyOf(cuts);
     }
 
     public boolean isDamaged() {

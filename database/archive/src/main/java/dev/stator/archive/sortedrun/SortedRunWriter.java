@@ -31,7 +31,7 @@ public final class SortedRunWriter {
     private static final int INDEX_BYTES = 256 << 10;
 
     private final Epoch epoch;
-    private final SortedRun.Id id;
+    private final Names names;
     private final int fileBytes;
     private final boolean separatesTables;
     private final List<SortedRun.RunFile> files = new ArrayList<>();
@@ -50,16 +50,28 @@ public final class SortedRunWriter {
     private record FinishedFile(SortedRun.RunFile file, Bytes bytes) {}
 
     /**
+     * The run files that one writer may create. Several writers of a sorted run have different
+     * numbers.
+     *
+     * @param endFile the first number that it must not use
+     */
+    public record Names(SortedRun.Id sortedRun, int firstFile, int endFile) {
+        public static Names all(SortedRun.Id sortedRun) {
+            return new Names(sortedRun, 0, Integer.MAX_VALUE);
+        }
+    }
+
+    /**
      * Begins a sorted run.
      *
      * @param level the feature level in force
      */
-    public SortedRunWriter(Epoch epoch, SortedRun.Id id, int fileBytes, int level) {
+    public SortedRunWriter(Epoch epoch, Names names, int fileBytes, int level) {
         this.separatesTables = level >= FeatureLevel.MANIFESTS_2;
         this.epoch = epoch;
-        this.id = id;
+        this.names = names;
         this.fileBytes = fileBytes;
-        this.name = epoch.nameOf(id, 0);
+        this.name = epoch.nameOf(names.sortedRun(), names.firstFile());
     }
 
     /**
@@ -158,7 +170,7 @@ public final class SortedRunWriter {
         }
         for (; !finished.isEmpty(); finished.removeFirst()) {
             FinishedFile next = finished.getFirst();
-            String first = epoch.nameOf(id, next.file().number());
+            String first = epoch.nameOf(names.sortedRun(), next.file().number());
             for (String each :
                     next.file().hasCopy() ? List.of(first, first + Epoch.COPY) : List.of(first)) {
                 if (!epoch.store().create(each, next.bytes().unsafeArray())) {
@@ -189,11 +201,14 @@ public final class SortedRunWriter {
             sealBlock();
         }
         if (file.size() > 0) {
+            int number = names.firstFile() + files.size();
+            Invariants.check(
+                    number < names.endFile(), "a writer creates only its own files", names, number);
             int indexOffset = file.size();
             append(index);
             files.add(
                     new SortedRun.RunFile(
-                            files.size(),
+                            number,
                             SortedRunKey.bound(lastKey),
                             indexOffset,
                             file.size(),
@@ -204,14 +219,20 @@ public final class SortedRunWriter {
             file.reset();
             oldestMicros = Long.MAX_VALUE;
             tables = new TreeMap<>();
-            name = epoch.nameOf(id, files.size());
+            name = epoch.nameOf(names.sortedRun(), number + 1);
         }
     }
 
-    /** Stores the last file. A sorted run without versions has no files. */
-    public SortedRun finish(long checkedMicros) throws IOException {
+    /**
+     * Stores the last file, and returns all. The result has no time of its check yet, and is empty
+     * without versions.
+     */
+    public Optional<SortedRun> finish() throws IOException {
         finishFile();
         flush();
-        return new SortedRun(id, SortedRunKey.bound(firstKey), files, checkedMicros);
+        return files.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new SortedRun(names.sortedRun(), SortedRunKey.bound(firstKey), files, 0));
     }
 }

@@ -55,12 +55,8 @@ final class HeldCopies {
             List<EntriesDigest> known =
                     ranges.computeIfAbsent(entry.group(), _ -> new ArrayList<>());
             EntriesDigest next = Digests.recordOf(entry);
-            if (!known.isEmpty() && known.getLast().lsn() + 1 == entry.lsn()) {
-                EntriesDigest last = known.removeLast();
-                long digest = Digests.join(last.digest(), next.digest());
-                next =
-                        new EntriesDigest(
-                                last.group(), last.table(), next.lsn(), last.entries() + 1, digest);
+            if (!known.isEmpty() && Digests.continues(known.getLast(), next)) {
+                next = Digests.join(known.removeLast(), next);
             }
             known.add(next);
             neededEntries++;

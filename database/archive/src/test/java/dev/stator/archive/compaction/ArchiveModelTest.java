@@ -11,6 +11,7 @@ import dev.stator.archive.read.ArchivedItems;
 import dev.stator.archive.read.NotRestorableException;
 import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.archive.sortedrun.MergingCursor;
+import dev.stator.archive.sortedrun.SortedRunRange;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -42,9 +43,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random histories of tables, replicas and the store against {@link ModelTable}. Whatever a reader
- * gives must be right, and whatever a window or a pin promises it must give. In the end every table
- * is restorable again, and the store has nothing but what the manifest names.
+ * Random histories of tables, replicas, workers and the store against {@link ModelTable}. Whatever
+ * a reader gives must be right, and whatever a window or a pin promises it must give. In the end
+ * every table is restorable again, and the store has nothing but what the manifest names.
  */
 @Tag("slow")
 class ArchiveModelTest {
@@ -120,7 +121,10 @@ class ArchiveModelTest {
                                     (3 + random.nextInt(40)) * SECOND,
                                     random.nextInt(3) * SECOND,
                                     0,
-                                    seed % 3 == 0 ? 1 : Manifests.SECTION_GROUPS));
+                                    seed % 3 == 0 ? 1 : Manifests.SECTION_GROUPS,
+                                    false));
+            archive.workers.count = Math.floorMod(seed >> 8, 4);
+            archive.workers.lossRate = Math.floorMod(seed >> 10, 3) * 0.1;
             for (int node = 0; node < TestArchive.NODES; node++) {
                 spools.add(new ArrayDeque<>());
             }
@@ -403,6 +407,10 @@ class ArchiveModelTest {
             double rate = archive.store.failureRate;
             archive.store.failureRate = 0;
             ArchiveStatus status = archive.drainAfter(SECOND);
+            // The log object of an owed sorted run may be lost.
+            for (int reads = 0; reads < Epoch.READS && !status.lastError().isEmpty(); reads++) {
+                status = archive.drainAfter(SECOND);
+            }
             archive.store.failureRate = rate;
             return status;
         }
@@ -521,6 +529,7 @@ class ArchiveModelTest {
 
         private void endFaults() throws IOException {
             archive.store.failureRate = 0;
+            archive.workers.lossRate = 0;
             archive.pins.clear();
             // The archiver would wait for each of these for longer than the rounds below take.
             originals.keySet().removeIf(name -> !name.contains("/logs/"));
@@ -584,6 +593,8 @@ class ArchiveModelTest {
                     new MergingCursor(
                             archive.epoch(),
                             manifests.read(status.manifest().number()).sortedRuns(),
+                            SortedRunRange.ALL.from(),
+                            SortedRunRange.ALL.end(),
                             0);
             int count = 0;
             while (versions.next() != null) {

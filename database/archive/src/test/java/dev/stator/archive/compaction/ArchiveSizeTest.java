@@ -62,7 +62,8 @@ class ArchiveSizeTest {
 
         ArchiveStatus status = archive.drain();
 
-        assertThat(store.requests - before).isLessThan(15);
+        // The outlines of 60,000 records take four sorts.
+        assertThat(store.requests - before).isLessThan(60);
         assertThat(status.windowOf(table).orElseThrow().latestMicros())
                 .isEqualTo(archive.nowMicros - groups + 1);
         assertThat(store.all(new Manifests(archive.epoch()).prefix()).getLast().sizeBytes())

@@ -229,8 +229,8 @@ class ArchiverTest {
         ArchiveRecord.Entry second = log.put(2, "c");
         archive.upload(0, first, second, log.watermark());
         archive.drain();
-        long right = Digests.join(Digests.of(first), Digests.of(second));
-        long wrong = Digests.join(Digests.of(first), Digests.of(first));
+        long right = Digests.join(Digests.recordOf(first), Digests.recordOf(second)).digest();
+        long wrong = Digests.join(Digests.recordOf(first), Digests.recordOf(first)).digest();
 
         archive.upload(1, new ArchiveRecord.EntriesDigest(log.group, log.table, log.lsn, 2, right));
         assertThat(archive.drain().findings()).isEmpty();

@@ -73,7 +73,7 @@ class LargeManifestTest {
         compactAndMergeWithinThePause();
         ArchiveStatus status = archive.drain();
         assertThat(status.manifest().number()).isEqualTo(number + 1);
-        assertThat(status.manifest().sortedRuns()).isLessThan(6);
+        assertThat(status.manifest().sortedRuns()).as("of eleven").isLessThanOrEqualTo(6);
         assertThat(log.textsAt(archive.nowMicros)).containsExactly("new");
         assertThat(store.names("cluster/logs/")).isEmpty();
     }

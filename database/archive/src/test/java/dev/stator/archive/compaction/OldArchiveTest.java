@@ -66,6 +66,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -110,6 +111,37 @@ class OldArchiveTest {
             old.step(archive.nowMicros + 400 * TestArchive.DAY);
         }
         return old.view().orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1500, false", "2100, true"})
+    void aLongBacklogIsMergedOnceAndBeyondThatCutShort(int objects, boolean isCutShort)
+            throws IOException {
+        compact(0, "first");
+        for (int key = 1; key <= objects; key++) {
+            upload(songs, key % 100, key + "x".repeat(12_000));
+        }
+
+        try (OldArchive old = open()) {
+            OldArchive.View view = read(old);
+            long micros = latestMicros(view, songs);
+
+            assertThat(view.manifest().sortedRuns()).hasSizeLessThanOrEqualTo(513);
+            assertThat(view.damage()).hasSize(isCutShort ? 1 : 0);
+            assertThat(micros < archive.nowMicros).isEqualTo(isCutShort);
+            long written = objects - (archive.nowMicros - micros) / TestArchive.SECOND;
+            assertThat(
+                            TestArchive.all(
+                                            new ArchiveReader(view.epoch(), MEMORY_BYTES)
+                                                    .at(songs.table, KeyRange.ALL, micros))
+                                    .values())
+                    .map(item ->
+                            Long.parseLong(
+                                    new String(item.unsafeArray(), StandardCharsets.UTF_8)
+                                            .replace("x", "")))
+                    .containsExactlyInAnyOrderElementsOf(
+                            LongStream.rangeClosed(written - 99, written).boxed().toList());
+        }
     }
 
     private static long latestMicros(OldArchive.View view, OneGroup table) {
@@ -302,10 +334,10 @@ class OldArchiveTest {
                 new OldArchives(
                         _ -> location, "new", MEMORY_BYTES, () -> archive.nowMicros, () -> {})) {
             ItemSource.Cursor cursor =
-                    new ResumingCursor(
+                    ResumingCursor.of(
                             new OldSource((_, _) -> () -> null, archives, MEMORY_BYTES),
                             RestorePoint.of(found(), songs.table, micros),
-                            new KeyRange(OneGroup.key(2), OneGroup.key(3)));
+                            Optional.of(new KeyRange(OneGroup.key(2), OneGroup.key(3))));
             for (int i = 0; i < 5; i++) {
                 drain(archives);
                 assertThatThrownBy(cursor::next).isInstanceOf(IOException.class);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.archive.manifest.ArchivedLog;
 import dev.stator.archive.manifest.Span;
+import dev.stator.archive.parts.MergeFilter;
 import dev.stator.archive.sortedrun.Rank;
 import dev.stator.archive.sortedrun.SortedRunKey;
 import dev.stator.model.key.KeyRange;
@@ -51,7 +52,7 @@ class TableBoundsTest {
 
     private void entries(GroupId group, long... lsns) {
         for (long lsn : lsns) {
-            assertThat(table.log(group).addEntry(lsn)).as("LSN %d is new", lsn).isTrue();
+            assertThat(table.log(group).addEntries(lsn, lsn)).as("LSN %d is new", lsn).isTrue();
             table.passSpanToChildren(table.log(group));
         }
     }
@@ -110,7 +111,7 @@ class TableBoundsTest {
         for (String lsn : lsns.split(" ", -1)) {
             entries(LOWER, Long.parseLong(lsn));
             handToSuccessor();
-            assertThat(table.log(LOWER).addEntry(Long.parseLong(lsn)))
+            assertThat(table.log(LOWER).addEntries(Long.parseLong(lsn), Long.parseLong(lsn)))
                     .as("a second copy is needed")
                     .isFalse();
         }

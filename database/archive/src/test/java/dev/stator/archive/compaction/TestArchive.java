@@ -46,6 +46,7 @@ final class TestArchive {
     final FaultyStore store;
     final BlockSeal seal;
     ArchiverOptions options;
+    final TestWorkers workers;
     Archiver archiver;
     long epochNumber = 7;
     long nowMicros = 1_800_000_000L * SECOND;
@@ -70,7 +71,9 @@ final class TestArchive {
         this.store = store;
         this.seal = seal;
         this.options = options;
-        archiver = new Archiver(store, seal, CLUSTER, options);
+        workers = new TestWorkers(this);
+
+        archiver = new Archiver(store, seal, CLUSTER, options, workers.newQueue());
         for (int node = 0; node < NODES; node++) {
             uploads.add(new ArrayList<>(List.of(new Uploaded(1, 0))));
         }
@@ -114,7 +117,7 @@ final class TestArchive {
     /** Begins a term with an archiver of its own. */
     void succeed() {
         tokens.add(tokens.getLast() + 1_000_000);
-        archiver = new Archiver(store, seal, CLUSTER, options);
+        archiver = new Archiver(store, seal, CLUSTER, options, workers.newQueue());
     }
 
     ArchiveAssignment assignment() {
@@ -153,7 +156,13 @@ final class TestArchive {
     }
 
     boolean step() {
-        return archiver.step(assignment(), nowMicros, nowNanos());
+        return step(assignment());
+    }
+
+    private boolean step(ArchiveAssignment assignment) {
+        workers.announce();
+        boolean hasWorked = archiver.step(assignment, nowMicros, nowNanos());
+        return workers.step() || hasWorked;
     }
 
     /** Steps until nothing is left to do at this time, and lets pauses pass. */
@@ -177,7 +186,7 @@ final class TestArchive {
     /** Steps until nothing is left to do before the end of a pause. */
     ArchiveStatus work() {
         ArchiveAssignment assignment = assignment();
-        for (int steps = 0; archiver.step(assignment, nowMicros, nowNanos()); steps++) {
+        for (int steps = 0; step(assignment); steps++) {
             assertThat(steps).as("steps without an end").isLessThan(STEPS_MAX);
         }
         return archiver.status();

@@ -33,6 +33,7 @@ import dev.stator.protocol.importexport.ImportExportSpec.Format;
 import dev.stator.protocol.jobs.FileProgress;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobScope;
 import dev.stator.protocol.jobs.JobWorker;
 import dev.stator.protocol.jobs.LoadPort;
 import dev.stator.protocol.jobs.RestorePoint;
@@ -133,6 +134,7 @@ class ImportExportRunsTest {
                                         List.of(),
                                         Optional.empty())),
                         true),
+                JobScope.WHOLE,
                 bucket,
                 from);
     }
@@ -149,7 +151,7 @@ class ImportExportRunsTest {
                         Optional.empty());
         var order = new JobOrder.Import(transferOf(new ImportExportSpec.ObjectImport(asked)), true);
         bucket.objects.put("data", "pk\n1\n".getBytes(UTF_8));
-        try (ImportFeed feed = new ImportFeed(order, bucket, JobProgress.NONE)) {
+        try (ImportFeed feed = new ImportFeed(order, JobScope.WHOLE, bucket, JobProgress.NONE)) {
             while (!feed.hasEnded()) {
                 if (feed.needsFetch()) {
                     feed.fetch();
@@ -161,7 +163,7 @@ class ImportExportRunsTest {
 
         bucket.objects.put("data.old", "pk\n2\n".getBytes(UTF_8));
 
-        assertThatThrownBy(() -> new ImportFeed(order, bucket, JobProgress.NONE))
+        assertThatThrownBy(() -> new ImportFeed(order, JobScope.WHOLE, bucket, JobProgress.NONE))
                 .isInstanceOf(BucketException.class)
                 .hasMessageContaining("s3:GetObject");
     }
@@ -355,8 +357,10 @@ class ImportExportRunsTest {
                                         .map(micros ->
                                                 new RestorePoint(1, export.table().id(), micros))
                                         .toList()),
+                        JobScope.WHOLE,
                         from),
-                new ExportFiles(export, new ConfirmingBucket(bucket), () -> 3_000),
+                new ExportFiles(export, JobScope.WHOLE, new ConfirmingBucket(bucket), () -> 3_000),
+                JobScope.WHOLE,
                 from);
     }
 

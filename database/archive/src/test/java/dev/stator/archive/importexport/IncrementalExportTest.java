@@ -26,6 +26,7 @@ import dev.stator.protocol.importexport.ImportExport;
 import dev.stator.protocol.importexport.ImportExportSpec;
 import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobScope;
 import dev.stator.protocol.jobs.RestorePoint;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -151,6 +152,7 @@ class IncrementalExportTest {
                 new ExportRecords(
                         this::open,
                         new JobOrder.Export(export, restorePoints),
+                        JobScope.WHOLE,
                         new JobProgress(checkpoint, 0, 0));
         List<ExportRecord> found = new ArrayList<>();
         for (ExportRecords.KeyResult next = next(records); next != null; next = next(records)) {

@@ -54,7 +54,7 @@ class ArchiveWorkerTest {
     private final ArchiveWorker worker =
             new ArchiveWorker(
                     this::open,
-                    (_, _, _) -> {
+                    (_, _, _, _) -> {
                         throw new AssertionError("only restores");
                     },
                     new JobRun.Context(

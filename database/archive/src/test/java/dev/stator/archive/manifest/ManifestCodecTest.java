@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.stator.archive.sortedrun.Damage;
 import dev.stator.archive.sortedrun.SortedRun;
+import dev.stator.archive.sortedrun.SortedRunRange;
 import dev.stator.model.Bytes;
 import dev.stator.model.key.KeyRange;
 import dev.stator.model.key.PlacementKey;
@@ -72,7 +73,7 @@ class ManifestCodecTest {
     }
 
     private static SortedRun sortedRun() {
-        Damage damage = new Damage(true, "cause", List.of(new Damage.Keys(key(18), key(19))));
+        Damage damage = new Damage(true, "cause", List.of(new SortedRunRange(key(18), key(19))));
         return new SortedRun(
                 SORTED_RUN,
                 key(20),

@@ -24,6 +24,7 @@ import dev.stator.controlplane.autoadmin.tables.EncryptionKeyWarnings;
 import dev.stator.controlplane.autoadmin.tables.HeldAnswers;
 import dev.stator.controlplane.autoadmin.tables.TableAdmin;
 import dev.stator.controlplane.autoadmin.throttling.ThrottlingAdmin;
+import dev.stator.controlplane.autoadmin.workers.Workers;
 import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ControlCall;
 import dev.stator.model.admin.ForwardedCall;
@@ -47,6 +48,7 @@ import dev.stator.protocol.messages.MetadataMessage.UsageReported;
 import dev.stator.protocol.messages.SplitMessage;
 import dev.stator.protocol.messages.StreamRepairMessage.NeedReported;
 import dev.stator.protocol.messages.ThrottlingMessage.PeaksSeen;
+import dev.stator.protocol.messages.WorkerMessage;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.protocol.scheduling.TaskQueue;
 import dev.stator.replication.GroupId;
@@ -76,6 +78,7 @@ final class AdminTerm {
     private final SplitCoordinator splits;
     private final ReplicaMover mover;
     private final NodeAdmin nodes;
+    private final Workers workers;
     private final ArchiveAdmin archive;
     private final ImportExportAdmin importExports;
     private final JobAdmin jobs;
@@ -93,7 +96,8 @@ final class AdminTerm {
         taskQueue.begin(environment.clock().nowNanos());
         context = new AdminContext(environment, ballotRound, taskQueue, new RecordListener());
         leaderChanges = retained.leaderChanges();
-        archive = new ArchiveAdmin(context, ballotRound);
+        workers = new Workers(context, ballotRound);
+        archive = new ArchiveAdmin(context, workers, ballotRound);
         tables = new TableAdmin(context, retained.answers(), retained.keyWarnings());
         streams = new StreamAdmin(context);
         splits = new SplitCoordinator(context);
@@ -106,6 +110,7 @@ final class AdminTerm {
                 new JobAdmin(
                         context,
                         archive,
+                        workers,
                         List.of(
                                 new Restores(context, archive),
                                 importExports.exports(),
@@ -181,6 +186,11 @@ final class AdminTerm {
                 Stream.concat(tables.remarks().stream(), nodes.remark().stream()).toList());
     }
 
+    private ControlCall.WorkerListing listWorkers() {
+        return new ControlCall.WorkerListing(
+                context.name(self), workers.list(), archive.backlog(), jobs.divided());
+    }
+
     void tick() {
         context.partition().expire();
         context.changeQueue().expire();
@@ -194,11 +204,13 @@ final class AdminTerm {
         streams.advance();
         throttling.tick();
         context.usage().tick();
+        workers.tick();
         archive.tick();
         splits.advance();
         mover.advance();
         importExports.tick();
         jobs.advance();
+        workers.send();
         backups.tick();
 
         leaderChanges.log(context);
@@ -248,6 +260,9 @@ final class AdminTerm {
                     context.answerAsLeader(context.eventLog()::list, reply);
             case ControlCall.ListRemarks list ->
                     context.answerAsLeader(() -> AdminResponse.Answered.to(list, remarks()), reply);
+            case ControlCall.ListWorkers list ->
+                    context.answerAsLeader(
+                            () -> AdminResponse.Answered.to(list, listWorkers()), reply);
             case ControlCall.AboutBackups<?> about -> backups.answer(about, reply);
         }
     }
@@ -264,6 +279,7 @@ final class AdminTerm {
             case NeedReported answer -> nodes.onResponse(answer);
             case PeaksSeen seen -> throttling.onPeaks(seen);
             case SpoolReported message -> archive.reported(from, message);
+            case WorkerMessage.PartsReported message -> workers.onReport(from, message);
             case ArchiveSettingsReported message -> archive.onSettings(from, message);
             case TablesApplied answer -> {
                 if (context.feed().onAck(from, answer)) {
@@ -320,6 +336,7 @@ final class AdminTerm {
                 && backups.isIdle()
                 && splits.isIdle()
                 && archive.isIdle()
+                && workers.isIdle()
                 && mover.isIdle();
     }
 

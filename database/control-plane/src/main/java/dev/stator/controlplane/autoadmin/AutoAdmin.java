@@ -10,6 +10,7 @@ import dev.stator.controlplane.autoadmin.reports.KnownReports;
 import dev.stator.controlplane.autoadmin.reports.TableDescriptions;
 import dev.stator.controlplane.autoadmin.tables.EncryptionKeyWarnings;
 import dev.stator.controlplane.autoadmin.tables.HeldAnswers;
+import dev.stator.controlplane.autoadmin.workers.OwnParts;
 import dev.stator.protocol.admin.AdminRequest;
 import dev.stator.protocol.admin.AdminResponse;
 import dev.stator.protocol.messages.Address;
@@ -33,6 +34,7 @@ import dev.stator.protocol.messages.MetadataMessage.ReplicasHeld;
 import dev.stator.protocol.messages.MetadataMessage.UsageReported;
 import dev.stator.protocol.messages.Recipients;
 import dev.stator.protocol.messages.ThrottlingMessage.PushThrottling;
+import dev.stator.protocol.messages.WorkerMessage;
 import dev.stator.protocol.nodes.ClusterNode;
 import dev.stator.protocol.nodes.NodeList;
 import dev.stator.replication.GroupId;
@@ -53,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * auto-admin that was deposed without knowing it can do no harm.
  *
  * <pre>
- * IDLE      another node leads; this one only collects the reports that it is sent
+ * IDLE      another node leads; this one collects the reports that it is sent, and does parts
  * LEADING   an {@link AdminTerm} reads all records, takes changes and resumes unfinished work
  * </pre>
  *
@@ -75,6 +77,7 @@ public final class AutoAdmin {
     private final AdminContext.Environment environment;
     private final AdminTerm.RetainedState retained;
     private final SpoolReporter spool;
+    private final OwnParts parts;
     private final Consumer<Envelope> send;
 
     /** The shards of this node that have reported. */
@@ -97,6 +100,7 @@ public final class AutoAdmin {
         this.self = self;
         this.send = send;
         this.spool = new SpoolReporter(host);
+        this.parts = new OwnParts(self, host, send);
         this.environment =
                 new AdminContext.Environment(
                         self,
@@ -133,6 +137,7 @@ public final class AutoAdmin {
             end(current);
         }
         if (leading && term == null) {
+            parts.clear();
             term = new AdminTerm(environment, retained, ballotRound);
         }
         finish();
@@ -192,6 +197,12 @@ public final class AutoAdmin {
                     spool.apply(envelope.from().node(), order)
                             .ifPresent(reports ->
                                     send.accept(new Envelope(self, envelope.from(), reports)));
+            case WorkerMessage.OrderParts order -> {
+                // A term has this node's workers for itself.
+                if (term == null) {
+                    parts.apply(envelope.from(), order, nowNanos);
+                }
+            }
             case Message other when Recipients.isFor(other, Address.Role.ADMIN) -> {
                 if (term != null) {
                     term.receive(envelope);
@@ -223,6 +234,7 @@ public final class AutoAdmin {
             term.tick();
         } else {
             leaderChanges.forget(nowNanos);
+            parts.tick(nowNanos);
         }
         finish();
     }
@@ -316,9 +328,9 @@ public final class AutoAdmin {
         }
     }
 
-    /** Returns whether this auto-admin is idle, or leads and has no change in progress. */
+    /** Returns whether this auto-admin has no change in progress, and its node no part. */
     public boolean isIdle() {
-        return term == null || term.isIdle();
+        return term == null ? parts.isIdle() : term.isIdle();
     }
 
     /** Returns whether a term of this auto-admin is in progress. */

@@ -46,6 +46,16 @@ public interface PlainAdminHost extends AdminHost {
     }
 
     @Override
+    default boolean dividesWork() {
+        return false;
+    }
+
+    @Override
+    default long jobPartBytesMin() {
+        return 1;
+    }
+
+    @Override
     default boolean canFlushToNow() {
         return false;
     }

@@ -169,6 +169,11 @@ public final class SmallWorld {
                         }
 
                         @Override
+                        public boolean dividesWork() {
+                            return dividesWork;
+                        }
+
+                        @Override
                         public boolean hasBuckets() {
                             return hasBuckets;
                         }
@@ -230,6 +235,7 @@ public final class SmallWorld {
     int shards = 1;
 
     public int levelInForce;
+    public boolean dividesWork;
 
     /** Whether partitions confirm their indexes, and whether they report them as backfilled. */
     public boolean knowsIndexes = true;

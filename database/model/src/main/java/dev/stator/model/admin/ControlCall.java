@@ -6,6 +6,7 @@ import dev.stator.generator.Tag;
 import dev.stator.model.admin.ArchiveCall.Losses;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A call that auto-admin answers. The router forwards the record as it is, and returns the record
@@ -91,6 +92,57 @@ public sealed interface ControlCall<A extends ControlCall.Answer>
             remarks = List.copyOf(remarks);
         }
     }
+
+    /** Asks which nodes do the archive's work, and the parts of jobs. */
+    @Tag(value = 85, since = 11)
+    record ListWorkers() implements ControlCall<WorkerListing> {}
+
+    /**
+     * @param leader the node that assigns the parts. It does what no worker takes
+     * @param workers empty where work is not divided
+     * @param jobs the running jobs that are divided
+     */
+    @Tag(value = 85, since = 11)
+    record WorkerListing(
+            String leader,
+            List<ListedWorker> workers,
+            List<Backlog> backlog,
+            List<ListedJobParts> jobs)
+            implements Answer {
+        public static final WorkerListing NONE =
+                new WorkerListing("", List.of(), List.of(), List.of());
+
+        public WorkerListing {
+            workers = List.copyOf(workers);
+            backlog = List.copyOf(backlog);
+            jobs = List.copyOf(jobs);
+        }
+    }
+
+    /**
+     * @param doneParts how many it has finished for the present leader
+     * @param fault why it has failed or lost a part, while it gets no other of that kind
+     */
+    record ListedWorker(
+            String node, List<ListedPart> parts, long doneParts, Optional<String> fault) {
+        public ListedWorker {
+            parts = List.copyOf(parts);
+        }
+    }
+
+    /**
+     * @param kind sort, merge, check or job
+     * @param seconds since it was assigned
+     */
+    record ListedPart(String kind, Optional<Long> job, long seconds) {}
+
+    /** The uploads of a node that no manifest has yet. */
+    record Backlog(String node, long logObjects) {}
+
+    /**
+     * @param leaderWorks whether the leader does a part itself
+     */
+    record ListedJobParts(long job, int parts, int doneParts, boolean leaderWorks) {}
 
     /** Asks for the event log of nodes and groups. */
     @Tag(value = 16, since = 4)

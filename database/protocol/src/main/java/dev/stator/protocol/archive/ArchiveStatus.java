@@ -168,6 +168,19 @@ public record ArchiveStatus(
                     .orElse(List.of());
         }
 
+        /** Returns how many of these log objects of a node are not compacted. */
+        public long uncompacted(NodeId node, List<Uploaded> uploads) {
+            List<Uploaded> incarnations = incarnationsOf(node);
+            return uploads.stream()
+                    .mapToLong(each ->
+                            Math.max(
+                                    0,
+                                    each.sequence()
+                                            - sequenceOf(each.incarnation(), incarnations)
+                                                    .orElse(0L)))
+                    .sum();
+        }
+
         /** Returns whether the last of these log objects of a node is compacted. */
         public boolean hasCompacted(NodeId node, List<Uploaded> uploads) {
             List<Uploaded> incarnations = incarnationsOf(node);

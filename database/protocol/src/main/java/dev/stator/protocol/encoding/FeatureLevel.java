@@ -24,7 +24,7 @@ import dev.stator.model.error.ApiError;
  * 11  queues as failure destinations, retries of triggers that move between routers, the ends of
  *     change logs and of deleted tables' streams, the check of the archive's location, sorted
  *     runs that were read back, protected tables, relays, slow nodes and requests, the
- *     capacity of nodes
+ *     capacity of nodes, workers for the archive and for jobs
  * </pre>
  *
  * <p>Only levels 1, 8, 9 and 10 have been released below the highest. The level rises by one with
@@ -272,6 +272,9 @@ public final class FeatureLevel {
 
     /** Nodes have a capacity, against which provisioned units and bursts count. */
     public static final int NODE_CAPACITY = 11;
+
+    /** Other nodes do parts of the archiver's work and of large jobs. */
+    public static final int WORKERS = 11;
 
     /** The highest level that this version knows. */
     public static final int HIGHEST = 11;

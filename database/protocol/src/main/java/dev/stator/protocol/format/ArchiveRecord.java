@@ -132,7 +132,11 @@ public sealed interface ArchiveRecord {
      * @param lsn of the last entry
      */
     record EntriesDigest(GroupId group, TableId table, long lsn, int entries, long digest)
-            implements ArchiveRecord {}
+            implements ArchiveRecord {
+        public long firstLsn() {
+            return lsn - entries + 1;
+        }
+    }
 
     /**
      * The state of an item from a timestamp on.

@@ -16,6 +16,13 @@ public record ImportExportFailure(String code, String message) {
     public static final String CANCELLED = "Cancelled";
     public static final String INTERNAL = "InternalError";
 
+    /** The most data files of an export, which is as many as an import reads. */
+    public static final int FILES_MAX = 50_000;
+
+    public static final ImportExportFailure TOO_MANY_FILES =
+            new ImportExportFailure(
+                    LIMIT_EXCEEDED, "The export would have more than " + FILES_MAX + " data files");
+
     private static final String SEPARATOR = ": ";
 
     /** Reads {@link #toString}. Any other text is the message of an internal error. */

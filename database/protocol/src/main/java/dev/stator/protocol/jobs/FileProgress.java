@@ -13,6 +13,9 @@ public record FileProgress(
         long files, Position position, long textBytes, long errors, String firstError) {
     public static final FileProgress NONE = new FileProgress(0, Position.START, 0, 0, "");
 
+    /** An import, or each of its parts, stops reading at this many errors. */
+    public static final int ERRORS_MAX = 100_000;
+
     /** The records of an object that was read to its end. */
     public static final long ALL_RECORDS = Long.MAX_VALUE;
 

@@ -1,5 +1,6 @@
 package dev.stator.protocol.jobs;
 
+import dev.stator.generator.Tag;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
 import java.util.List;
@@ -31,18 +32,27 @@ public interface JobWorker {
 
     /** The state of an assigned job. */
     enum State {
+        @Tag(0)
         RUNNING,
         /** The last attempt met an error that may be temporary. The worker retries. */
+        @Tag(1)
         WAITING,
+        @Tag(2)
         DONE,
         /** The job can never be done. */
+        @Tag(3)
         FAILED
     }
 
     /**
      * @param reason why the job waits or has failed; otherwise empty
+     * @param parts the result of {@link JobScope.Dividing}
      */
-    record Report(long id, State state, JobProgress progress, String reason) {}
+    record Report(long id, State state, JobProgress progress, String reason, List<JobPart> parts) {
+        public Report(long id, State state, JobProgress progress, String reason) {
+            this(id, state, progress, reason, List.of());
+        }
+    }
 
     /**
      * Replaces the jobs to work on. A job that was assigned before goes on where it is. The worker

@@ -121,6 +121,8 @@ public final class Compatibility {
                     AdminResponse.Answered.to(list, ControlCall.LossListing.NONE);
             case ControlCall.ListRemarks list ->
                     AdminResponse.Answered.to(list, new ControlCall.Remarks(List.of()));
+            case ControlCall.ListWorkers list ->
+                    AdminResponse.Answered.to(list, ControlCall.WorkerListing.NONE);
             default -> new AdminResponse.Failed(notYet(call));
         };
     }

@@ -82,6 +82,7 @@ public sealed interface Message
                 Message.CallTimed,
                 Message.NoSpareCapacity,
                 SpeedMessage,
+                WorkerMessage,
                 Message.HostReplica,
                 Message.ReplicaHosted,
                 Message.DropReplica,

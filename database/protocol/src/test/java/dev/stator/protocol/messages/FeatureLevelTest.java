@@ -57,7 +57,7 @@ class FeatureLevelTest {
                     "ObjectImport StreamWithEnds AuditSettings CheckArchive ArchiveChecked AskArchiveSettings ArchiveSettingsReported"
                             + " Probe ProbeAnswer RelayTo RelayedFrom NotRelayed ClearAccount AccountCleared"
                             + " SpeedReport SpeedAnswer CallTimed ListSlowRequests AdminResponse.SlowRequests"
-                            + " NoSpareCapacity PushProvisioned CapacityReported");
+                            + " NoSpareCapacity PushProvisioned CapacityReported OrderParts PartsReported ListWorkers WorkerListing");
 
     private static int latestIn(Message message) {
         String text = Described.text(message);

@@ -1,16 +1,22 @@
 package dev.stator.tools.cli;
 
 import dev.stator.model.admin.ArchiveCall.DescribeArchive;
-import dev.stator.model.admin.JobCall;
+import dev.stator.model.admin.ControlCall;
 import dev.stator.model.admin.JobCall.CancelJob;
 import dev.stator.model.admin.JobCall.ListJobs;
 import dev.stator.model.admin.JobCall.RestoreArchivedTable;
 import dev.stator.tools.admin.AdminClient;
+import dev.stator.tools.admin.FailedCallException.UnsupportedCallException;
 import dev.stator.tools.cli.AdminSubcommand.Terminal;
 import dev.stator.tools.report.ArchiveTable;
 import dev.stator.tools.report.JobTable;
+import dev.stator.tools.report.WorkerTable;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -19,22 +25,54 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class ArchiveCommands {
     private ArchiveCommands() {}
 
+    /**
+     * Returns an answer with what the workers do, as further lines or as the member Work. An older
+     * cluster does not tell that, and a key may lack the right to ask; the rest is shown anyway.
+     */
+    private static String withWorkers(
+            AdminClient client,
+            String answer,
+            boolean asJson,
+            Function<WorkerTable, List<String>> lines)
+            throws InterruptedException {
+        try {
+            var workers = client.call(new ControlCall.ListWorkers());
+            return asJson
+                    ? answer.substring(0, answer.lastIndexOf('}'))
+                            + ",\"Work\":"
+                            + workers.json()
+                            + "}"
+                    : Stream.concat(
+                                    Stream.of(answer),
+                                    lines.apply(new WorkerTable(workers.answer())).stream())
+                            .collect(Collectors.joining(System.lineSeparator()));
+        } catch (UnsupportedCallException e) {
+            return answer;
+        } catch (IOException e) {
+            return asJson
+                    ? answer
+                    : "%s%n%nwhich nodes do the work is not known: %s"
+                            .formatted(answer, e.getMessage());
+        }
+    }
+
     static final class ArchiveCommand extends AdminSubcommand {
         ArchiveCommand(Terminal terminal) {
             super(
                     terminal,
                     "archive",
                     "Shows the archive, and the recovery window of each table.",
-                    "It also shows gaps in the recovery windows, the changes that each node has yet to upload, damage that was found, and lost backups.");
+                    "It also shows gaps in the recovery windows, the changes that each node has yet to upload, which nodes compact them, damage that was found, and lost backups.");
         }
 
         @Override
         int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
-            out.println(
+            String archive =
                     asJson
                             ? client.archive().json()
                             : ArchiveTable.of(
-                                    client.withAllTables(client.ask(DescribeArchive.FIRST_PAGE))));
+                                    client.withAllTables(client.ask(DescribeArchive.FIRST_PAGE)));
+            out.println(withWorkers(client, archive, asJson, WorkerTable::ofArchive));
             return ToolsCommand.OK;
         }
     }
@@ -52,7 +90,7 @@ final class ArchiveCommands {
                     terminal,
                     "jobs",
                     "Lists restores, exports and imports, or cancels one.",
-                    "Each job is shown with its progress, the reason why it waits, or its result. Its state is running, waiting, done, failed or cancelled. The last 50 jobs that have ended stay listed.",
+                    "Each job is shown with its progress, the reason why it waits, or its result, and a large one with the nodes that work on it. Its state is running, waiting, done, failed or cancelled. The last 50 jobs that have ended stay listed.",
                     "Below feature level 10, the limit of jobs for one account applies to all accounts together.");
             spec().addOption(cancel);
         }
@@ -60,8 +98,13 @@ final class ArchiveCommands {
         @Override
         int run(AdminClient client, boolean asJson) throws IOException, InterruptedException {
             Long job = cancel.getValue();
-            JobCall<JobCall.Jobs> call = job == null ? new ListJobs() : new CancelJob(job);
-            return print(client.call(call), asJson, listed -> new JobTable(listed.jobs()).asText());
+            var jobs = client.call(job == null ? new ListJobs() : new CancelJob(job));
+            String answer = asJson ? jobs.json() : new JobTable(jobs.answer().jobs()).asText();
+            out.println(
+                    job == null
+                            ? withWorkers(client, answer, asJson, WorkerTable::ofJobs)
+                            : answer);
+            return ToolsCommand.OK;
         }
     }
 

@@ -5,6 +5,7 @@ import dev.stator.controlplane.autoadmin.context.ArchivePort;
 import dev.stator.controlplane.autoadmin.context.EpochCheck;
 import dev.stator.controlplane.autoadmin.records.EpochRecord;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
+import dev.stator.controlplane.autoadmin.workers.Workers;
 import dev.stator.model.admin.ArchiveCall;
 import dev.stator.model.admin.ControlCall;
 import dev.stator.model.table.PointInTimeRecovery;
@@ -56,9 +57,12 @@ public final class ArchiveAdmin {
     private final Optional<ArchiveCheck> check;
     private long tickMillis;
 
-    public ArchiveAdmin(AdminContext context, long term) {
+    public ArchiveAdmin(AdminContext context, Workers workers, long term) {
         this.context = context;
-        control = context.host().archive().map(port -> new ArchiveControl(context, port, term));
+        control =
+                context.host()
+                        .archive()
+                        .map(port -> new ArchiveControl(context, port, workers, term));
         check =
                 context.host()
                         .archive()
@@ -427,6 +431,10 @@ public final class ArchiveAdmin {
 
     public boolean isIdle() {
         return !isAvailable() || control.orElseThrow().isIdle();
+    }
+
+    public List<ControlCall.Backlog> backlog() {
+        return control.map(ArchiveControl::backlog).orElse(List.of());
     }
 
     public void reported(NodeId node, SpoolReported response) {

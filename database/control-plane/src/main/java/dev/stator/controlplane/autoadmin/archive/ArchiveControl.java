@@ -5,6 +5,8 @@ import dev.stator.controlplane.autoadmin.context.ArchivePort;
 import dev.stator.controlplane.autoadmin.context.EpochCheck;
 import dev.stator.controlplane.autoadmin.records.EpochRecord;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
+import dev.stator.controlplane.autoadmin.workers.Workers;
+import dev.stator.model.admin.ControlCall;
 import dev.stator.model.table.PointInTimeRecovery;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableId;
@@ -70,6 +72,7 @@ final class ArchiveControl {
     private final SpoolPoll poll;
     private final UploadRequests uploadRequests;
     private final FullCopyOrders fullCopies;
+    private final ArchiverParts parts;
     private final ArchiveEvents events;
     private final OtherEpochs others;
     private final ProtectedTablesUpdater protectedTables;
@@ -93,7 +96,8 @@ final class ArchiveControl {
      */
     private boolean isCheckStalled;
 
-    ArchiveControl(AdminContext context, ArchivePort port, long term) {
+    ArchiveControl(AdminContext context, ArchivePort port, Workers workers, long term) {
+        parts = new ArchiverParts(workers, port.partSource());
         this.context = context;
         this.port = port;
         tables = new ArchivedTables(context.tables(), port.archivesAll());
@@ -215,6 +219,7 @@ final class ArchiveControl {
         epoch.advance(!tables.isEmpty());
         status().ifPresent(this::validateEpoch);
         Optional<ArchiveStatus> confirmed = confirmed();
+        parts.advance(confirmed.isPresent());
         uploadRequests.advance(confirmed);
         others.tick(confirmed, checkRequest);
         confirmed
@@ -530,6 +535,20 @@ final class ArchiveControl {
                                                 .manifest()
                                                 .hasCompacted(node, report.uploads())))
                 .isPresent();
+    }
+
+    /** Returns how many log objects of each node that has reported are not compacted yet. */
+    List<ControlCall.Backlog> backlog() {
+        return confirmed().stream()
+                .flatMap(status ->
+                        poll.confirmedUploads().stream()
+                                .map(node ->
+                                        new ControlCall.Backlog(
+                                                context.name(node.node()),
+                                                status.manifest()
+                                                        .uncompacted(
+                                                                node.node(), node.incarnations()))))
+                .toList();
     }
 
     /** Returns the error that keeps such entries from being compacted. */

@@ -177,6 +177,10 @@ public final class AdminContext {
 
     // ---- Shared parts
 
+    public NodeId self() {
+        return environment.self().node();
+    }
+
     public AdminHost host() {
         return environment.host();
     }

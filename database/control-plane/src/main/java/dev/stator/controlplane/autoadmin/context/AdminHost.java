@@ -75,7 +75,13 @@ public interface AdminHost {
      */
     boolean canFlushToNow();
 
-    /** Returns the worker that runs the jobs while this auto-admin leads. */
+    /** Returns whether the nodes are separate processes, so that dividing work among them pays. */
+    boolean dividesWork();
+
+    /** Returns the least that a part of a job reads, in stored bytes. */
+    long jobPartBytesMin();
+
+    /** Returns the worker that runs jobs while this auto-admin leads, and otherwise their parts. */
     JobWorker jobWorker();
 
     /** Returns the reader of other clusters' archives; empty if the node has no archive. */

@@ -4,6 +4,8 @@ import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.workers.PartSourcePort;
+import dev.stator.protocol.workers.PartWorkerPort;
 import java.util.List;
 import java.util.Optional;
 
@@ -45,6 +47,12 @@ public interface ArchivePort {
      * have confirmed them.
      */
     void assign(ArchiveAssignment assignment);
+
+    /** Returns the parts of its work that the archiver offers to other nodes. */
+    PartSourcePort partSource();
+
+    /** Returns the worker that does parts for the archiver of another node. */
+    PartWorkerPort partWorker();
 
     /** Stops the archiver, because the term has ended. */
     void stopArchiver();

@@ -6,11 +6,12 @@ import dev.stator.controlplane.autoadmin.records.ChangeQueue;
 import dev.stator.controlplane.autoadmin.records.Commit;
 import dev.stator.controlplane.autoadmin.records.JobList;
 import dev.stator.controlplane.autoadmin.records.TableRecord;
+import dev.stator.controlplane.autoadmin.workers.Workers;
+import dev.stator.model.admin.ControlCall;
 import dev.stator.model.admin.ForwardedCall;
 import dev.stator.model.admin.JobCall;
 import dev.stator.model.table.TableId;
 import dev.stator.protocol.admin.AdminResponse;
-import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.importexport.ImportExportFailure;
 import dev.stator.protocol.jobs.Job;
 import dev.stator.protocol.jobs.JobOrder;
@@ -18,14 +19,12 @@ import dev.stator.protocol.jobs.JobWorker;
 import dev.stator.protocol.jobs.JobWorker.Report;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The jobs during one term. It assigns the running ones to this node's worker, and stores their
+ * The jobs during one term. It has the running ones done (see {@link JobOrders}), and stores their
  * progress and their ends in the {@link JobList}. The next term resumes each job at its last
  * checkpoint.
  *
@@ -49,18 +48,17 @@ public final class JobAdmin {
     private static final int ENDS_BYTES_MAX = 384 << 10;
 
     private final AdminContext context;
-    private final JobWorker worker;
+    private final JobOrders orders;
     private final ArchiveAdmin archive;
     private final List<JobKind> kinds;
-    private final JobAttempts attempts = new JobAttempts();
-    private final Map<Long, Report> reports = new TreeMap<>();
-    private List<JobOrder> assigned = List.of();
+
     private long checkpointedNanos;
     private boolean writing;
 
-    public JobAdmin(AdminContext context, ArchiveAdmin archive, List<JobKind> kinds) {
+    public JobAdmin(
+            AdminContext context, ArchiveAdmin archive, Workers workers, List<JobKind> kinds) {
         this.context = context;
-        this.worker = context.host().jobWorker();
+        this.orders = new JobOrders(context, workers);
         this.archive = archive;
         this.kinds = List.copyOf(kinds);
         this.checkpointedNanos = context.nowNanos();
@@ -78,15 +76,20 @@ public final class JobAdmin {
     }
 
     private AdminResponse list() {
-        readReports();
+        orders.readReports();
         List<Job> jobs = stored().with(changes(true), this::isNeeded).jobs();
-        return new AdminResponse.Jobs(jobs.stream().map(this::described).toList());
+        return new AdminResponse.Jobs(
+                jobs.stream()
+                        .map(job -> job.hasEnded() ? job : orders.shown(described(job)))
+                        .toList());
+    }
+
+    /** Returns how far the parts of the divided jobs are. */
+    public List<ControlCall.ListedJobParts> divided() {
+        return orders.listed();
     }
 
     private Job described(Job job) {
-        if (job.hasEnded()) {
-            return job;
-        }
         return kindOf(job)
                 .obstacle(job)
                 .or(() ->
@@ -107,12 +110,12 @@ public final class JobAdmin {
 
     /** Takes the steps that are due. It is called with every tick. */
     public void advance() {
-        if (isIdle() && assigned.isEmpty()) {
+        if (isIdle() && orders.isIdle()) {
             return;
         }
         kinds.forEach(JobKind::tick);
-        readReports();
-        List<JobOrder> orders = new ArrayList<>();
+        orders.readReports();
+        List<JobOrder> wanted = new ArrayList<>();
         for (Job job : stored().jobs()) {
             if (job.hasEnded()) {
                 kindOf(job).ended(job);
@@ -120,7 +123,7 @@ public final class JobAdmin {
                 kindOf(job)
                         .task(job)
                         .ifPresent(task ->
-                                orders.add(
+                                wanted.add(
                                         new JobOrder(
                                                 job.id(),
                                                 job.definition().accountId(),
@@ -134,28 +137,26 @@ public final class JobAdmin {
                         .ifPresent(_ -> kindOf(job).taskDone(job));
             }
         }
-        assign(
-                context.records().level() < FeatureLevel.JOB_BOUNDS
-                        ? orders
-                        : attempts.admit(orders, reports, stored(), writing));
-        if (!writing && differs(next(fitting(changes(isCheckpointDue()))))) {
+        orders.assign(wanted, writing);
+        boolean withProgress = isCheckpointDue();
+        if (!writing && differs(next(fitting(changes(withProgress)), withProgress))) {
             writing = true;
             context.changeQueue().submit(new WriteJobsTask());
         }
     }
 
-    private void readReports() {
-        reports.clear();
-        worker.reports().forEach(report -> reports.put(report.id(), report));
-    }
-
-    private JobList next(List<Job> changes) {
+    private JobList next(List<Job> changes, boolean withProgress) {
         JobList list = stored().with(changes, this::isNeeded);
-        return list.withAttempts(attempts.counts(list));
+        return orders.complete(
+                list,
+                withProgress,
+                list.parts().isEmpty() ? 0 : CHECKPOINTS_BYTES_MAX - sizeOf(list));
     }
 
     private boolean differs(JobList next) {
-        return !next.jobs().equals(stored().jobs()) || !next.attempts().equals(stored().attempts());
+        return !next.jobs().equals(stored().jobs())
+                || !next.attempts().equals(stored().attempts())
+                || !next.parts().equals(stored().parts());
     }
 
     /**
@@ -176,8 +177,7 @@ public final class JobAdmin {
     /** Returns the changes that fit into the list. Only hundreds of long names and keys fill it. */
     private List<Job> fitting(List<Job> changes) {
         List<Job> fitting = new ArrayList<>();
-        int bytes =
-                changes.isEmpty() ? 0 : stored().jobs().stream().mapToInt(JobAdmin::sizeOf).sum();
+        int bytes = changes.isEmpty() ? 0 : sizeOf(stored());
         for (Job job : changes) {
             Optional<Job> before = stored().find(job.id());
             int growth = sizeOf(job) - before.map(JobAdmin::sizeOf).orElse(0);
@@ -202,11 +202,9 @@ public final class JobAdmin {
         return JobList.encoded(job).size();
     }
 
-    private void assign(List<JobOrder> orders) {
-        if (!orders.equals(assigned)) {
-            assigned = List.copyOf(orders);
-            worker.assign(assigned);
-        }
+    private static int sizeOf(JobList list) {
+        return list.jobs().stream().mapToInt(JobAdmin::sizeOf).sum()
+                + list.parts().values().stream().mapToInt(JobOrders::sizeOf).sum();
     }
 
     private boolean isCheckpointDue() {
@@ -233,7 +231,7 @@ public final class JobAdmin {
         if (kindOf(job).isDone(job)) {
             return job.ended(Job.State.DONE, "", context.wallMillis());
         }
-        if (attempts.areExhausted(job.id(), stored())) {
+        if (orders.areAttemptsExhausted(job.id())) {
             return job.ended(Job.State.FAILED, JobAttempts.FAILURE, context.wallMillis());
         }
         Optional<String> failure = kindOf(job).failure(job);
@@ -268,7 +266,7 @@ public final class JobAdmin {
 
     /** Returns the worker's report of a job for which it still has something to do. */
     private Optional<Report> report(Job job) {
-        return kindOf(job).task(job).flatMap(_ -> Optional.ofNullable(reports.get(job.id())));
+        return kindOf(job).task(job).flatMap(task -> orders.reportOf(job.id(), task));
     }
 
     private JobKind kindOf(Job job) {
@@ -287,16 +285,16 @@ public final class JobAdmin {
 
     /** Takes all jobs from the worker, because the term ends. */
     public void end() {
-        assign(List.of());
+        orders.end();
     }
 
     private final class WriteJobsTask implements ChangeQueue.Task {
         @Override
         public void start() {
             JobList before = stored();
-            readReports();
+            orders.readReports();
             List<Job> changes = fitting(changes(true));
-            JobList after = next(changes);
+            JobList after = next(changes, true);
             if (!differs(after)) {
                 end();
                 return;

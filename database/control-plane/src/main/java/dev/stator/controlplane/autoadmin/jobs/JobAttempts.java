@@ -2,6 +2,7 @@ package dev.stator.controlplane.autoadmin.jobs;
 
 import dev.stator.controlplane.autoadmin.records.JobList;
 import dev.stator.protocol.jobs.JobOrder;
+import dev.stator.protocol.jobs.JobPart;
 import dev.stator.protocol.jobs.JobProgress;
 import dev.stator.protocol.jobs.JobWorker.Report;
 import dev.stator.protocol.jobs.JobWorker.State;
@@ -13,8 +14,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Keeps a job that crashes its process from crashing one leader after the other. For each job it
- * counts the terms that have begun it and stored no progress. At {@link #MAX} the job fails.
+ * Keeps a job that crashes its process from crashing one node after the other. For each job, or
+ * each part of it, it counts the attempts that have stored no progress. An attempt ends with its
+ * term or its worker. At {@link #MAX} the job fails.
  *
  * <p>A crash may leave no chance to run a handler, so the raised count is stored before the worker
  * may run the job. The raise is undone while the job waits, and progress clears the count.
@@ -59,7 +61,7 @@ final class JobAttempts {
      */
     List<JobOrder> admit(
             List<JobOrder> wanted, Map<Long, Report> reports, JobList stored, boolean isWriting) {
-        begun.keySet().removeIf(id -> !stored.isRunning(id));
+        begun.keySet().removeIf(id -> !stored.isRunning(JobPart.jobOf(id)));
         // A job without an order waits for something other than the worker.
         begun.values().forEach(attempt -> attempt.isWaiting = true);
         List<JobOrder> orders = new ArrayList<>();
@@ -79,9 +81,7 @@ final class JobAttempts {
             if (attempt.isAssigned) {
                 boolean mayRun = attempt.hasProgressed || (attempt.isCounted && !attempt.isWaiting);
                 orders.add(
-                        attempt.count() > ISOLATE_AFTER ? 0 : orders.size(),
-                        new JobOrder(
-                                order.id(), order.accountId(), order.task(), order.from(), mayRun));
+                        attempt.count() > ISOLATE_AFTER ? 0 : orders.size(), order.counted(mayRun));
             }
         }
         begun.values().forEach(attempt -> attempt.isCounted &= !attempt.isWaiting);
@@ -106,8 +106,17 @@ final class JobAttempts {
         return stored.attempts().getOrDefault(id, 0);
     }
 
-    boolean areExhausted(long id, JobList stored) {
-        return !begun.containsKey(id) && countOf(id, stored) >= MAX;
+    /** Ends the attempt of a part that its worker has lost. Its stored count stays. */
+    void end(long id) {
+        begun.remove(id);
+    }
+
+    boolean areExhausted(long job, JobList stored) {
+        return stored.attempts().entrySet().stream()
+                .anyMatch(count ->
+                        JobPart.jobOf(count.getKey()) == job
+                                && count.getValue() >= MAX
+                                && !begun.containsKey(count.getKey()));
     }
 
     /** Returns the counts that the list should have. */
@@ -115,7 +124,8 @@ final class JobAttempts {
         SortedMap<Long, Integer> counts = new TreeMap<>(list.attempts());
         begun.forEach((id, attempt) -> counts.put(id, attempt.count()));
         counts.entrySet()
-                .removeIf(count -> count.getValue() == 0 || !list.isRunning(count.getKey()));
+                .removeIf(count ->
+                        count.getValue() == 0 || !list.isRunning(JobPart.jobOf(count.getKey())));
         return counts;
     }
 }

@@ -11,6 +11,7 @@ import dev.stator.protocol.archive.Backup;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.importexport.ImportExport;
 import dev.stator.protocol.jobs.Job;
+import dev.stator.protocol.jobs.JobPart;
 import dev.stator.protocol.messages.DerivedCodec;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -33,6 +34,9 @@ record StoredFormat<V>(
                     "transfer", DerivedCodec::writeImportExport, DerivedCodec::readImportExport);
     static final StoredFormat<Job> JOB =
             new StoredFormat<>("job", DerivedCodec::writeJob, DerivedCodec::readJob);
+    static final StoredFormat<JobPart> JOB_PART =
+            new StoredFormat<>(
+                    "part of a job", DerivedCodec::writeJobPart, DerivedCodec::readJobPart);
 
     static final String FORMAT_VERSION = "FormatVersion";
     private static final int VERSION = 1;

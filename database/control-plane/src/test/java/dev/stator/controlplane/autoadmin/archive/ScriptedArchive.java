@@ -1,5 +1,6 @@
 package dev.stator.controlplane.autoadmin.archive;
 
+import dev.stator.controlplane.autoadmin.ScriptedParts;
 import dev.stator.controlplane.autoadmin.context.ArchivePort;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveOrders;
@@ -8,6 +9,8 @@ import dev.stator.protocol.archive.ArchiveReport.Uploaded;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.archive.ArchiveStatus.CompactedUploads;
 import dev.stator.protocol.archive.RestorableSpans;
+import dev.stator.protocol.workers.PartSourcePort;
+import dev.stator.protocol.workers.PartWorkerPort;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The spool and the archiver of one node, which report what a test has set. */
 final class ScriptedArchive implements ArchivePort {
+    private final ScriptedParts parts = new ScriptedParts();
+
     /** What the archivers of all nodes find in the object store. */
     static final class Store {
         private final Random tokens = new Random(1);
@@ -102,6 +107,16 @@ final class ScriptedArchive implements ArchivePort {
     public void assign(ArchiveAssignment given) {
         assignment = given;
         assignments.add(given);
+    }
+
+    @Override
+    public PartSourcePort partSource() {
+        return parts;
+    }
+
+    @Override
+    public PartWorkerPort partWorker() {
+        return parts;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.stator.controlplane.autoadmin.jobs;
 
+import dev.stator.controlplane.autoadmin.ScriptedParts;
 import dev.stator.controlplane.autoadmin.SmallWorld;
 import dev.stator.controlplane.autoadmin.context.ArchivePort;
 import dev.stator.model.key.PlacementKey;
@@ -14,6 +15,8 @@ import dev.stator.protocol.jobs.JobOrder;
 import dev.stator.protocol.jobs.JobProgress;
 import dev.stator.protocol.jobs.JobWorker;
 import dev.stator.protocol.jobs.RestorePoint;
+import dev.stator.protocol.workers.PartSourcePort;
+import dev.stator.protocol.workers.PartWorkerPort;
 import dev.stator.replication.GroupId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,6 +33,7 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public final List<ArchiveAssignment> assignments = new ArrayList<>();
     public List<JobOrder> orders = List.of();
     public Supplier<RestorableSpans> spans = () -> RestorableSpans.NONE;
+    public final ScriptedParts parts = new ScriptedParts();
     public String error = "";
     public String location = "scripted";
     public long checked;
@@ -107,6 +111,16 @@ public final class ScriptedNode implements ArchivePort, JobWorker {
     public void assign(List<JobOrder> given) {
         orders = given;
         reports = given.isEmpty() ? List.of() : reports;
+    }
+
+    @Override
+    public PartSourcePort partSource() {
+        return parts;
+    }
+
+    @Override
+    public PartWorkerPort partWorker() {
+        return parts;
     }
 
     @Override

@@ -7,10 +7,14 @@ import dev.stator.model.AttributesBuilder;
 import dev.stator.model.Item;
 import dev.stator.model.codec.ItemCodec;
 import dev.stator.model.codec.MalformedEncodingException;
+import dev.stator.model.key.KeyRange;
 import dev.stator.protocol.archive.Backup;
 import dev.stator.protocol.encoding.FeatureLevel;
 import dev.stator.protocol.importexport.ImportExport;
 import dev.stator.protocol.jobs.Job;
+import dev.stator.protocol.jobs.JobPart;
+import dev.stator.protocol.jobs.JobProgress;
+import dev.stator.protocol.jobs.JobScope;
 import dev.stator.protocol.messages.Described;
 import dev.stator.protocol.messages.RandomMessages;
 import java.io.IOException;
@@ -21,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -83,9 +88,31 @@ class StoredFormatTest {
         if ("add".equals(System.getProperty("stator.golden"))
                 && !hasExample(JobList.class, "attempts={")) {
             Job job = Job.started(7, new Job.Restoring("123456789012", "from", "to", 1_000), 2_000);
-            add(new JobList(1, List.of(job), new TreeMap<>(Map.of(7L, 2))));
+            add(new JobList(1, List.of(job), new TreeMap<>(Map.of(7L, 2)), new TreeMap<>()));
         }
         assertThat(hasExample(JobList.class, "attempts={7=2}")).isTrue();
+    }
+
+    @Test
+    void aListOfJobsWithPartsHasAnExample() throws IOException {
+        if ("add".equals(System.getProperty("stator.golden"))
+                && !hasExample(JobList.class, "JobScope.Keys(")) {
+            Job job = Job.started(7, new Job.Restoring("123456789012", "from", "to", 1_000), 2_000);
+            List<JobPart> parts =
+                    List.of(
+                            new JobPart(
+                                    new JobScope.Keys(1, 2, KeyRange.segment(1, 2)),
+                                    new JobProgress(Optional.empty(), 3, 30),
+                                    true),
+                            new JobPart(new JobScope.ObjectsUpTo("last"), JobProgress.NONE, false));
+            add(
+                    new JobList(
+                            1,
+                            List.of(job),
+                            new TreeMap<>(Map.of(JobPart.idOf(7, 1), 2)),
+                            new TreeMap<>(Map.of(7L, parts, 8L, List.of()))));
+        }
+        assertThat(hasExample(JobList.class, "JobScope.Keys(")).isTrue();
     }
 
     @Test
@@ -167,7 +194,10 @@ class StoredFormatTest {
                                     .encode()
                                     .apply(
                                             new JobList(
-                                                    version, List.of((Job) value), new TreeMap<>()),
+                                                    version,
+                                                    List.of((Job) value),
+                                                    new TreeMap<>(),
+                                                    new TreeMap<>()),
                                             "write");
                 };
         return HexFormat.of().formatHex(ItemCodec.encode(item));

@@ -137,8 +137,8 @@ public record MemoryBudget(
     }
 
     /**
-     * Returns the share for the archiver's sorting and merging. One node of a cluster runs the
-     * archiver.
+     * Returns the share for the archiver's sorting and merging. The other nodes use it for the
+     * parts that the archiver gives them.
      */
     public long archiverBytes() {
         return share(clusterHeapBytes(), 4, 64 * MIB);

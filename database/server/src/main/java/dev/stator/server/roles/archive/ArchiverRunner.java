@@ -2,12 +2,18 @@ package dev.stator.server.roles.archive;
 
 import dev.stator.archive.compaction.Archiver;
 import dev.stator.archive.compaction.ArchiverOptions;
+import dev.stator.archive.parts.PartQueue;
+import dev.stator.archive.parts.PartWorker;
+import dev.stator.archive.sortedrun.Epoch;
 import dev.stator.protocol.admission.Pacer;
 import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveStatus;
 import dev.stator.protocol.encoding.FeatureLevel;
+import dev.stator.protocol.workers.PartSourcePort;
+import dev.stator.protocol.workers.PartWorkerPort;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -15,9 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the archiver on a thread of its own while this node's auto-admin has an assignment for it. A
- * bug in the archiver does not stop the node, because it would then stop each successor too. It is
- * reported, and a new archiver begins from the latest manifest.
+ * Runs the archiver on a thread of its own while this node's auto-admin has an assignment for it.
+ * Otherwise the thread and its memory serve the worker that does parts for another node's archiver.
+ * A bug in the archiver does not stop the node, because it would then stop each successor too. It
+ * is reported, and a new archiver begins from the latest manifest.
  */
 public final class ArchiverRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ArchiverRunner.class);
@@ -39,12 +46,13 @@ public final class ArchiverRunner implements AutoCloseable {
     private final ArchiveAccess access;
     private final ArchiverOptions options;
     private final StepThread thread;
+    private final PartQueue parts = new PartQueue(this::wake);
+    private final PartWorker worker;
     private final LongSupplier wallMillis;
     private volatile @Nullable ArchiveAssignment assignment;
     private volatile Optional<ArchiveStatus> status = Optional.empty();
 
-    /** Auto-admin's thread owns this. */
-    private boolean isStarted;
+    private final AtomicBoolean isStarted = new AtomicBoolean();
 
     // The archiver's thread owns these.
     private final StoreFitness fitness;
@@ -65,9 +73,23 @@ public final class ArchiverRunner implements AutoCloseable {
         this.options =
                 ArchiverOptions.of(memoryBytes)
                         .withHoleWaitMicros(TimeUnit.MILLISECONDS.toMicros(holeMillis))
-                        .withSizeBoundBytes(access.sizeBytesMax());
+                        .withSizeBoundBytes(access.sizeBytesMax())
+                        .withDeletesAtOnce(access.location().startsWith("s3:"));
+        this.worker =
+                new PartWorker(
+                        epoch ->
+                                new Epoch(
+                                        access.store(),
+                                        access.seal(),
+                                        access.cluster().toString(),
+                                        epoch),
+                        options.partSizes(),
+                        this::wake);
         DoubleSupplier pacingLoad =
-                () -> archiver != null && archiver.isBehind() ? 0 : clientLoad.getAsDouble();
+                () ->
+                        (archiver != null && archiver.isBehind()) || worker.isUrgent()
+                                ? 0
+                                : clientLoad.getAsDouble();
         this.thread =
                 new StepThread(
                         node + "-archivist",
@@ -77,11 +99,22 @@ public final class ArchiverRunner implements AutoCloseable {
 
     void assign(ArchiveAssignment next) {
         assignment = next;
-        if (!isStarted) {
-            isStarted = true;
+        wake();
+    }
+
+    private void wake() {
+        if (!isStarted.getAndSet(true)) {
             thread.start();
         }
         thread.wake();
+    }
+
+    PartSourcePort partSource() {
+        return parts;
+    }
+
+    PartWorkerPort partWorker() {
+        return worker;
     }
 
     void unassign() {
@@ -101,7 +134,8 @@ public final class ArchiverRunner implements AutoCloseable {
         if (present == null) {
             archiver = null;
             status = Optional.empty();
-            return Long.MAX_VALUE;
+            parts.clear();
+            return worker.step() ? 0 : Long.MAX_VALUE;
         }
         if (System.nanoTime() - restartAtNanos < 0) {
             return IDLE_MILLIS;
@@ -113,7 +147,8 @@ public final class ArchiverRunner implements AutoCloseable {
                                 access.store(),
                                 access.seal(),
                                 access.cluster().toString(),
-                                options);
+                                options,
+                                parts);
             }
             long nowMicros = TimeUnit.MILLISECONDS.toMicros(wallMillis.getAsLong());
             boolean hasMore = archiver.step(present, nowMicros, System.nanoTime());

@@ -6,6 +6,8 @@ import dev.stator.protocol.archive.ArchiveAssignment;
 import dev.stator.protocol.archive.ArchiveOrders;
 import dev.stator.protocol.archive.ArchiveReport;
 import dev.stator.protocol.archive.ArchiveStatus;
+import dev.stator.protocol.workers.PartSourcePort;
+import dev.stator.protocol.workers.PartWorkerPort;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -90,6 +92,16 @@ public final class NodeArchive implements ArchivePort, AutoCloseable {
         epoch = assignment.claim().epoch();
         tables = assignment.tables();
         archiver.assign(assignment);
+    }
+
+    @Override
+    public PartSourcePort partSource() {
+        return archiver.partSource();
+    }
+
+    @Override
+    public PartWorkerPort partWorker() {
+        return archiver.partWorker();
     }
 
     @Override

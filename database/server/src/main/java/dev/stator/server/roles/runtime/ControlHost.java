@@ -34,9 +34,18 @@ record ControlHost(
         Optional<String> region,
         Optional<OldArchivePort> oldArchives,
         boolean canFlushToNow,
+        boolean dividesWork,
         Optional<ArchivePort> archive)
         implements AdminHost {
     private static final Logger LOG = LoggerFactory.getLogger(ControlRunner.class);
+
+    /** With less, assigning a part takes about as long as doing it. */
+    private static final long JOB_PART_BYTES_MIN = 4 << 20;
+
+    @Override
+    public long jobPartBytesMin() {
+        return JOB_PART_BYTES_MIN;
+    }
 
     @Override
     public long incrementMillisMin() {

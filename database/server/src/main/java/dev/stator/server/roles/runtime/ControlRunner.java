@@ -30,7 +30,7 @@ public final class ControlRunner implements EventLoop.LoopOwner {
      */
     private static final long IDLE_LEADER_TICK_NANOS = 200_000_000L;
 
-    /** The tick period while this node's auto-admin does not lead. */
+    /** The tick period while this node's auto-admin does not lead, and has no part. */
     private static final long FOLLOWER_TICK_NANOS = 1_000_000_000L;
 
     private static final int PARTITIONS_MAX = 8_192;
@@ -97,6 +97,7 @@ public final class ControlRunner implements EventLoop.LoopOwner {
                                 plan.archive()
                                         .filter(access -> access.closeLagMillis() == 0)
                                         .isPresent(),
+                                plan.memory().nodes() == 1,
                                 archive));
     }
 
@@ -192,10 +193,11 @@ public final class ControlRunner implements EventLoop.LoopOwner {
 
     @Override
     public long tickNanos() {
-        if (tickNanos == 0 && admin.isLeading()) {
-            tickNanos = admin.isIdle() ? IDLE_LEADER_TICK_NANOS : TICK_NANOS;
+        if (tickNanos == 0) {
+            long idleNanos = admin.isLeading() ? IDLE_LEADER_TICK_NANOS : FOLLOWER_TICK_NANOS;
+            tickNanos = admin.isIdle() ? idleNanos : TICK_NANOS;
         }
-        return tickNanos == 0 ? FOLLOWER_TICK_NANOS : tickNanos;
+        return tickNanos;
     }
 
     private AutoAdmin runningAdmin() {

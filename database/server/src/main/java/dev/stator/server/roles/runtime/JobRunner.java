@@ -29,7 +29,7 @@ import java.util.function.DoubleSupplier;
 
 /**
  * Runs the worker of a node on a thread of its own, and the steps of its jobs on further ones. The
- * worker has jobs only while the node's auto-admin leads.
+ * worker has whole jobs while the node's auto-admin leads, and otherwise parts of them.
  */
 final class JobRunner implements AutoCloseable {
     /** While clients are busy, the jobs get a twentieth of a processor, their writes included. */

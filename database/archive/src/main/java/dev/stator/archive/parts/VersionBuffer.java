@@ -1,4 +1,4 @@
-package dev.stator.archive.compaction;
+package dev.stator.archive.parts;
 
 import dev.stator.archive.sortedrun.SortedRun;
 import dev.stator.archive.sortedrun.SortedRunKey;
@@ -10,8 +10,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
-/** Gathers the versions of one compaction, and writes them as a sorted run. */
+/** Gathers the versions of one sort, and writes them as a sorted run. */
 final class VersionBuffer {
     /** What the heap needs for a version besides its key and its item. */
     private static final int OVERHEAD_BYTES = 128;
@@ -43,13 +44,21 @@ final class VersionBuffer {
         }
     }
 
-    private List<Row> rows = new ArrayList<>();
+    private final List<Row> rows = new ArrayList<>();
     private long sizeBytes;
     private byte[] chunk = NO_CHUNK;
     private int chunkUsedBytes;
 
-    long sizeBytes() {
-        return sizeBytes;
+    /** Returns about the heap that these versions take in a buffer. */
+    static long sizeOf(List<ItemVersion> versions) {
+        long bytes = 0;
+        for (ItemVersion version : versions) {
+            bytes +=
+                    OVERHEAD_BYTES
+                            + version.key().bytes().size()
+                            + Objects.requireNonNullElse(version.item(), Bytes.EMPTY).size();
+        }
+        return bytes;
     }
 
     /** Adds versions of one rank. If the list has a key twice, the later version wins. */
@@ -84,8 +93,10 @@ final class VersionBuffer {
         return chunkUsedBytes - item.size();
     }
 
-    /** Empties the buffer if it succeeds. A repeated call writes the same bytes. */
-    SortedRun writeTo(SortedRunWriter writer, long nowMicros) throws IOException {
+    /**
+     * Returns the sorted run, unless there is no version. A repeated call writes the same bytes.
+     */
+    Optional<SortedRun> writeTo(SortedRunWriter writer) throws IOException {
         rows.sort(VersionBuffer::compare);
         Row last = null;
         for (Row row : rows) {
@@ -97,12 +108,7 @@ final class VersionBuffer {
             }
             last = row;
         }
-        SortedRun sortedRun = writer.finish(nowMicros);
-        rows = new ArrayList<>();
-        sizeBytes = 0;
-        chunk = NO_CHUNK;
-        chunkUsedBytes = 0;
-        return sortedRun;
+        return writer.finish();
     }
 
     private static int compare(Row a, Row b) {

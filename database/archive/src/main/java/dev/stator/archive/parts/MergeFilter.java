@@ -1,4 +1,4 @@
-package dev.stator.archive.compaction;
+package dev.stator.archive.parts;
 
 import dev.stator.archive.manifest.ArchivedLog;
 import dev.stator.archive.manifest.Clocks;
@@ -38,7 +38,7 @@ import java.util.Set;
  * <p>The invariant is that no read at a retained time would return a dropped version. It is checked
  * for each one.
  */
-final class MergeFilter {
+public final class MergeFilter {
     private final TableHistory table;
     private final long[] pins;
     private final List<Clocks.Correction> pinnedCorrections;
@@ -70,7 +70,7 @@ final class MergeFilter {
     /** The lowest timestamp of the key's entries that are kept. */
     private long keptFromMicros;
 
-    MergeFilter(TableHistory table, Map<GroupId, Long> exactFrom) {
+    public MergeFilter(TableHistory table, Map<GroupId, Long> exactFrom) {
         this.table = table;
         pinnedCorrections =
                 table.clocks().corrections().stream()
@@ -97,7 +97,7 @@ final class MergeFilter {
         return Objects.requireNonNull(log.span());
     }
 
-    void beginKey(Bytes key) {
+    public void beginKey(Bytes key) {
         this.key = key;
         hiddenFromMicros = Long.MAX_VALUE;
         keptFromMicros = Long.MAX_VALUE;
@@ -119,7 +119,7 @@ final class MergeFilter {
         }
     }
 
-    boolean keeps(long rank, long timestampMicros) {
+    public boolean keeps(long rank, long timestampMicros) {
         boolean keeps =
                 mayCount(rank)
                         && (keepsPinsOnly ? isPinned(timestampMicros) : !isHidden(timestampMicros));
@@ -200,7 +200,7 @@ final class MergeFilter {
     }
 
     /** Returns whether every relevant version below this entry has arrived. */
-    boolean hasAllBelow(long rank) {
+    public boolean hasAllBelow(long rank) {
         for (ArchivedLog log : sliceLogs) {
             if (rank > spanOf(log).floor() && Rank.lsn(rank) <= log.reachedLsn()) {
                 return true;
