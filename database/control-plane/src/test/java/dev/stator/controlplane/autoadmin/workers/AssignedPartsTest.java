@@ -177,6 +177,24 @@ class AssignedPartsTest {
     }
 
     @Test
+    void aDeposedLeaderTakesNoWorkerFromItsSuccessor() {
+        start();
+        offer(Work.Kind.SORT);
+        offer(Work.Kind.SORT);
+        world.deposeSilently(NODE_B);
+        world.run(200);
+        Work merge = new Work.OfArchive(Work.Kind.MERGE, Bytes.EMPTY);
+        node(NODE_B).offered.add(new WorkPart(1, merge));
+        node(NODE_B).offered.add(new WorkPart(2, merge));
+        world.run(2_000);
+
+        for (int i = 0; i < 50; i++) {
+            world.run(100);
+            assertThat(node(NODE_C).assigned).extracting(WorkPart::work).containsExactly(merge);
+        }
+    }
+
+    @Test
     void aWorkerThatHearsNothingGivesItsPartsUp() {
         start();
         offer(Work.Kind.SORT);
