@@ -32,11 +32,6 @@ public record StreamCalls<F extends Exception, E extends Exception>(
 
     /** The stream with all its shards. */
     public record Description(String status, List<Shard> shards) {
-        /** Returns whether new shards may still appear. */
-        public boolean mayGrow() {
-            return List.of("ENABLING", "ENABLED", "DISABLING").contains(status);
-        }
-
         /** Returns the ids of the shards that have a child, and so get no more records. */
         public Set<String> parents() {
             return shards.stream()

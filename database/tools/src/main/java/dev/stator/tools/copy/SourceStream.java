@@ -4,6 +4,8 @@ import dev.stator.interchange.json.Json;
 import dev.stator.tools.client.StreamCalls;
 import dev.stator.tools.transfer.Parallel;
 import dev.stator.tools.transfer.RefusedException;
+import dev.stator.tools.transfer.ShardLineage;
+import dev.stator.tools.transfer.ShardListings;
 import dev.stator.tools.transfer.ShardPosition;
 import dev.stator.tools.transfer.ShardReader;
 import dev.stator.tools.transfer.TransferException;
@@ -15,7 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,7 +33,7 @@ final class SourceStream {
     private static final Duration RECENT = Duration.ofSeconds(30);
 
     /** A disabled stream has ended if no further shard is listed this long after the last one. */
-    private static final long LAST_CHILDREN_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final Duration LAST_CHILDREN = Duration.ofSeconds(3);
 
     /** No further shard is read once a call has this much. Small records count as 1 KB. */
     private static final int CALL_BYTES = 4 << 20;
@@ -44,12 +46,10 @@ final class SourceStream {
     private final RemoteTable source;
     private final StreamCalls<RefusedException, TransferException> stream;
     private final Map<String, Shard> open = new HashMap<>();
-    private final Map<String, Instant> finished;
     private final ShardListings listings;
+    private final ShardLineage lineage;
     private final Instant startedAt = Instant.now();
-    private OptionalLong seemsEndedAtNanos = OptionalLong.empty();
     private boolean hasAnyEnded;
-    private boolean hasEnded;
     private volatile Instant asOf;
 
     /** A shard that is being read. */
@@ -77,7 +77,9 @@ final class SourceStream {
         this.source = source;
         stream = source.stream(position.arn());
         listings = new ShardListings(this::describe);
-        finished = new HashMap<>(position.finished());
+        lineage =
+                new ShardLineage(
+                        listings, position.open().keySet(), position.finished(), LAST_CHILDREN);
         asOf = position.asOf();
         position.open().forEach((id, at) -> open(id, at, asOf));
     }
@@ -90,12 +92,12 @@ final class SourceStream {
     StreamPosition position() {
         Map<String, ShardPosition> positions = new HashMap<>();
         open.forEach((id, shard) -> positions.put(id, shard.cursor.position()));
-        return new StreamPosition(stream.streamArn(), asOf, positions, finished);
+        return new StreamPosition(stream.streamArn(), asOf, positions, lineage.finished());
     }
 
     /** Returns whether the stream is disabled, and all its records have been returned. */
     boolean hasEnded() {
-        return hasEnded;
+        return lineage.hasEnded();
     }
 
     /** Returns whether no write of the application seems to be waiting. It proves nothing. */
@@ -123,7 +125,8 @@ final class SourceStream {
         asOf = open.values().stream().map(shard -> shard.asOf).min(Instant::compareTo).orElse(asOf);
         boolean isNewListing = listings.poll();
         if (isNewListing || hasAnyEnded) {
-            advance(listings.latest(), isNewListing);
+            finishEnded(listings.latest(), isNewListing);
+            openNext();
             hasAnyEnded = false;
         }
         long now = System.nanoTime();
@@ -184,40 +187,15 @@ final class SourceStream {
         return Math.max(ShardReader.sizeBytes(page), (long) page.size() * RECORD_BYTES_MIN);
     }
 
-    /** Finishes the shards that have ended, and opens the children that are listed. */
-    private void advance(StreamCalls.Description listing, boolean isNew)
-            throws RecordsLostException {
-        Map<String, StreamCalls.Shard> listed = new HashMap<>();
-        listing.shards().forEach(shard -> listed.put(shard.id(), shard));
-        finishEnded(listed, listing.parents(), isNew);
-        listing.shards().stream()
-                .filter(this::isKnown)
-                .toList()
-                .forEach(shard -> finishAncestors(shard, listed));
-        for (StreamCalls.Shard shard : listing.shards()) {
+    private void openNext() throws RecordsLostException {
+        for (StreamCalls.Shard shard : lineage.openNext(asOf)) {
             String parent = shard.parentId();
-            if (isKnown(shard)) {
-                continue;
-            }
-            if (parent.isEmpty() || finished.containsKey(parent)) {
-                open(shard.id(), ShardPosition.startOf(shard), finished.getOrDefault(parent, asOf));
-            } else if (!open.containsKey(parent) && !listed.containsKey(parent)) {
+            Optional<Instant> parentEnd = lineage.endOf(parent);
+            if (!parent.isEmpty() && parentEnd.isEmpty()) {
                 throw new RecordsLostException("the shard " + parent + " has expired unread");
             }
+            open(shard.id(), ShardPosition.startOf(shard), parentEnd.orElse(asOf));
         }
-        Instant old = Instant.now().minus(RETENTION.multipliedBy(2));
-        finished.entrySet()
-                .removeIf(it -> it.getValue().isBefore(old) && !listed.containsKey(it.getKey()));
-        if (!open.isEmpty() || !listing.status().equals("DISABLED")) {
-            seemsEndedAtNanos = OptionalLong.empty();
-        } else if (seemsEndedAtNanos.isEmpty()) {
-            seemsEndedAtNanos = OptionalLong.of(System.nanoTime());
-            listings.hurry();
-        }
-        hasEnded =
-                seemsEndedAtNanos.isPresent()
-                        && listings.begunAtNanos() - seemsEndedAtNanos.getAsLong()
-                                >= LAST_CHILDREN_NANOS;
     }
 
     private StreamCalls.Description describe() throws InterruptedException, TransferException {
@@ -228,13 +206,11 @@ final class SourceStream {
         }
     }
 
-    private boolean isKnown(StreamCalls.Shard shard) {
-        return open.containsKey(shard.id()) || finished.containsKey(shard.id());
-    }
-
     /** A shard whose pages have ended is read on, unless the listing agrees that it is closed. */
-    private void finishEnded(
-            Map<String, StreamCalls.Shard> listed, Set<String> parents, boolean isNew) {
+    private void finishEnded(StreamCalls.Description listing, boolean isNew) {
+        Map<String, StreamCalls.Shard> listed = new HashMap<>();
+        listing.shards().forEach(shard -> listed.put(shard.id(), shard));
+        Set<String> parents = listing.parents();
         for (Map.Entry<String, Shard> entry : List.copyOf(open.entrySet())) {
             String id = entry.getKey();
             Shard shard = entry.getValue();
@@ -244,19 +220,10 @@ final class SourceStream {
             }
             if (parents.contains(id) || described == null || described.isClosed()) {
                 open.remove(id);
-                finished.put(id, shard.asOf);
+                lineage.finish(id, shard.asOf);
             } else if (isNew) {
                 shard.cursor = new ShardReader(stream, id, shard.cursor.position());
             }
-        }
-    }
-
-    /** An ancestor that an earlier listing has left out must not be read after its descendant. */
-    private void finishAncestors(StreamCalls.Shard shard, Map<String, StreamCalls.Shard> listed) {
-        StreamCalls.Shard parent = listed.get(shard.parentId());
-        while (parent != null && !isKnown(parent)) {
-            finished.put(parent.id(), asOf);
-            parent = listed.get(parent.parentId());
         }
     }
 

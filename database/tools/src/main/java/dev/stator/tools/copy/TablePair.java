@@ -1,6 +1,5 @@
 package dev.stator.tools.copy;
 
-import dev.stator.interchange.DisplayText;
 import dev.stator.model.Item;
 import dev.stator.model.key.PlacementKey;
 import dev.stator.tools.transfer.RetryingClient;
@@ -53,7 +52,11 @@ final class TablePair implements AutoCloseable {
         if (!source.schema().equals(target.schema())) {
             throw new TransferException(
                     "%s has the key %s, and %s has %s"
-                            .formatted(source, keyOf(source), target, keyOf(target)));
+                            .formatted(
+                                    source,
+                                    TableKeys.keyText(source.schema()),
+                                    target,
+                                    TableKeys.keyText(target.schema())));
         }
     }
 
@@ -73,13 +76,6 @@ final class TablePair implements AutoCloseable {
                         .member("Replicas")
                         .texts("/RegionName")
                         .contains(other.region());
-    }
-
-    private static String keyOf(RemoteTable table) {
-        return DisplayText.names(
-                TableKeys.typesOf(table.schema()).entrySet().stream()
-                        .map(each -> each.getKey() + ":" + each.getValue())
-                        .toList());
     }
 
     /** Returns the positions at which a scan begins. */

@@ -11,12 +11,14 @@ import dev.stator.tools.client.StreamCalls.Shard;
 import dev.stator.tools.transfer.RefusedException;
 import dev.stator.tools.transfer.RetryingClient;
 import dev.stator.tools.transfer.ServerAccess;
+import dev.stator.tools.transfer.ShardLineage;
+import dev.stator.tools.transfer.ShardListings;
 import dev.stator.tools.transfer.TableKeys;
 import dev.stator.tools.transfer.TransferException;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,18 +31,13 @@ import tools.jackson.core.JsonGenerator;
 /**
  * Follows the stream of a table: writes each record as one line of JSON, as GetRecords gives it, in
  * the order of its shard. A shard is read once its parent was read to its end.
- *
- * <p>DynamoDB may list the children of a shard some time after that has ended, and one after the
- * other. So the shards are listed when one ends, and then again after pauses that double.
  */
 public final class Tail {
     /** The pause after reads that found nothing. DynamoDB allows five reads of a shard a second. */
     private static final int PAUSE_MILLIS = 250;
 
-    private static final int LISTING_PAUSE_MILLIS_MAX = 10_000;
-
     /** A disabled stream has ended once no further shard has been listed for this long. */
-    private static final int LAST_CHILDREN_MILLIS = 750;
+    private static final Duration LAST_CHILDREN = Duration.ofMillis(750);
 
     private final TailPlan plan;
     private final PrintStream out;
@@ -48,9 +45,6 @@ public final class Tail {
 
     /** The shards that are being read, by their ids. */
     private final Map<String, TailedShard> readers = new LinkedHashMap<>();
-
-    /** The ids of the shards that were read to their ends, or are not wanted. */
-    private final Set<String> finished = new HashSet<>();
 
     /**
      * @param notes receives warnings for the user
@@ -70,20 +64,28 @@ public final class Tail {
      */
     public void run() throws InterruptedException, TransferException {
         try (ClientLoop loop = new ClientLoop(plan.caBundle());
-                RetryingClient streams =
-                        new ServerAccess(loop, plan.streams(), plan.credentials()).client()) {
-            StreamCalls.Caller<RefusedException, TransferException> caller =
-                    (operation, body) -> {
-                        Json answer = streams.call(operation, body.getBytes(UTF_8));
-                        streams.succeeded();
-                        return answer;
-                    };
-            var stream = new StreamCalls<>(caller, streamArn(loop));
-            begin(stream);
-            follow(stream);
+                RetryingClient reading = streamsClient(loop);
+                RetryingClient listing = streamsClient(loop)) {
+            String arn = streamArn(loop);
+            follow(stream(reading, arn), new ShardListings(() -> describe(stream(listing, arn))));
         } catch (RefusedException e) {
             throw e.asFailure("table " + plan.table());
         }
+    }
+
+    private RetryingClient streamsClient(ClientLoop loop) {
+        return new ServerAccess(loop, plan.streams(), plan.credentials()).client();
+    }
+
+    private static StreamCalls<RefusedException, TransferException> stream(
+            RetryingClient client, String arn) {
+        return new StreamCalls<RefusedException, TransferException>(
+                (operation, body) -> {
+                    Json answer = client.call(operation, body.getBytes(UTF_8));
+                    client.succeeded();
+                    return answer;
+                },
+                arn);
     }
 
     private String streamArn(ClientLoop loop)
@@ -95,80 +97,60 @@ public final class Tail {
         }
     }
 
-    /** Waits until the stream is enabled, and opens its first shards. */
-    private void begin(StreamCalls<RefusedException, TransferException> stream)
-            throws InterruptedException, TransferException, RefusedException {
-        Description description = stream.describe();
-        while (description.status().equals("ENABLING")) {
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-            description = stream.describe();
+    /** Lists the shards, once the stream is enabled. */
+    private Description describe(StreamCalls<RefusedException, TransferException> stream)
+            throws InterruptedException, TransferException {
+        try {
+            Description description = stream.describe();
+            while (description.status().equals("ENABLING")) {
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                description = stream.describe();
+            }
+            return description;
+        } catch (RefusedException e) {
+            throw e.asFailure("table " + plan.table());
         }
+    }
+
+    private void follow(
+            StreamCalls<RefusedException, TransferException> stream, ShardListings listings)
+            throws InterruptedException, TransferException, RefusedException {
+        ShardLineage lineage = new ShardLineage(listings, Set.of(), Map.of(), LAST_CHILDREN);
+        listings.poll();
         if (!plan.fromStart()) {
-            finished.addAll(description.parents());
+            listings.latest().parents().forEach(id -> lineage.finish(id, Instant.now()));
         }
-        open(
-                stream,
-                description.shards(),
-                plan.fromStart() ? Optional.empty() : Optional.of(Instant.now()));
-    }
-
-    /** Opens the shards whose parents are finished, or so old that they are not listed. */
-    private void open(
-            StreamCalls<RefusedException, TransferException> stream,
-            List<Shard> shards,
-            Optional<Instant> since)
-            throws InterruptedException, TransferException, RefusedException {
-        Set<String> unfinished = new HashSet<>(readers.keySet());
-        shards.stream()
-                .map(Shard::id)
-                .filter(id -> !finished.contains(id))
-                .forEach(unfinished::add);
-        for (Shard shard : shards) {
-            if (!finished.contains(shard.id())
-                    && !readers.containsKey(shard.id())
-                    && !unfinished.contains(shard.parentId())) {
-                boolean isSuccessor = finished.contains(shard.parentId());
-                readers.put(
-                        shard.id(), new TailedShard(stream, shard.id(), since, isSuccessor, notes));
+        openNext(stream, lineage, plan.fromStart() ? Optional.empty() : Optional.of(Instant.now()));
+        while (!out.checkError() && !lineage.hasEnded()) {
+            int openBefore = readers.size();
+            boolean mayHaveMore = readPages(lineage);
+            boolean hasAnyEnded = readers.size() < openBefore;
+            if (hasAnyEnded) {
+                listings.hurry();
             }
-        }
-    }
-
-    private void follow(StreamCalls<RefusedException, TransferException> stream)
-            throws InterruptedException, TransferException, RefusedException {
-        long pauseMillis = PAUSE_MILLIS;
-        long listedAtNanos = System.nanoTime();
-        long endedAtNanos = listedAtNanos;
-        while (!out.checkError()) {
-            int finishedBefore = finished.size();
-            boolean mayHaveMore = readPages();
-            boolean hasEnded = finished.size() > finishedBefore;
-            if (hasEnded || millisSince(listedAtNanos) >= pauseMillis) {
-                listedAtNanos = System.nanoTime();
-                endedAtNanos = hasEnded ? listedAtNanos : endedAtNanos;
-                pauseMillis =
-                        hasEnded
-                                ? PAUSE_MILLIS
-                                : Math.min(2 * pauseMillis, LISTING_PAUSE_MILLIS_MAX);
-                boolean isLate = millisSince(endedAtNanos) >= LAST_CHILDREN_MILLIS;
-                Description description = stream.describe();
-                open(stream, description.shards(), Optional.empty());
-                if (readers.isEmpty() && !description.mayGrow() && isLate) {
-                    return;
-                }
-            }
-            if (!mayHaveMore && !hasEnded) {
+            if (listings.poll() || hasAnyEnded) {
+                openNext(stream, lineage, Optional.empty());
+            } else if (!mayHaveMore) {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
             }
         }
     }
 
-    private static long millisSince(long nanos) {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+    /** Opens the shards whose turn has come: at their ends if {@code since} is given. */
+    private void openNext(
+            StreamCalls<RefusedException, TransferException> stream,
+            ShardLineage lineage,
+            Optional<Instant> since)
+            throws InterruptedException, TransferException, RefusedException {
+        for (Shard shard : lineage.openNext(Instant.now())) {
+            boolean isSuccessor = lineage.endOf(shard.parentId()).isPresent();
+            readers.put(shard.id(), new TailedShard(stream, shard.id(), since, isSuccessor, notes));
+        }
     }
 
     /** Reads a page of each shard; returns whether any had records. */
-    private boolean readPages() throws InterruptedException, TransferException, RefusedException {
+    private boolean readPages(ShardLineage lineage)
+            throws InterruptedException, TransferException, RefusedException {
         boolean found = false;
         for (Map.Entry<String, TailedShard> shard : List.copyOf(readers.entrySet())) {
             TailedShard reader = shard.getValue();
@@ -176,7 +158,7 @@ public final class Tail {
             print(records);
             found |= !records.isEmpty() || reader.isSkipping();
             if (reader.hasEnded()) {
-                finished.add(shard.getKey());
+                lineage.finish(shard.getKey(), Instant.now());
                 readers.remove(shard.getKey());
             }
         }

@@ -2,6 +2,7 @@ package dev.stator.tools.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.stator.interchange.DisplayText;
 import dev.stator.interchange.json.Json;
 import dev.stator.model.table.KeyAttribute;
 import dev.stator.model.table.KeySchema;
@@ -10,7 +11,6 @@ import dev.stator.tools.client.Endpoint;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.stream.Collectors;
 
 /**
  * The name and the keys of a table.
@@ -69,14 +69,18 @@ public record TableKeys(
     /** Refuses a table whose key is not the one that was asked for. */
     public void checkKey(KeySchema wanted) throws TransferException {
         if (!wanted.equals(schema)) {
-            String key =
-                    typesOf(schema).entrySet().stream()
-                            .map(each -> each.getKey() + ":" + each.getValue())
-                            .collect(Collectors.joining(", "));
             throw new TransferException(
                     "the table %s is there, with another key: %s; without --key rows go into it"
-                            .formatted(table, key));
+                            .formatted(table, keyText(schema)));
         }
+    }
+
+    /** Returns a key for a message, as in {@code id:S, at:N}. */
+    public static String keyText(KeySchema key) {
+        return DisplayText.names(
+                typesOf(key).entrySet().stream()
+                        .map(each -> each.getKey() + ":" + each.getValue())
+                        .toList());
     }
 
     /** Takes them from the description of a table. */

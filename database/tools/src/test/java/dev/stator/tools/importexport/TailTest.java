@@ -86,8 +86,10 @@ class TailTest {
                     enabling-- > 0
                             ? "{'StreamDescription':{'StreamStatus':'ENABLING','Shards':[]}}"
                             : body.contains("ExclusiveStartShardId")
-                                    ? "{'StreamDescription':{'Shards':[" + CHILD + "]}}"
-                                    : "{'StreamDescription':{'Shards':["
+                                    ? "{'StreamDescription':{'StreamStatus':'DISABLED','Shards':["
+                                            + CHILD
+                                            + "]}}"
+                                    : "{'StreamDescription':{'StreamStatus':'DISABLED','Shards':["
                                             + CLOSED
                                             + "],'LastEvaluatedShardId':'one'}}";
             case "GetShardIterator" ->

@@ -1,7 +1,6 @@
-package dev.stator.tools.copy;
+package dev.stator.tools.transfer;
 
 import dev.stator.tools.client.StreamCalls;
-import dev.stator.tools.transfer.TransferException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Lists a stream's shards in the background, since thousands of them take many seconds. DynamoDB
  * may list the children of a shard late, so the pauses begin short after a shard's end, and double.
  */
-final class ShardListings {
+public final class ShardListings {
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
@@ -24,14 +23,14 @@ final class ShardListings {
     private long pauseNanos = PAUSE_NANOS_MIN;
     private long begunAtNanos;
 
-    ShardListings(Callable<StreamCalls.Description> listing) {
+    public ShardListings(Callable<StreamCalls.Description> listing) {
         this.listing = listing;
     }
 
     /**
      * Begins a listing if one is due; returns whether one has ended. It waits only for the first.
      */
-    boolean poll() throws InterruptedException, TransferException {
+    public boolean poll() throws InterruptedException, TransferException {
         if (running == null && System.nanoTime() - listedAtNanos >= pauseNanos) {
             begunAtNanos = System.nanoTime();
             running = new FutureTask<>(listing);
@@ -54,7 +53,7 @@ final class ShardListings {
         return true;
     }
 
-    StreamCalls.Description latest() {
+    public StreamCalls.Description latest() {
         return Objects.requireNonNull(latest);
     }
 
@@ -64,7 +63,7 @@ final class ShardListings {
     }
 
     /** Makes the next listings come soon. */
-    void hurry() {
+    public void hurry() {
         pauseNanos = PAUSE_NANOS_MIN;
     }
 }
