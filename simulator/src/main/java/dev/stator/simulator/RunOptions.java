@@ -63,10 +63,6 @@ public record RunOptions(
         }
     }
 
-    public RunOptions withSize(ClusterSize large) {
-        return withSize(Optional.of(large));
-    }
-
     public RunOptions withIncident(Enum<?> first) {
         return withIncident(Optional.of(first.name()));
     }

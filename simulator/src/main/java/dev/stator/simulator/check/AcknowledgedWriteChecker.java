@@ -59,11 +59,6 @@ public final class AcknowledgedWriteChecker {
         }
     }
 
-    /** Whether the item is one that is written once. */
-    public boolean isInsert(ItemKey key) {
-        return inserts.containsKey(key);
-    }
-
     /** Checks an image that a consistent read returned between these two times. */
     public void seen(ItemKey key, ItemImage image, long calledNanos, long endedNanos) {
         Insert insert = inserts.get(key);

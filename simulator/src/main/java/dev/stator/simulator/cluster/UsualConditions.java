@@ -76,10 +76,6 @@ public record UsualConditions(
         });
     }
 
-    public UsualConditions withoutSplits() {
-        return with(copy -> copy.splits = SplitLimits.DEFAULT);
-    }
-
     public boolean areSplitsFrequent() {
         return !splits.equals(SplitLimits.DEFAULT);
     }

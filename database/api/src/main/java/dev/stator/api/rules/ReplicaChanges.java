@@ -60,11 +60,7 @@ public final class ReplicaChanges {
                 || !idOf(table).equals(replicaId)
                 || (table.settings().global() == null && !mayBeRegional)) {
             throw new ApiException(
-                    new ApiError.ResourceNotFound(
-                            Messages.RESOURCE_NOT_FOUND
-                                    + ": Table: "
-                                    + table.name()
-                                    + " not found"));
+                    new ApiError.ResourceNotFound(Messages.tableNotFound(table.name())));
         }
         return SharedTables.atLevel(changed(table, change, nowMillis, level), level);
     }

@@ -44,11 +44,6 @@ public sealed interface Statement {
     /** Returns the table or index of the statement. */
     Source source();
 
-    /** Whether it changes nothing. */
-    default boolean isRead() {
-        return this instanceof Select;
-    }
-
     /** The number of question marks in it. */
     int parameters();
 

@@ -1,8 +1,6 @@
 package dev.stator.router.admission;
 
 import dev.stator.model.error.ApiError;
-import dev.stator.model.error.CancellationReason;
-import dev.stator.model.error.CancellationReason.Code;
 import dev.stator.model.error.Messages;
 import dev.stator.model.error.ThrottlingReason;
 import dev.stator.model.error.ThrottlingReason.Access;
@@ -78,16 +76,5 @@ public final class ThrottlingErrors {
             case ApiError.Throttling throttled -> throttled.reasons();
             default -> List.of();
         };
-    }
-
-    /**
-     * Returns the cancellation reason for a transaction's action that got this throttling error.
-     */
-    public static CancellationReason cancellation(ApiError throttled) {
-        return CancellationReason.of(
-                throttled instanceof ApiError.ProvisionedThroughputExceeded
-                        ? Code.PROVISIONED_THROUGHPUT_EXCEEDED
-                        : Code.THROTTLING_ERROR,
-                throttled.message());
     }
 }

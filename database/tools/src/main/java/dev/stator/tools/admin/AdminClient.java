@@ -24,7 +24,6 @@ import dev.stator.model.admin.NodeCall.ListedNode;
 import dev.stator.model.admin.NodeCall.Nodes;
 import dev.stator.model.admin.OperatorCall;
 import dev.stator.model.admin.ReplicationCall.ListReplication;
-import dev.stator.model.admin.ReplicationCall.ReplicatedTable;
 import dev.stator.model.admin.ReplicationCall.Replication;
 import dev.stator.model.admin.ScrubCall.ListScrubs;
 import dev.stator.model.admin.ScrubCall.Scrubs;
@@ -216,11 +215,6 @@ public record AdminClient(BlockingClient client) {
             all.addAll(page.tables());
         }
         return page.with(all);
-    }
-
-    /** Returns the global tables of all pages. */
-    public List<ReplicatedTable> globalTables() throws IOException, InterruptedException {
-        return new ArrayList<>(replication().tables());
     }
 
     /** Returns all pages as one. */

@@ -78,12 +78,12 @@ public final class AdminErrors {
     private AdminErrors() {}
 
     public static ApiError exists(String tableName) {
-        return new ApiError.ResourceInUse("Table already exists: " + tableName);
+        return new ApiError.ResourceInUse(Messages.tableExists(tableName));
     }
 
     /** As {@link #exists}, for the target of a restore. */
     public static ApiError targetExists(String tableName) {
-        return new ApiError.TableAlreadyExists("Table already exists: " + tableName);
+        return new ApiError.TableAlreadyExists(Messages.tableExists(tableName));
     }
 
     /** As {@link #notFound}, for the source of a backup, a restore or an export. */
@@ -114,8 +114,7 @@ public final class AdminErrors {
     }
 
     public static ApiError notFound(String tableName) {
-        return new ApiError.ResourceNotFound(
-                "Requested resource not found: Table: " + tableName + " not found");
+        return new ApiError.ResourceNotFound(Messages.tableNotFound(tableName));
     }
 
     public static ApiError noStream(StreamName stream) {

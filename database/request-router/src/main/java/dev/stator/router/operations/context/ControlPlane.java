@@ -60,11 +60,7 @@ public final class ControlPlane {
                 table -> {
                     if (table.isNewReplica()) {
                         otherwise.accept(
-                                new ApiError.ResourceNotFound(
-                                        Messages.RESOURCE_NOT_FOUND
-                                                + ": Table: "
-                                                + name
-                                                + " not found"));
+                                new ApiError.ResourceNotFound(Messages.tableNotFound(name)));
                     } else {
                         then.accept(table);
                     }

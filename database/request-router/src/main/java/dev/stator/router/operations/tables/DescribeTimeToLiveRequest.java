@@ -39,11 +39,7 @@ public record DescribeTimeToLiveRequest(String tableName) implements ApiRequest 
                 table -> {
                     if (table.isBeingFilled()) {
                         throw new ApiException(
-                                new ApiError.ResourceNotFound(
-                                        Messages.RESOURCE_NOT_FOUND
-                                                + ": Table: "
-                                                + name
-                                                + " not found"));
+                                new ApiError.ResourceNotFound(Messages.tableNotFound(name)));
                     }
                     checkDescribable(table.status());
                     context.answer(described(table.settings().timeToLive()));

@@ -151,11 +151,7 @@ public final class GlobalChanges {
         if (table.isRestoring()
                 || (table.isBeingFilled() && first.kind() != ReplicaUpdate.Kind.DELETE)) {
             throw new ApiException(
-                    new ApiError.ResourceNotFound(
-                            Messages.RESOURCE_NOT_FOUND
-                                    + ": Table: "
-                                    + table.name()
-                                    + " not found"));
+                    new ApiError.ResourceNotFound(Messages.tableNotFound(table.name())));
         }
         ReplicaUpdates.checkRegions(updates, table.settings(), context);
         if (context.featureLevel() < FeatureLevel.GLOBAL_TABLES) {
