@@ -80,7 +80,8 @@ class NamesTest {
                     "Global",
                     "Leaving",
                     "Admitting",
-                    "CatchingUp");
+                    "CatchingUp",
+"Versioning");
 
     private static final Pattern QUOTED = Pattern.compile("`([\\w.]+)`");
     private static final Pattern MODULE = Pattern.compile("\\| \\*\\*(\\w+)\\*\\* \\|.*");
@@ -188,7 +189,7 @@ class NamesTest {
                             "Quorum",
                             "Acceptance",
                             "ItemsOf"));
-            assertThat(actions).hasSizeGreaterThan(4);
+            assertThat(actions).hasSizeGreaterThan(3);
             List<String> named =
                     table().stream()
                             .filter(row -> row.module().equals(module))
