@@ -98,7 +98,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The node is busy for more than 70 % of the time.
-          action: Add nodes. If its processors are idle, raise stator.shards.
+          action: Add nodes. If its processors are idle, more threads (stator.shards) help new tables, but need a stop of all nodes.
           page: docs/reference/alarms.md#statornodebusy
       - alert: StatorHotPartition
         expr: stator_hot_replicas{verdict=~"hot_key|sequential"} > 0

@@ -376,14 +376,14 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             Severity.CRITICAL,
             0,
             new Help(
-                    "A statement of a policy [cannot mean what it says](../operate/policies.md#check-before-you-apply), and more is allowed than was meant. It may have a misspelt name, or deny a user who does not exist.",
+                    "A statement of a policy [has a mistake](../operate/policies.md#check-before-you-apply), and more is allowed than was meant. It may have a misspelt name, or deny a user who does not exist.",
                     "Correct the statement that the alarm names. The [audit log](../operate/audit.md) may show who has used the rights.")),
     POLICY_HAS_MISTAKE(
             "PolicyHasMistake",
             Severity.WARNING,
             0,
             new Help(
-                    "A statement of a policy [cannot mean what it says](../operate/policies.md#check-before-you-apply). Rights are not wider for it, but requests may be denied that were meant to pass.",
+                    "A statement of a policy [has a mistake](../operate/policies.md#check-before-you-apply). Rights are not wider for it, but requests may be denied that were meant to pass.",
                     "Correct the statement that the alarm names.")),
     POLICIES_NOT_ENFORCED(
             "PoliciesNotEnforced",

@@ -90,7 +90,7 @@ final class CheckCommand implements Callable<Integer> {
         explainOptions.addTo(spec);
         spec.usageMessage()
                 .description(
-                        "It reads the configuration, the credentials, their policies, the functions, the archive's keys and the certificate for clients. It prints each statement that cannot mean what it says, with its file and line. The variables that the files name must be set. It tests no port, directory, bucket or URL.",
+                        "It reads the configuration, the credentials, their policies, the functions, the archive's keys and the certificate for clients. It prints each policy statement that has a mistake, with its file and line. The variables that the files name must be set. It tests no port, directory, bucket or URL.",
                         "With --as, it also says why the policies allow or deny a request, as 'stator admin explain' does.")
                 .footer(
                         "Examples:",

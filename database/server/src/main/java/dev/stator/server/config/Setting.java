@@ -303,7 +303,7 @@ public final class Setting<T> {
                     .flag("--strict")
                     .notSecret()
                     .help(
-                            "Refuse what may be a slip: no credentials, a key without account or policies, a secret of the form $NAME, a statement that cannot mean what it says, and a configuration or credentials file that does not end with a line '...'. Put this key first, so that it is never cut off.")
+                            "Refuse likely mistakes: no credentials, a key without account or policies, a secret of the form $NAME, a policy statement with a mistake, and a configuration or credentials file that does not end with a line '...'. Put this key first, so that it is never cut off.")
                     .orElse("false");
     public static final Setting<Optional<Boolean>> IAM_ROLES =
             key(IamRolesReader.ROLES, Parsers.besideCredentials(IamRolesReader.ROLE_KEYS))

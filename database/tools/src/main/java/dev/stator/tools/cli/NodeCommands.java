@@ -154,7 +154,7 @@ final class NodeCommands {
                     terminal,
                     "remove",
                     "Removes a drained node from the cluster.",
-                    "It is refused while the node has unexpired stream records, or changes that it cannot upload to the archive. It is also refused for the last node with the role router or memds. A node with only those roles needs no drain.");
+                    "It is refused while the node has stream records that are not yet copied to other nodes, or changes that it cannot upload to the archive. It is also refused for the last node with the role router or memds. A node with only those roles needs no drain.");
         }
 
         @Override

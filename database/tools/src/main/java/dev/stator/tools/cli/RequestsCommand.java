@@ -32,7 +32,7 @@ final class RequestsCommand extends AdminSubcommand {
                 terminal,
                 "requests",
                 "Prints the requests that the server has had.",
-                "Each request of the access key's account is one line, with its result, its consumed capacity and the beginning of its body. Each of its faults is a further line. With --json the line has the whole body. The server must run with --in-memory or --request-log.");
+                "Each request of the access key's account is one line, with its result, its consumed capacity and the beginning of its body. Each of its faults is a further line. With --json the line has the whole body. The server must run with --in-memory, --faults or --request-log.");
         this.err = err;
         spec().addOption(follow).addOption(allAccounts);
         exitCodes("The requests are printed.", "The server has refused, or cannot be reached.");
