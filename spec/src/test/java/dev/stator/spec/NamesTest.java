@@ -81,7 +81,7 @@ class NamesTest {
                     "Leaving",
                     "Admitting",
                     "CatchingUp",
-"Versioning");
+                    "Versioning");
 
     private static final Pattern QUOTED = Pattern.compile("`([\\w.]+)`");
     private static final Pattern MODULE = Pattern.compile("\\| \\*\\*(\\w+)\\*\\* \\|.*");
