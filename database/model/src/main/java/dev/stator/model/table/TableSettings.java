@@ -111,7 +111,8 @@ public record TableSettings(
      *
      * @param attributeName holds the time, in seconds since 1970
      * @param enabled false once it was disabled
-     * @param changedAtMillis when it was last enabled or disabled
+     * @param changedAtMillis when it was last enabled or disabled; zero in a replica that was
+     *     created with it
      */
     public record TimeToLive(boolean enabled, String attributeName, long changedAtMillis) {}
 

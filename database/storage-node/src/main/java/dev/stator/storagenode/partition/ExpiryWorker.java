@@ -203,7 +203,7 @@ final class ExpiryWorker {
             if (rule != null) {
                 stop();
             }
-        } else if (timeToLive.changedAtMillis() != enabledAtMillis) {
+        } else if (rule == null || timeToLive.changedAtMillis() != enabledAtMillis) {
             stop();
             rule = new ExpiryRule(timeToLive.attributeName());
             enabledAtMillis = timeToLive.changedAtMillis();

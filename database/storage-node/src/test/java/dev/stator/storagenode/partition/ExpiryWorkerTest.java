@@ -98,6 +98,14 @@ class ExpiryWorkerTest {
     }
 
     @Test
+    void aReplicaThatWasCreatedWithTimeToLiveExpiresItems() {
+        enable(0);
+        leader.call(put("a", nowSeconds() + 2));
+        run(6);
+        assertThat(exists("a")).isFalse();
+    }
+
+    @Test
     void anItemGoesWhenItsTimeHasPassed() {
         enable(1);
         leader.call(put("a", nowSeconds() + 10));
