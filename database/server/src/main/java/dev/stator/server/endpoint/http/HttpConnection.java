@@ -132,8 +132,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
 
     private long lingerSinceNanos;
 
-    /** When the channel became unwritable. It is valid only while the channel stays so. */
-    private long unwritableSinceNanos;
+    /** When the channel was last seen writable. With TLS, the event of a change comes late. */
+    private long writableAtNanos = System.nanoTime();
 
     HttpConnection(ServerContext server, LoopContext loop, SocketChannel channel) {
         this.server = server;
@@ -496,7 +496,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        unwritableSinceNanos = System.nanoTime();
+        writableAtNanos = System.nanoTime();
         updateReading();
         ctx.fireChannelWritabilityChanged();
     }
@@ -728,7 +728,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter
             }
             return;
         }
-        if (!channel.isWritable() && hasExpired(unwritableSinceNanos, timeouts.write(), nowNanos)) {
+        if (channel.isWritable()) {
+            writableAtNanos = nowNanos;
+        } else if (hasExpired(writableAtNanos, timeouts.write(), nowNanos)) {
             close();
             return;
         }

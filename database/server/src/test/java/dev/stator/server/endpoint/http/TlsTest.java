@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.stator.router.operations.tables.ListTablesRequest;
 import dev.stator.server.config.ConfigException;
 import dev.stator.server.config.TlsFiles;
 import dev.stator.server.security.signature.SigV4Verifier;
@@ -18,8 +19,12 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -76,6 +81,10 @@ class TlsTest {
     }
 
     private SSLSocket connect(TlsFiles trusted) throws Exception {
+        return connect(trusted, server);
+    }
+
+    private static SSLSocket connect(TlsFiles trusted, HttpServer server) throws Exception {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         try (InputStream in = Files.newInputStream(trusted.certificate())) {
@@ -112,6 +121,45 @@ class TlsTest {
             send(socket, "Connection: close\r\n");
             // Without the word that it is the end, this would throw.
             assertThat(readToEnd(socket).split("HTTP/1.1 200 OK", -1)).hasSize(3);
+        }
+    }
+
+    /**
+     * A large answer fills the connection's buffer, and Netty reports that only in a later task.
+     */
+    @Test
+    void aCheckOfTheTimeoutsRightAfterALargeAnswerLeavesTheConnectionOpen() throws Exception {
+        Duration usual = Duration.ofSeconds(30);
+        var checkedOften =
+                new HttpServerConfig.Timeouts(
+                        usual, usual, usual, usual, Duration.ofMillis(40), usual);
+        var config =
+                new HttpServerConfig("127.0.0.1", 0, 1, "us-west-2", Servers.LIMITS, checkedOften);
+        List<String> names = Collections.nCopies(2_000, "t".repeat(250));
+        var answer = new ListTablesRequest.Response(names, Optional.empty());
+        ApiHandler large =
+                call -> {
+                    CompletableFuture.runAsync(() -> call.answer(answer)).join();
+                    // The loop stays busy until the check is due, which then runs right after the
+                    // answer.
+                    long start = System.nanoTime();
+                    while (System.nanoTime() - start < 50_000_000) {
+                        Thread.onSpinWait();
+                    }
+                };
+        try (HttpServer busy =
+                HttpServer.start(
+                        config,
+                        Optional.of(new TlsIdentity(first)),
+                        SigV4Verifier.permissive(),
+                        large)) {
+            for (int i = 0; i < 5; i++) {
+                try (SSLSocket socket = connect(first, busy)) {
+                    send(socket, "");
+                    assertThat(socket.getInputStream().readNBytes(500_000).length)
+                            .isEqualTo(500_000);
+                }
+            }
         }
     }
 
