@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +83,11 @@ final class LinkGate {
                                             "The region %s cannot tell whether its link is paused: %s"
                                                     .formatted(region, error.message()))));
                 };
-        owner.execute(() -> pauses.read(found, failed));
+        try {
+            owner.execute(() -> pauses.read(found, failed));
+        } catch (RejectedExecutionException _) {
+            failed.accept(new ApiError.ServiceUnavailable("The server is stopping"));
+        }
         return result;
     }
 
