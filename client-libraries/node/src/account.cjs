@@ -9,6 +9,10 @@ const further = require('./further-accounts.cjs');
 /** The server answers every call within half of it. */
 const TIMEOUT_MILLIS = 60_000;
 
+/** A server that a busy machine has paused ends its refusal with these words. */
+const NOTHING_DONE = 'Nothing was done; try again.';
+const ATTEMPTS_MAX = 10;
+
 const TEST_NAME_LENGTH_MAX = 1000;
 
 /** Whether the code of the tests has given faults to the file's account. */
@@ -29,7 +33,25 @@ function variable(name) {
  * @param {object} members
  * @returns {Promise<any>}
  */
-function call(key, operation, members = {}) {
+async function call(key, operation, members = {}) {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await send(key, operation, members);
+    } catch (error) {
+      if (attempt === ATTEMPTS_MAX || !String(error).includes(NOTHING_DONE)) {
+        throw error;
+      }
+    }
+  }
+}
+
+/**
+ * @param {string} key
+ * @param {string} operation
+ * @param {object} members
+ * @returns {Promise<any>}
+ */
+function send(key, operation, members) {
   const headers = {
     'Content-Type': 'application/json',
     'X-Amz-Target': `StatorAdmin_20261221.${operation}`,

@@ -20,6 +20,10 @@ from ._program import executable
 
 _TIMEOUT_SECONDS = 60
 
+# A server that a busy machine has paused ends its refusal with these words.
+_NOTHING_DONE = "Nothing was done; try again."
+_ATTEMPTS_MAX = 10
+
 
 class StatorError(Exception):
     """The server has not started, or has refused a call."""
@@ -154,6 +158,15 @@ class Account:
             self._has_faults = False
 
     def _call(self, operation: str, **members: object) -> Any:
+        for _ in range(_ATTEMPTS_MAX - 1):
+            try:
+                return self._send(operation, members)
+            except StatorError as error:
+                if _NOTHING_DONE not in str(error):
+                    raise
+        return self._send(operation, members)
+
+    def _send(self, operation: str, members: dict[str, object]) -> Any:
         headers = {
             "Content-Type": "application/json",
             "X-Amz-Target": f"StatorAdmin_20261221.{operation}",

@@ -16,10 +16,28 @@ import java.util.Map;
 record ServerCalls(URI endpoint, String region, String accessKeyId) {
     private static final int TIMEOUT_MILLIS = 60_000;
 
+    /** A server that a busy machine has paused ends its refusal with these words. */
+    private static final String NOTHING_DONE = "Nothing was done; try again.";
+
+    private static final int ATTEMPTS_MAX = 10;
+
     /**
      * @throws StatorException if the server answers with an error
      */
     Map<?, ?> call(String target, Map<String, ?> members) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return attempt(target, members);
+            } catch (StatorException e) {
+                if (attempt == ATTEMPTS_MAX
+                        || !String.valueOf(e.getMessage()).contains(NOTHING_DONE)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Map<?, ?> attempt(String target, Map<String, ?> members) {
         String failure = target.substring(target.indexOf('.') + 1) + " has failed: ";
         try {
             HttpURLConnection connection =
@@ -47,7 +65,7 @@ record ServerCalls(URI endpoint, String region, String accessKeyId) {
         connection.setFixedLengthStreamingMode(bytes.length); // Otherwise Java may send it twice.
         connection.setRequestProperty("Content-Type", "application/x-amz-json-1.0");
         connection.setRequestProperty("X-Amz-Target", target);
-        // These calls are not retried. As a late attempt, they are spared the faults of chance.
+        // As a late attempt, the call is spared the faults of chance.
         connection.setRequestProperty("amz-sdk-request", "attempt=999999999");
         connection.setRequestProperty("X-Amz-Date", "20260101T000000Z");
         connection.setRequestProperty(

@@ -20,6 +20,7 @@ public enum Overload {
     private final String message;
 
     Overload(String cause) {
+        // The helpers for tests retry an answer with these words.
         message = cause + " Nothing was done; try again.";
     }
 

@@ -56,7 +56,16 @@ record AccountTime(List<RegionalAccount> regions, Faults faults) {
         }
         regions.forEach(each -> each.region().clocks().set(each.id(), Optional.of(clock)));
         for (var each : tables.entrySet()) {
-            awaitExpiry(each.getKey(), each.getValue(), clock);
+            try {
+                awaitExpiry(each.getKey(), each.getValue(), clock);
+            } catch (ApiException e) {
+                // Its text may say that nothing was done, and a retry would move the time again.
+                throw e.error() instanceof ApiError.ServiceUnavailable
+                        ? new ApiException(
+                                new ApiError.ServiceUnavailable(
+                                        "The time has moved, but the server is too busy to tell whether the expired items are gone"))
+                        : e;
+            }
         }
         return Instant.ofEpochSecond(seconds);
     }
