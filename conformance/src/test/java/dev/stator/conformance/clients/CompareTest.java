@@ -169,6 +169,9 @@ class CompareTest extends TwoServers {
 
         run("compare", "--wait=0")
                 .endsWith(DIFFERENT, "1 only in the source", "time to live by the attribute v");
+        run("compare", "--wait=0", "--repair", "--yes")
+                .endsWith(1, "nothing was repaired", "the same time to live");
+        assertThat(to.operations()).doesNotContain("BatchWriteItem");
     }
 
     private static void describeAsReplica(ApiProxy server, String region, String other) {

@@ -309,6 +309,18 @@ class CopyTest extends TwoServers {
     }
 
     @Test
+    void aJumpOfTheClockIsWaitedOut() throws Exception {
+        follow();
+        String refusal =
+                "{\"__type\":\"x#InvalidSignatureException\",\"message\":\"Signature %s: by the test\"}";
+        from.first("GetRecords", new ApiProxy.Answer(400, refusal.formatted("not yet current")));
+        to.first("BatchWriteItem", new ApiProxy.Answer(400, refusal.formatted("expired")));
+        source.put("1", 1);
+
+        awaitEqual();
+    }
+
+    @Test
     void anAnswerThatIsNotOfTheApiIsAnOutage() throws Exception {
         ApiProxy.Answer[] lies = {
             ApiProxy.Answer.EMPTY,

@@ -192,21 +192,53 @@ class CutoverTest extends TwoServers {
     @Test
     void theEndOfADisabledStreamReplacesTheComparison() throws Exception {
         follow().close();
-        run("cutover", "--no-compare").endsWith(1, "StreamEnabled=false");
+        run("cutover", "--no-compare", "--timeout=1")
+                .endsWith(1, "StreamEnabled=false", "has not been disabled");
         source.put("1", 1);
-        source.client()
-                .updateTable(it ->
-                        it.tableName(source.name())
-                                .streamSpecification(stream -> stream.streamEnabled(false)));
-        withholdRecords();
-        run("cutover", "--no-compare", "--timeout=3").endsWith(1, "has not caught up");
-        from.pass("GetRecords");
         from.operations().clear();
+        disableTheStreamOnceTheCutoverHasBegun();
 
         run("cutover", "--no-compare").endsWith(0, "before its stream was disabled");
 
         assertThat(from.operations()).doesNotContain("Scan");
         assertThat(target.items()).isEqualTo(source.items());
+    }
+
+    private void disableTheStreamOnceTheCutoverHasBegun() {
+        to.on(
+                "TagResource",
+                call -> {
+                    if (call.body().contains(":begun")) {
+                        source.client()
+                                .updateTable(it ->
+                                        it.tableName(source.name())
+                                                .streamSpecification(
+                                                        stream -> stream.streamEnabled(false)));
+                    }
+                    return call.pass();
+                });
+    }
+
+    @Test
+    void aStreamThatWasDisabledEarlierProvesNothing() throws Exception {
+        follow().close();
+        source.put("1", 1);
+        withholdRecords();
+        disableTheStreamOnceTheCutoverHasBegun();
+        run("cutover", "--no-compare", "--timeout=3").endsWith(1, "has not caught up");
+        from.pass("GetRecords");
+        to.pass("TagResource");
+        source.put("2", 2);
+
+        run("cutover", "--no-compare").endsWith(1, "is disabled already");
+        run("cutover").endsWith(1, "1 different");
+
+        source.client()
+                .updateTable(it ->
+                        it.tableName(source.name())
+                                .streamSpecification(stream ->
+                                        stream.streamEnabled(true).streamViewType("NEW_IMAGE")));
+        run("cutover", "--no-compare").endsWith(1, "was disabled for a while");
     }
 
     @Test
@@ -245,6 +277,40 @@ class CutoverTest extends TwoServers {
         Waiters.of(target.client()).waitUntilTableNotExists(it -> it.tableName(target.name()));
         target.create("").put("restored", 1);
         run("compare", "--repair", "--yes").endsWith(1, "is the live table");
+    }
+
+    @Test
+    void aRepeatedCutoverCompletesTheTagThatACopyMayNotSet() throws Exception {
+        follow();
+        to.on(
+                "TagResource",
+                call ->
+                        call.body().contains(":begun")
+                                ? call.pass()
+                                : ApiProxy.Answer.error(400, "AccessDeniedException"));
+        run("cutover").endsWith(0, "left to the next copy");
+        run("copy", "--follow")
+                .endsWith(1, "has succeeded", "is the live table", "'stator cutover' again");
+
+        to.pass("TagResource");
+        run("cutover").endsWith(1, "is the live table");
+
+        run("copy", "--overwrite", elsewhere()).endsWith(1, "is the live table");
+    }
+
+    @Test
+    void aCutBackThatStillSeesTheBegunTagContinuesItsMove() throws Exception {
+        follow();
+        run("cutover").endsWith(0);
+        to.on(
+                "ListTagsOfResource",
+                call ->
+                        new ApiProxy.Answer(
+                                200, call.pass().body().replace(":1\"", ":1:begun:x\"")));
+        runBack("cutover").endsWith(0);
+        to.pass("ListTagsOfResource");
+
+        run("copy", "--follow").says("caught up");
     }
 
     @Test

@@ -8,19 +8,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two servers behind proxies, and a table's name of its own for each test. */
 abstract class TwoServers {
     private static final AtomicInteger TABLES = new AtomicInteger();
-    private static Stator first;
-    private static Stator second;
+
+    /** Each subclass has its own, since several may run in one process at once. */
+    private static final Map<Class<?>, List<Stator>> SERVERS = new ConcurrentHashMap<>();
 
     @TempDir Path directory;
     ApiProxy from;
@@ -30,20 +35,24 @@ abstract class TwoServers {
     private final List<ToolRun> runs = new ArrayList<>();
 
     @BeforeAll
-    static void startServers() throws Exception {
-        first = Stator.startInMemory();
-        second = Stator.startInMemory();
+    static void startServers(TestInfo test) throws Exception {
+        SERVERS.put(
+                test.getTestClass().orElseThrow(),
+                List.of(Stator.startInMemory(), Stator.startInMemory()));
     }
 
     @AfterAll
-    static void stopServers() {
-        first.close();
-        second.close();
+    static void stopServers(TestInfo test) {
+        Objects.requireNonNull(SERVERS.remove(test.getTestClass().orElseThrow()))
+                .forEach(Stator::close);
     }
 
     @BeforeEach
     void startProxies() throws IOException {
         String name = "orders" + TABLES.incrementAndGet();
+        List<Stator> servers = Objects.requireNonNull(SERVERS.get(getClass()));
+        Stator first = servers.getFirst();
+        Stator second = servers.getLast();
         from = new ApiProxy(first.endpoint());
         to = new ApiProxy(second.endpoint());
         source = new CopiedTable(first.client(), name);

@@ -19,7 +19,7 @@ final class CutoverCommand implements Callable<Integer> {
     private final OptionSpec noCompare =
             Flags.flag(
                     "--no-compare",
-                    "Read the source's stream to its end, and do not compare the tables. You must have disabled the stream after the application's last write.");
+                    "Read the source's stream to its end, and do not compare the tables. The command asks you to disable that stream, and refuses one that is disabled already.");
     private final OptionSpec timeout =
             PairOptions.seconds(
                     "--timeout",

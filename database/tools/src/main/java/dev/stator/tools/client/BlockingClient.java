@@ -7,7 +7,11 @@ import dev.stator.interchange.json.Json;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -40,6 +44,7 @@ public final class BlockingClient implements AutoCloseable {
     private final RequestSigner signer;
     private final int timeoutSeconds;
     private volatile Session session = new Session();
+    private volatile String lastDate = "";
 
     /** Creates a client. The caller keeps ownership of the loop. */
     public BlockingClient(ClientLoop loop, Endpoint endpoint, Credentials credentials) {
@@ -125,6 +130,18 @@ public final class BlockingClient implements AutoCloseable {
                             + hintFor(response));
         }
         return response.json();
+    }
+
+    /**
+     * Returns the server's time of the last answer, rounded down to the second, if it has stated
+     * one.
+     */
+    public Optional<Instant> lastServerTime() {
+        try {
+            return Optional.of(DateTimeFormatter.RFC_1123_DATE_TIME.parse(lastDate, Instant::from));
+        } catch (DateTimeParseException _) {
+            return Optional.empty();
+        }
     }
 
     /** Returns what explains a refusal of the key, in parentheses, or nothing. */
@@ -219,6 +236,7 @@ public final class BlockingClient implements AutoCloseable {
                                                         + answer.status()
                                                         + " from "
                                                         + endpoint.route());
+                lastDate = answer.date();
                 call.response.complete(new Response(answer.status(), type, answer.body()));
             } else {
                 call.response.completeExceptionally(new IOException("a damaged answer"));

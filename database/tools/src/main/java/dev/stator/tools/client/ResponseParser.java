@@ -37,6 +37,8 @@ public final class ResponseParser {
     private boolean lastOfConnection;
     private int chunkCursor;
     private @Nullable String route;
+    private int dateStart;
+    private int dateEnd;
 
     ResponseParser() {
         clear();
@@ -54,6 +56,8 @@ public final class ResponseParser {
         lastOfConnection = false;
         chunkCursor = 0;
         route = null;
+        dateStart = 0;
+        dateEnd = 0;
     }
 
     /** Returns the buffer, with that much free space from {@link #writeIndex} on. */
@@ -141,6 +145,9 @@ public final class ResponseParser {
             chunked = true;
         } else if (isNamed("x-stator-route", from, to)) {
             route = new String(bytes, value(from), to - value(from), US_ASCII);
+        } else if (isNamed("date", from, to)) {
+            dateStart = value(from);
+            dateEnd = to;
         } else if (isNamed("connection", from, to)) {
             lastOfConnection = (bytes[value(from)] | 0x20) == 'c';
         }
@@ -232,6 +239,11 @@ public final class ResponseParser {
     /** Returns the header X-Stator-Route. */
     public @Nullable String route() {
         return route;
+    }
+
+    /** Returns the header Date, or nothing. */
+    String date() {
+        return new String(bytes, dateStart, dateEnd - dateStart, US_ASCII);
     }
 
     /** The HTTP status. */

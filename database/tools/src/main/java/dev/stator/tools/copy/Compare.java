@@ -4,6 +4,7 @@ import dev.stator.interchange.DisplayText;
 import dev.stator.tools.transfer.TransferException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** {@code stator compare}: lists the keys that differ, and repairs the target on request. */
@@ -58,6 +59,10 @@ public final class Compare {
             Verdict verdict = report(differences, comparison.summary());
             if (verdict != Verdict.DIFFERENT || !options.repairs()) {
                 return verdict;
+            }
+            Optional<String> obstacle = comparison.whyRepairCannotLast();
+            if (obstacle.isPresent()) {
+                throw new TransferException("nothing was repaired. " + obstacle.get());
             }
             lines.accept(
                     Repair.counts(differences)

@@ -42,6 +42,8 @@ final class Comparison {
     private final AtomicLong targetItems = new AtomicLong();
     private final AtomicLong expired = new AtomicLong();
 
+    private volatile boolean hasTargetExpired;
+
     /** Creates a comparison that runs once. */
     Comparison(TablePair pair, Expiry expiry) {
         this.pair = pair;
@@ -60,6 +62,15 @@ final class Comparison {
                         : ", apart from "
                                 + DisplayText.counted(expired.get(), "expired item")
                                 + " that only one has deleted");
+    }
+
+    /** Returns what to do if the target lacks items that it would delete again after a repair. */
+    Optional<String> whyRepairCannotLast() {
+        return hasTargetExpired
+                ? Optional.of(
+                        "The target's time to live deletes items that the source keeps, so a repair would not last."
+                                + " Give both tables the same time to live, or disable the target's")
+                : Optional.empty();
     }
 
     /** Reads both tables whole, and returns what has differed at one look. The caller closes it. */
@@ -160,6 +171,9 @@ final class Comparison {
     }
 
     private boolean isExpiry(ItemPair both) {
+        if (expiry.isOnlyOfTarget(both)) {
+            hasTargetExpired = true;
+        }
         boolean explains = expiry.explains(both);
         expired.addAndGet(explains ? 1 : 0);
         return explains;

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
  * leaves a checkpoint from which a copy follows in the other direction.
  *
  * <p>No silence of a stream proves that it has no more records. The proof is a comparison of both
- * tables, or the end of a stream that was disabled. A cut-over repairs nothing, since a difference
- * may be a write of an application that has moved too early.
+ * tables, or the end of a stream that was disabled while the cut-over ran. A cut-over repairs
+ * nothing, since a difference may be a write of an application that has moved too early.
  *
  * <p>The target gets its tag before the proof, so that no other copy writes behind the comparison's
  * back. It has succeeded once the checkpoint has turned around. The checkpoint names the tag, so
@@ -64,29 +64,37 @@ public final class Cutover {
         try (TablePair pair = new TablePair(plan, progress, false)) {
             pair.require();
             // A running copy is stopped only for a cut-over that can succeed.
-            checkFollowing(pair, StateFolder.read(plan.state()));
-            if (!compares && TableKeys.hasStream(pair.source.description())) {
+            Optional<Checkpoint> found = StateFolder.read(plan.state());
+            if (!wasInterrupted(pair, found)) {
+                checkFollowing(pair, found);
+            }
+            if (!compares && !TableKeys.hasStream(pair.source.description())) {
                 throw new TransferException(
-                        ("--no-compare needs the end of the source's stream. Once the application has"
-                                        + " stopped writing, disable it: aws dynamodb update-table --table-name %s"
-                                        + " --stream-specification StreamEnabled=false --endpoint-url %s")
-                                .formatted(pair.source.name(), pair.source.endpoint().uri()));
+                        "the source's stream is disabled already, so it cannot show what was written since."
+                                + " Cut over without --no-compare");
             }
             try (StateFolder state = StateFolder.takeOver(plan.state(), timeout, progress)) {
                 Optional<Checkpoint> saved = recover(pair, state);
                 checkFollowing(pair, saved);
+                String followed = saved.orElseThrow().stream().orElseThrow().arn();
+                if (!compares
+                        && !followed.equals(
+                                pair.source.description().member("LatestStreamArn").text())) {
+                    throw new TransferException(
+                            "the source's stream was disabled for a while. Let 'stator copy --follow' catch up, or cut over without --no-compare");
+                }
                 return new Cutover(pair, state, saved.orElseThrow(), timeout).run(compares);
             }
         }
     }
 
+    private static boolean wasInterrupted(TablePair pair, Optional<Checkpoint> saved) {
+        return saved.filter(it -> !it.tag().isEmpty() && it.isOfEitherDirection(pair)).isPresent();
+    }
+
     private static void checkFollowing(TablePair pair, Optional<Checkpoint> saved)
             throws InterruptedException, TransferException {
-        boolean wasInterrupted =
-                saved.isPresent() && saved.get().isOf(pair) && !saved.get().tag().isEmpty();
-        if (!wasInterrupted) {
-            pair.checkTargetIsNotLive(saved);
-        }
+        pair.checkTargetIsNotLive(saved);
         if (saved.isEmpty() || !saved.get().isOf(pair)) {
             throw new TransferException(
                     ("%s has no checkpoint of a copy between these tables. Run 'stator copy --follow'"
@@ -105,14 +113,22 @@ public final class Cutover {
     static Optional<Checkpoint> recover(TablePair pair, StateFolder state)
             throws IOException, InterruptedException, TransferException {
         Optional<Checkpoint> read = StateFolder.read(pair.plan.state());
-        if (read.isEmpty() || read.get().tag().isEmpty() || !read.get().isOfEitherDirection(pair)) {
+        if (!wasInterrupted(pair, read)) {
             return read;
         }
-        Checkpoint saved = read.get();
+        Checkpoint saved = read.orElseThrow();
         Optional<RemoteTable> tagged =
                 CutoverTag.holderOf(saved.tag(), List.of(pair.target, pair.source));
         if (tagged.isPresent() && tagged.get().id().equals(saved.sourceId())) {
-            CutoverTag.complete(tagged.get(), saved.tag());
+            try {
+                CutoverTag.complete(tagged.get(), saved.tag());
+            } catch (TransferException e) {
+                throw new TransferException(
+                        ("the last cut-over has succeeded, and %s is the live table, but its tag is not complete."
+                                        + " Run that 'stator cutover' again, with a key that may tag this table. %s")
+                                .formatted(tagged.get(), e.getMessage()),
+                        e);
+            }
         } else if (tagged.isPresent()) {
             CutoverTag.replace(tagged.get(), Optional.of(saved.tag()), Optional.empty());
         }
@@ -140,6 +156,7 @@ public final class Cutover {
                             + ". There was no cut-over; 'stator copy --follow' continues the copy",
                     e);
         }
+        pair.progress.status(() -> "the cut-over has succeeded; completing the target's tag");
         try {
             if (!turned.tag().isEmpty()) {
                 CutoverTag.complete(pair.target, turned.tag());
@@ -153,7 +170,7 @@ public final class Cutover {
 
     private void tellOfTag(Exception failure) {
         pair.progress.note(
-                "the target's tag is left to the next copy in this folder: "
+                "the target's tag is left to the next copy or cut-over in this folder: "
                         + failure.getMessage());
     }
 
@@ -190,7 +207,7 @@ public final class Cutover {
         pair.target.describe();
         if (position.hasIterators()) {
             pair.progress.note(
-                    "the target's stream has many old records, so start the copy in the other direction"
+                    "the end of the target's stream was not reached in time, so start the copy in the other direction"
                             + " within 15 minutes; later it needs a comparison");
         }
         return Checkpoint.of(
@@ -200,7 +217,20 @@ public final class Cutover {
 
     private String awaitEnd() throws IOException, InterruptedException, TransferException {
         Follower follower = new Follower(pair, writer, state, start);
-        follow(follower, () -> follower.reader().hasEnded() && follower.isSettled());
+        pair.progress.note(
+                ("now disable the source's stream: aws dynamodb update-table --table-name %s"
+                                + " --stream-specification StreamEnabled=false --endpoint-url %s")
+                        .formatted(pair.source.name(), pair.source.endpoint().uri()));
+        try {
+            follow(follower, () -> follower.reader().hasEnded() && follower.isSettled());
+        } catch (RecordsLostException e) {
+            throw e;
+        } catch (TransferException e) {
+            throw TableKeys.hasStream(pair.source.describe())
+                    ? new TransferException(
+                            "the source's stream has not been disabled: " + e.getMessage(), e)
+                    : e;
+        }
         String latest = pair.source.describe().member("LatestStreamArn").text();
         if (!latest.isEmpty() && !latest.equals(start.stream().orElseThrow().arn())) {
             throw new RecordsLostException("it was disabled for a while");
@@ -221,7 +251,7 @@ public final class Cutover {
                 Comparison comparison = new Comparison(pair, Expiry.of(pair));
                 try (Differences differences = compare(comparison)) {
                     if (differences.size() > 0) {
-                        awaitLateRecords(follower, differences);
+                        awaitLateRecords(follower, comparison, differences);
                     } else if (hasWrites(follower.reader().position())) {
                         long writes = follower.applicationWrites();
                         follow(follower, () -> follower.applicationWrites() > writes);
@@ -244,7 +274,7 @@ public final class Cutover {
             Comparison comparison = new Comparison(pair, Expiry.of(pair));
             try (Differences differences = compare(comparison)) {
                 if (differences.size() > 0) {
-                    throw unequal(differences);
+                    throw unequal(comparison, differences);
                 }
                 return equal(comparison);
             }
@@ -268,17 +298,21 @@ public final class Cutover {
                 + ")";
     }
 
-    private TransferException unequal(Differences differences)
+    private TransferException unequal(Comparison comparison, Differences differences)
             throws IOException, InterruptedException, TransferException {
         differences.list(KEYS_SHOWN, pair.progress::note);
         return new TransferException(
-                ("the tables differ (%s), and the stream does not explain it. If nothing but the copy"
-                                + " has written to the target, 'stator compare --repair' corrects it")
-                        .formatted(differences.summary()));
+                "the tables differ (%s), and the stream does not explain it. %s"
+                        .formatted(
+                                differences.summary(),
+                                comparison
+                                        .whyRepairCannotLast()
+                                        .orElse(
+                                                "If nothing but the copy has written to the target, 'stator compare --repair' corrects it")));
     }
 
     /** Returns once the stream has had another write, and throws if it has none. */
-    private void awaitLateRecords(Follower follower, Differences differences)
+    private void awaitLateRecords(Follower follower, Comparison comparison, Differences differences)
             throws IOException, InterruptedException, TransferException {
         pair.progress.note(
                 "the tables differ (" + differences.summary() + "); waiting for late records");
@@ -288,7 +322,7 @@ public final class Cutover {
                         + Math.min(LATE_RECORDS.toNanos(), deadlineNanos - System.nanoTime());
         while (follower.applicationWrites() == writes) {
             if (System.nanoTime() - end > 0 || follower.reader().hasEnded()) {
-                throw unequal(differences);
+                throw unequal(comparison, differences);
             }
             follower.round();
         }

@@ -67,6 +67,7 @@ record CutoverTag(String move, long number) {
     static String begunAfter(RemoteTable source) throws InterruptedException, TransferException {
         CutoverTag last =
                 valueOf(source)
+                        .map(CutoverTag::withoutSuffix) // Its completion may not show yet.
                         .flatMap(CutoverTag::parse)
                         .orElseGet(() -> new CutoverTag(UUID.randomUUID().toString(), 0));
         return last.move + ":" + (last.number + 1) + BEGUN + UUID.randomUUID();
@@ -76,10 +77,14 @@ record CutoverTag(String move, long number) {
         return value.contains(BEGUN);
     }
 
+    private static String withoutSuffix(String value) {
+        return isBegun(value) ? value.substring(0, value.indexOf(BEGUN)) : value;
+    }
+
     /** Gives the tag of a cut-over that has succeeded its lasting value. */
     static void complete(RemoteTable table, String begun)
             throws InterruptedException, TransferException {
-        replace(table, Optional.of(begun), Optional.of(begun.substring(0, begun.indexOf(BEGUN))));
+        replace(table, Optional.of(begun), Optional.of(withoutSuffix(begun)));
     }
 
     /** Returns the table that has a value. It waits a little, as the tag may just have been set. */
@@ -114,8 +119,15 @@ record CutoverTag(String move, long number) {
                                         .with(
                                                 "TagKeys",
                                                 new Json.Arr(List.of(new Json.Text(KEY)))));
+        String ineffective = operation + " of " + table + " has had no effect in a minute";
+        long deadlineNanos =
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLLS_MAX * POLL_MILLIS);
         RetryingClient.Permission isUnchanged =
                 () -> {
+                    // The client's own timeout would begin again with each reading of the tag.
+                    if (System.nanoTime() - deadlineNanos > 0) {
+                        throw new TransferException(ineffective);
+                    }
                     Optional<String> value = valueOf(table);
                     if (value.isPresent() && !value.equals(old) && !value.equals(wanted)) {
                         throw new TransferException("another cut-over has tagged " + table);
@@ -143,6 +155,6 @@ record CutoverTag(String move, long number) {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
         }
-        throw new TransferException(operation + " of " + table + " has had no effect in a minute");
+        throw new TransferException(ineffective);
     }
 }

@@ -17,6 +17,8 @@ import dev.stator.tools.transfer.TableKeys;
 import dev.stator.tools.transfer.TableScan;
 import dev.stator.tools.transfer.TransferException;
 import dev.stator.tools.transfer.WriteRequest;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
@@ -162,6 +164,23 @@ final class RemoteTable implements AutoCloseable {
         String status = setting.member("TimeToLiveStatus").text();
         return Optional.of(setting.member("AttributeName").text())
                 .filter(name -> !name.isEmpty() && !status.equals("DISABLED"));
+    }
+
+    /** Returns the earlier of the server's clock and this machine's, since either may be wrong. */
+    InstantSource clock() throws InterruptedException, TransferException {
+        try {
+            return tables.use(client -> {
+                client.call("DescribeTable", request().serialize().getBytes(UTF_8));
+                client.succeeded();
+                long startNanos = System.nanoTime();
+                Instant now = Instant.now();
+                Instant start =
+                        client.lastServerTime().filter(now::isAfter).orElse(now).plusSeconds(1);
+                return () -> start.plusNanos(System.nanoTime() - startNanos);
+            });
+        } catch (RefusedException e) {
+            throw failure("DescribeTable", e);
+        }
     }
 
     /** Returns the tags; none at a server that does not know of tags. */

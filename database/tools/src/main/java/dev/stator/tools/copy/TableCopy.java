@@ -332,7 +332,7 @@ public final class TableCopy {
                 }
                 throw new TransferException(
                         "the source's stream is disabled, so the target is no longer kept current."
-                                + " It has all the records; 'stator cutover' can still follow");
+                                + " Enable it and run this command again, or stop the writes and run 'stator cutover', which compares the tables");
             }
             if (follower.reader().hasCaughtUp() && !hasCaughtUp.getAndSet(true)) {
                 pair.progress.note(

@@ -7,17 +7,22 @@ import dev.stator.tools.client.BlockingClient.Response;
 import dev.stator.tools.client.Credentials;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
- * Calls idempotent operations, and retries while the server is overloaded or down, or while expired
- * credentials may yet be replaced. Owned by one thread.
+ * Calls idempotent operations, and retries while the server is overloaded or down, while a clock is
+ * wrong, or while expired credentials may yet be replaced. Owned by one thread.
  */
 public final class RetryingClient implements AutoCloseable {
     private static final Set<String> CONFLICTS =
             Set.of("TransactionConflictException", "ReplicatedWriteConflictException");
+
+    private static final Pattern CLOCK_SKEW =
+            Pattern.compile("Signature (expired|not yet current)");
 
     private static final int TOO_LARGE = 413;
 
@@ -104,6 +109,9 @@ public final class RetryingClient implements AutoCloseable {
     /** Describes an error that is worth a retry, and throws any other. */
     private String error(Response response, boolean isOptional) throws RefusedException {
         boolean awaitsKey = credentials.mayBeReplaced(response.errorType());
+        // A clock that was right at first has jumped, and will be corrected.
+        boolean awaitsClock =
+                timeout.hasAnswered() && CLOCK_SKEW.matcher(response.message()).find();
         if (response.isOfApi() && !awaitsKey) {
             timeout.answered();
         }
@@ -118,11 +126,17 @@ public final class RetryingClient implements AutoCloseable {
         if (!isOutage
                 && !response.isThrottled()
                 && !awaitsKey
+                && !awaitsClock
                 && !CONFLICTS.contains(response.errorType())) {
             throw new RefusedException(response.errorType(), message);
         }
         unknownOutcomes += isOutage ? 1 : 0;
         return response.errorType() + ": " + message;
+    }
+
+    /** See {@link BlockingClient#lastServerTime}. */
+    public Optional<Instant> lastServerTime() {
+        return client.lastServerTime();
     }
 
     /** Counts the failed attempts that may have had an effect, or may yet have one. */
