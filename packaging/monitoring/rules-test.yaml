@@ -131,3 +131,13 @@ tests:
         expr: count by (alertname, instance) (count_over_time(ALERTS[10m]))
         exp_samples:
           - {labels: '{alertname="StatorAlarm"}', value: 1}
+  # A rollout restarts a node every four minutes. The leaders that it changes raise no alert.
+  - interval: 1m
+    input_series:
+      - {series: 'stator_group_changes_total{job="stator", instance="a", change="leader"}', values: 0+1x25 25x15}
+      - {series: 'process_cpu_seconds_total{job="stator", instance="b"}', values: 1+1x3 1+1x7 1+1x7 1+1x20}
+      - {series: 'process_cpu_seconds_total{job="stator", instance="c"}', values: 1+1x7 1+1x7 1+1x7 1+1x16}
+    promql_expr_test:
+      - eval_time: 40m
+        expr: count_over_time(ALERTS{alertstate="firing"}[40m])
+        exp_samples: []

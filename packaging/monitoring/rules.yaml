@@ -78,7 +78,10 @@ groups:
           action: Look for a lagging replica with 'stator admin groups', and for a lagging index in stator_index_lag_bytes.
           page: docs/reference/alarms.md#statorloggrows
       - alert: StatorGroupsUnsteady
-        expr: rate(stator_group_changes_total{change=~"leader|log_replica_added"}[5m]) > 0
+        # Restarts, as in a rollout, change leaders too.
+        expr: >
+          rate(stator_group_changes_total{change=~"leader|log_replica_added"}[5m]) > 0
+          unless on (job) resets(process_cpu_seconds_total[10m]) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
