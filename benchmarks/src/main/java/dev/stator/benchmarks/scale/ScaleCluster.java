@@ -44,6 +44,7 @@ import java.lang.management.ThreadMXBean;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -141,6 +142,7 @@ final class ScaleCluster implements AutoCloseable {
                                 List.of(),
                                 List.of(),
                                 new AuditLog(Optional.empty(), Settings.NONE, ClientAccess.OPEN),
+                                InstantSource.system(),
                                 /* isEmbedded= */ false),
                         Optional.empty());
         for (int i = 0; i < REAL_NODES; i++) {

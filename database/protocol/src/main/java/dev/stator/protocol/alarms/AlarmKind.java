@@ -96,8 +96,16 @@ public enum AlarmKind {
             20,
             new Help(
                     "A node's disk, processor or network is much slower than those of the other nodes, so it has given up its leaderships. Every node raises this alarm.",
-                    "The alarm names the node and the cause. [Repair or replace it](../operate/slow.md#one-node-is-slow).",
+                    "The alarm names the node and the cause. [Repair or replace it](../operate/slow.md#repair-a-slow-node).",
                     List.of("gives up its leaderships, since"))),
+    NODE_CLOCK_WRONG(
+            "NodeClockWrong",
+            Severity.WARNING,
+            10,
+            new Help(
+                    "The node's clock is more than 0.5 s off those of most other nodes. It uses their time, and leads no partitions.",
+                    "[Correct its clock](../operate/failures.md#a-clock-is-wrong) before you stop another node.",
+                    List.of("the wall clock of this node is … ms off"))),
     NODE_HAD_OUTAGE(
             "NodeWasSilent",
             Severity.WARNING,
@@ -251,7 +259,7 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             Severity.WARNING,
             30,
             new Help(
-                    "Another region does not answer, or refuses this one. Both regions keep serving, and the writes to global tables wait.",
+                    "Another region does not answer, or refuses this one. Both regions keep serving, and the writes to global tables wait. It replaces RegionStale for that region.",
                     "The alarm names the cause, and the log the endpoint. Repair that region or the network, or correct `peers`. The regions then catch up by themselves.",
                     List.of("a call of the region … failed at"))),
     REGION_CLOCKS_DIFFER(
@@ -281,7 +289,7 @@ Run `stator admin scrub`, and act on the kind of finding. Then run `stator admin
             60,
             new Help(
                     "A global table's writes do not reach a region, and its link is neither paused nor down.",
-                    "`stator admin replication` shows the state and the last error. FAILING: fix the cause that the error names. MISSING: that region has lost its replica. REFUSED: one of the regions was restored from old copies. In both cases, remove that region and [bring it back](../operate/failover.md#come-back). NOT_RUNNING: give every router the key `peers`.")),
+                    "`stator admin replication` shows the state and the last error. FAILING: fix the cause that the error names. MISSING: that region has lost its replica. REFUSED: one of the regions was restored from old copies. In both cases, delete that replica or remove the whole region, and then [bring it back](../operate/failover.md#come-back). NOT_RUNNING: give every router the key `peers`.")),
     REGION_STALE(
             "RegionStale",
             Severity.WARNING,

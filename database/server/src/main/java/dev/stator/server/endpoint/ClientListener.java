@@ -47,6 +47,7 @@ public final class ClientListener implements AutoCloseable {
      * The components that serve the listener's requests.
      *
      * @param regions empty unless this process runs a separate cluster for each region
+     * @param clock the time of signatures and sessions
      * @param isEmbedded whether the process is that of {@code stator start}
      */
     public record Backend(
@@ -55,6 +56,7 @@ public final class ClientListener implements AutoCloseable {
             List<RemoteAccess> remoteRegions,
             List<String> regions,
             AuditLog audit,
+            InstantSource clock,
             boolean isEmbedded) {}
 
     private ClientListener(
@@ -84,8 +86,11 @@ public final class ClientListener implements AutoCloseable {
         AccessKeys keys = new AccessKeys(access.identities());
         access.source().map(keys::newMonitor).ifPresent(monitors::add);
         keys.reportRightsTo(backend.audit::recordRights);
-        SigV4Verifier clientVerifier = verifier(access, keys);
-        SigV4Verifier verifier = backend.canaryKey.map(clientVerifier::with).orElse(clientVerifier);
+        SigV4Verifier clientVerifier = verifier(access, keys, backend.clock);
+        SigV4Verifier verifier =
+                backend.canaryKey
+                        .map(key -> clientVerifier.with(key, backend.clock))
+                        .orElse(clientVerifier);
         Optional<TlsIdentity> tls = access.tls().map(files -> identity(files, monitors));
         int loops = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, EVENT_LOOPS_MAX);
         List<String> regions =
@@ -123,13 +128,13 @@ public final class ClientListener implements AutoCloseable {
     }
 
     /** Returns the verifier of signatures. It accepts every key if none is configured. */
-    private static SigV4Verifier verifier(ClientAccess access, AccessKeys keys) {
+    private static SigV4Verifier verifier(
+            ClientAccess access, AccessKeys keys, InstantSource clock) {
         if (access.credentials().isEmpty()) {
             return SigV4Verifier.permissive();
         }
         return SigV4Verifier.strict(
-                new SigV4Verifier.StrictConfig(
-                        keys, SERVICE, access.region(), InstantSource.system()));
+                new SigV4Verifier.StrictConfig(keys, SERVICE, access.region(), clock));
     }
 
     private static TlsIdentity identity(TlsFiles files, List<FileMonitor> monitors) {

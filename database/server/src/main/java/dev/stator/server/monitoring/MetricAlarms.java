@@ -3,6 +3,7 @@ package dev.stator.server.monitoring;
 import dev.stator.protocol.alarms.Alarm;
 import dev.stator.protocol.alarms.AlarmKind;
 import dev.stator.protocol.alarms.Condition;
+import dev.stator.protocol.format.TimeRecord;
 import dev.stator.protocol.scrub.ScrubFinding;
 import dev.stator.server.monitoring.metrics.Metric;
 import dev.stator.server.monitoring.metrics.Scrape;
@@ -75,6 +76,11 @@ final class MetricAlarms {
                             Metric.ARCHIVE_SPOOL_AGE_SECONDS,
                             seconds -> seconds > BEHIND_SECONDS,
                             "changes have waited %.0f s for their upload"),
+                    new GaugeRule(
+                            AlarmKind.NODE_CLOCK_WRONG,
+                            Metric.WALL_CLOCK_OFFSET_SECONDS,
+                            seconds -> Math.abs(seconds) * 1e6 > TimeRecord.TOLERANCE_MICROS,
+                            "the node's clock is %+.1f s off those of the others"),
                     new GaugeRule(
                             AlarmKind.ARCHIVE_FAILS,
                             Metric.ARCHIVE_FAILING,

@@ -100,7 +100,7 @@ final class AvailabilityCommand extends AdminSubcommand {
                         "Each entry in a node's Silences has a Cause:",
                         "  STOPPED     it was shut down cleanly",
                         "  DIED        it was killed, or its machine failed",
-                        "  FROZEN      it did not run for 1.5 s or more, or its clock was set ahead",
+                        "  FROZEN      it did not run for 1.5 s or more",
                         "  UNHEARD     it is unreachable now",
                         "  NOT_READY   it ran without a quorum; recorded from feature level 10 on");
         spec().addPositional(name)

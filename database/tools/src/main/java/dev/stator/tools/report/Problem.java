@@ -85,7 +85,7 @@ public final class Problem {
                 "node %s is behind the leader",
                 "The node lacks writes that were committed before the check began.",
                 new Action(
-                        "Wait for it to catch up, and stop no node meanwhile. If it stays behind, check its disk and network.")),
+                        "Wait for it to catch up, and stop no other node meanwhile. If it stays behind, `stator admin alarms` says whether it is [slow](../operate/slow.md#one-node-is-slow).")),
         ABSENT(
                 "node %s has no vote while a log replica replaces it",
                 "The node is back, and a log replica still votes in its place. Wait for it.",

@@ -3,6 +3,7 @@ package dev.stator.server.endpoint.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -14,12 +15,20 @@ final class HttpDate {
             DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)
                     .withZone(ZoneOffset.UTC);
 
+    private final InstantSource clock;
     private long second = Long.MIN_VALUE;
     private byte[] text = {};
 
+    /**
+     * @param clock that of the signatures, since SDKs correct their own by this header
+     */
+    HttpDate(InstantSource clock) {
+        this.clock = clock;
+    }
+
     /** Returns the current date in ASCII. The caller must not change the array. */
     byte[] now() {
-        long currentSecond = Math.floorDiv(System.currentTimeMillis(), 1_000L);
+        long currentSecond = clock.instant().getEpochSecond();
         if (currentSecond != second) {
             second = currentSecond;
             text = of(Instant.ofEpochSecond(second));

@@ -116,7 +116,12 @@ public final class HttpServer implements AutoCloseable {
         for (EventExecutor executor : group) {
             EventLoop eventLoop = (EventLoop) executor;
             LoopContext loop =
-                    new LoopContext(loops.size(), eventLoop, BACKLOG, handler.roundTripNanos());
+                    new LoopContext(
+                            loops.size(),
+                            eventLoop,
+                            BACKLOG,
+                            handler.roundTripNanos(),
+                            verifier::now);
             loop.startTicking(config.timeouts().tickMillis());
             loops.put(eventLoop, loop);
         }

@@ -6,7 +6,9 @@ import dev.stator.server.monitoring.availability.LoopCounts;
 import dev.stator.server.monitoring.availability.Measurements;
 import dev.stator.server.monitoring.metrics.RequestMeter;
 import dev.stator.server.monitoring.slow.SlowRequestLog;
+import dev.stator.server.roles.runtime.MonotonicClock;
 import io.netty.channel.EventLoop;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +33,7 @@ final class LoopContext {
     private final EventLoop eventLoop;
     private final RequestScheduler scheduler;
     private final LoopPauses pauses;
-    private final HttpDate date = new HttpDate();
+    private final HttpDate date;
     private final ResponseHead head = new ResponseHead();
     private final RequestMeter meter = new RequestMeter();
     private final LoopCounts counts = new LoopCounts();
@@ -45,7 +48,9 @@ final class LoopContext {
     private volatile @Nullable RequestLog requestLog;
     private final Map<Integer, SlowRequestLog> slowLogs = new ConcurrentHashMap<>();
 
-    LoopContext(int index, EventLoop eventLoop, int backlog, long roundTripNanos) {
+    LoopContext(
+            int index, EventLoop eventLoop, int backlog, long roundTripNanos, InstantSource clock) {
+        this.date = new HttpDate(clock);
         this.pauses = new LoopPauses(backlog, System.nanoTime());
         this.index = index;
         this.eventLoop = eventLoop;
@@ -111,7 +116,11 @@ final class LoopContext {
     /** Publishes a region's counts at each tick, from now on. Any thread may call it. */
     void countInto(int region, Measurements measurements) {
         reports.put(region, new ApplicationReports(measurements));
-        Runnable tick = () -> counts(region).tick(measurements, System.currentTimeMillis());
+        LongSupplier nanos = MonotonicClock.ofAnyThread();
+        Runnable tick =
+                () ->
+                        counts(region)
+                                .tick(measurements, System.currentTimeMillis(), nanos.getAsLong());
         lastTicks.add(tick);
         var _ =
                 eventLoop.scheduleWithFixedDelay(

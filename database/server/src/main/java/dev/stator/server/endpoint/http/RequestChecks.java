@@ -11,6 +11,7 @@ import dev.stator.server.security.signature.CallerIdentity;
 import dev.stator.server.security.signature.SigV4Verifier;
 import dev.stator.server.security.signature.SignedMessage;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,10 @@ final class RequestChecks {
 
     boolean acceptsAnyKey() {
         return verifier.isPermissive();
+    }
+
+    Instant now() {
+        return verifier.now();
     }
 
     Optional<String> accountOf(String accessKeyId) {

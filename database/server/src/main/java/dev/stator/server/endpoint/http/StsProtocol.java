@@ -178,7 +178,7 @@ final class StsProtocol implements ClientProtocol {
         if (checks.acceptsAnyKey() && call.operation != Operation.GET_CALLER_IDENTITY) {
             throw new ApiException(NO_CREDENTIALS);
         }
-        Instant now = Instant.now();
+        Instant now = checks.now();
         if (call.operation == Operation.ASSUME_ROLE_WITH_WEB_IDENTITY) {
             String token = call.form.webToken();
             return service.assumeRoleWithWebIdentity(

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ public final class LoopCounts {
     private final List<SubjectSlot> counted = new ArrayList<>();
 
     private long ticks;
-    private long tickMillis = Long.MAX_VALUE;
+    private OptionalLong tickNanos = OptionalLong.empty();
 
     private @Nullable LoopCounts accountFailures;
 
@@ -99,12 +100,17 @@ public final class LoopCounts {
                         nanos);
     }
 
-    /** Publishes the counts. The loop calls it every {@link #TICK_MILLIS}. */
-    public void tick(Measurements measurements, long nowMillis) {
-        if (nowMillis - FROZEN_MILLIS_MIN >= tickMillis) {
-            measurements.add(new Outage(tickMillis, nowMillis, Outage.Cause.FROZEN));
+    /**
+     * Publishes the counts. The loop calls it every {@link #TICK_MILLIS}.
+     *
+     * @param nanos a monotonic clock, so that a jump of the wall clock is no freeze
+     */
+    public void tick(Measurements measurements, long nowMillis, long nanos) {
+        long pauseMillis = TimeUnit.NANOSECONDS.toMillis(nanos - tickNanos.orElse(nanos));
+        if (pauseMillis >= FROZEN_MILLIS_MIN) {
+            measurements.add(new Outage(nowMillis - pauseMillis, nowMillis, Outage.Cause.FROZEN));
         }
-        tickMillis = nowMillis;
+        tickNanos = OptionalLong.of(nanos);
         measurements.onTick(this, nowMillis);
         drainTo((subject, counts) -> measurements.add(subject, counts, nowMillis));
         accountFailures()

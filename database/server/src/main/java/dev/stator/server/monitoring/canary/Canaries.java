@@ -19,6 +19,7 @@ import dev.stator.server.network.transport.Transport;
 import dev.stator.server.security.signature.CanaryKey;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +48,8 @@ public final class Canaries implements AutoCloseable {
             Transport transport,
             IntSupplier level,
             BiConsumer<AdminRequest, Consumer<AdminResponse>> controlPlane,
-            Measurements measurements) {}
+            Measurements measurements,
+            InstantSource clock) {}
 
     private final CanaryContext context;
     private final SynchronizedCanaryRole role;

@@ -7,7 +7,7 @@ import dev.stator.server.security.signature.CanaryKey;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -18,8 +18,10 @@ final class NodeConnection implements Connection, AutoCloseable {
 
     private final ClientConnection connection;
     private final CanaryKey.Signer signer;
+    private final InstantSource clock;
 
-    NodeConnection(CanaryEndpoint endpoint) {
+    NodeConnection(CanaryEndpoint endpoint, InstantSource clock) {
+        this.clock = clock;
         URI url = URI.create(endpoint.url());
         connection =
                 new ClientConnection(
@@ -33,7 +35,7 @@ final class NodeConnection implements Connection, AutoCloseable {
     @Override
     public Reply call(String target, byte[] body) throws IOException {
         Map<String, String> headers =
-                new LinkedHashMap<>(signer.headers(target, body, Instant.now()));
+                new LinkedHashMap<>(signer.headers(target, body, clock.instant()));
         headers.put("Content-Type", "application/x-amz-json-1.0");
         ClientConnection.BufferedAnswer answer = connection.post(headers, body);
         return new Reply(answer.status(), answer.body());

@@ -106,7 +106,8 @@ final class ZoneCanary {
             if (!reachable.isEmpty()) {
                 ProbeTarget any =
                         reachable.get(ThreadLocalRandom.current().nextInt(reachable.size()));
-                try (NodeConnection connection = new NodeConnection(any.endpoint())) {
+                try (NodeConnection connection =
+                        new NodeConnection(any.endpoint(), context.clock())) {
                     boolean mayCreate = System.nanoTime() - createAtNanos >= 0;
                     hasTable = mayCreate ? TABLE.prepare(connection) : TABLE.isReady(connection);
                 } catch (IOException e) {
@@ -169,7 +170,7 @@ final class ZoneCanary {
         NodeId node = target.node().node();
         long startNanos = System.nanoTime();
         List<Outcome> outcomes;
-        try (NodeConnection connection = new NodeConnection(target.endpoint())) {
+        try (NodeConnection connection = new NodeConnection(target.endpoint(), context.clock())) {
             outcomes = canary.round(connection, checks);
         }
         if (Thread.currentThread().isInterrupted()

@@ -4,6 +4,8 @@ import dev.stator.protocol.clock.ClockComparison;
 import dev.stator.protocol.clock.ClockMajority;
 import dev.stator.replication.NodeId;
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -98,6 +100,11 @@ public final class WallClocks {
 
     public long agreedMillis() {
         return majority.agreedMillis(wallMillis.getAsLong(), monotonicMillis());
+    }
+
+    /** Returns the agreed time, as the clock of signatures and sessions. */
+    public InstantSource agreed() {
+        return () -> Instant.ofEpochMilli(agreedMillis());
     }
 
     public long leaderMillis(int featureLevel) {

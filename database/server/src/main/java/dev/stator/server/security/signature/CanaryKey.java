@@ -36,13 +36,13 @@ public final class CanaryKey {
         return secret;
     }
 
-    SigV4Verifier.StrictConfig verifierConfig() {
+    SigV4Verifier.StrictConfig verifierConfig(InstantSource clock) {
         return new SigV4Verifier.StrictConfig(
                 CredentialStore.of(
                         Map.of(ID, new CredentialStore.AccessKey(secret, CanaryAccount.ID))),
                 SERVICE,
                 Optional.empty(),
-                InstantSource.system());
+                clock);
     }
 
     /**

@@ -53,8 +53,8 @@ public final class SigV4Verifier {
     /**
      * Returns a verifier that also accepts the canaries' key, and that one only with its secret.
      */
-    public SigV4Verifier with(CanaryKey key) {
-        return new SigV4Verifier(config, strict(key.verifierConfig()));
+    public SigV4Verifier with(CanaryKey key, InstantSource clock) {
+        return new SigV4Verifier(config, strict(key.verifierConfig(clock)));
     }
 
     /** See {@link CredentialStore#principalsNamed}. A permissive verifier knows keys only. */
@@ -121,6 +121,11 @@ public final class SigV4Verifier {
                 scope.region(),
                 declared != null && declared.isOperator(),
                 declared);
+    }
+
+    /** Returns the time against which signatures and sessions are checked. */
+    public Instant now() {
+        return config == null ? Instant.now() : config.clock.instant();
     }
 
     public boolean isPermissive() {

@@ -36,6 +36,7 @@ import dev.stator.storageengine.store.RocksPartitionStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -193,6 +194,7 @@ public final class EmbeddedCluster implements RunningServer {
                                 remoteRegions,
                                 names,
                                 auditLog(config),
+                                InstantSource.system(),
                                 /* isEmbedded= */ true),
                         Optional.empty());
         regions.forEach(region -> region.routers().follow(listener.keys()));

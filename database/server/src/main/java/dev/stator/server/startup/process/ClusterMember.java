@@ -216,7 +216,8 @@ final class ClusterMember {
                         direct,
                         levels::inForce,
                         this::administer,
-                        resources.monitor().measurements());
+                        resources.monitor().measurements(),
+                        network.io.clocks().agreed());
         Optional<Canaries> canaries =
                 settings.get(Setting.CANARIES) ? Optional.of(new Canaries(host)) : Optional.empty();
         var roles = new StartedRoles(runtime, canaries);

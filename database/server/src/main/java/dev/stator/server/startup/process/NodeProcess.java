@@ -321,6 +321,7 @@ final class NodeProcess implements RunningServer {
                                 link.map(RegionLinks::accesses).orElse(List.of()),
                                 List.of(),
                                 new AuditLog(Optional.of(audit), config.name(), settings, access),
+                                clocks.agreed(),
                                 /* isEmbedded= */ false),
                         threads.http());
         parts.push(server);

@@ -12,6 +12,7 @@ import dev.stator.server.security.signature.CanaryKey;
 import dev.stator.server.security.signature.SigV4Verifier;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -56,7 +57,7 @@ class RequestSchedulerTest {
     void start() throws IOException {
         var limits = new HttpServerConfig.Limits(100, BEYOND_MEMORY, 4_096, 2_048, 4, 32 << 20);
         var config = new HttpServerConfig("127.0.0.1", 0, 1, "us-west-2", limits, Servers.TIMEOUTS);
-        var verifier = SigV4Verifier.permissive().with(CanaryKey.random());
+        var verifier = SigV4Verifier.permissive().with(CanaryKey.random(), InstantSource.system());
         server = HttpServer.start(config, verifier, new Handler());
         small = connect();
         small.exchange(ofAccount(1, RawClient.listTables("one")));

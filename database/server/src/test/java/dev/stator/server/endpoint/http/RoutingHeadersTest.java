@@ -17,6 +17,7 @@ import dev.stator.server.network.inbound.Headers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -73,7 +74,10 @@ class RoutingHeadersTest {
         Response response = new Response(HttpResponseStatus.OK, new RequestId(), Unpooled.buffer());
         headers.addTo(response);
         ByteBuf encoded =
-                response.encode(new ResponseHead(), new HttpDate(), Response.ConnectionHeader.OPEN);
+                response.encode(
+                        new ResponseHead(),
+                        new HttpDate(InstantSource.system()),
+                        Response.ConnectionHeader.OPEN);
         try {
             return encoded.toString(ISO_8859_1);
         } finally {

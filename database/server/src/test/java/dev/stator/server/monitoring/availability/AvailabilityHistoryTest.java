@@ -46,6 +46,7 @@ class AvailabilityHistoryTest {
                 }
             };
 
+    private long skippedSeconds;
     private long second = START_SECOND;
     private long incarnation;
     private long bytesMax = 1 << 30;
@@ -69,7 +70,7 @@ class AvailabilityHistoryTest {
     }
 
     private void tick() {
-        loop.tick(measures, second * 1_000);
+        loop.tick(measures, second * 1_000, (second - skippedSeconds) * 1_000_000_000);
         history.tick(measures, second * 1_000);
     }
 
@@ -148,6 +149,16 @@ class AvailabilityHistoryTest {
         assertThat(read(300, "other", () -> true).total().requests()).isZero();
         assertThat(read(10).point(29).failed()).isEqualTo(10);
         assertThat(read(10).total().requests()).isEqualTo(320);
+    }
+
+    @Test
+    void aJumpOfTheWallClockIsNoFreeze() throws IOException {
+        serve(10, RequestOutcome.SUCCESS);
+        second += 3_600;
+        skippedSeconds = 3_600;
+        serve(10, RequestOutcome.SUCCESS);
+
+        assertThat(history.lastFault()).isEmpty();
     }
 
     @Test

@@ -13,15 +13,19 @@ import dev.stator.server.network.rpc.WallClocks;
 import dev.stator.server.startup.launch.ApiCalls;
 import dev.stator.server.startup.launch.FreePorts;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -51,8 +55,8 @@ class WrongClockTest {
         running.parallelStream().forEach(NodeProcess::close);
     }
 
-    private void startAll() throws Exception {
-        StringBuilder text = new StringBuilder("nodes:\n");
+    private void startAll(String settings, Function<String, WallClocks> clocksOf) throws Exception {
+        StringBuilder text = new StringBuilder(settings + "nodes:\n");
         for (String name : NAMES) {
             text.append(
                     "  - {name: %s, zone: %s, rpc: \"127.0.0.1:%d\", http: \"127.0.0.1:0\", dataDir: %s}%n"
@@ -63,7 +67,7 @@ class WrongClockTest {
         List<Future<NodeProcess>> starting = new ArrayList<>();
         try (ExecutorService starters = Executors.newCachedThreadPool()) {
             for (String name : NAMES) {
-                WallClocks clocks = name.equals(WRONG) ? wrongClocks : new WallClocks();
+                WallClocks clocks = clocksOf.apply(name);
                 starting.add(
                         starters.submit(() ->
                                 new NodeProcess(
@@ -94,7 +98,7 @@ class WrongClockTest {
         log.list = new CopyOnWriteArrayList<>();
         log.start();
         logger.addAppender(log);
-        startAll();
+        startAll("", name -> name.equals(WRONG) ? wrongClocks : new WallClocks());
         String table =
                 "{'TableName':'things','BillingMode':'PAY_PER_REQUEST','KeySchema':[{'AttributeName':'k','KeyType':'HASH'}],"
                         + "'AttributeDefinitions':[{'AttributeName':'k','AttributeType':'S'}]}";
@@ -127,5 +131,35 @@ class WrongClockTest {
                 .until(
                         () -> call("TransactWriteItems", "{'TransactItems':[{'Put':" + put + "}]}"),
                         "{}"::equals);
+        await().atMost(TIMEOUT)
+                .until(
+                        () -> ApiCalls.administer(running.getFirst(), "ListAlarms", "{}"),
+                        alarms -> alarms.contains("NodeClockWrong"));
+    }
+
+    @Test
+    void signaturesAreCheckedByTheTimeOfMostNodes() throws Exception {
+        long offsetMillis =
+                Instant.parse("2099-06-01T12:00:00Z").toEpochMilli() - System.currentTimeMillis();
+        startAll(
+                "credentials: [{accessKeyId: any, secretAccessKey: any}]\n",
+                name ->
+                        name.equals(WRONG)
+                                ? new WallClocks()
+                                : new WallClocks(
+                                        () -> System.currentTimeMillis() + offsetMillis,
+                                        System::nanoTime));
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(call("ListTables", "{}"))
+                                .contains("Signature expired", "20990601T"));
+        HttpURLConnection plain =
+                (HttpURLConnection)
+                        ApiCalls.uri(running.getLast().httpAddress(), "/")
+                                .toURL()
+                                .openConnection(Proxy.NO_PROXY);
+        assertThat(plain.getHeaderField("Date")).contains("01 Jun 2099");
+        plain.disconnect();
     }
 }
