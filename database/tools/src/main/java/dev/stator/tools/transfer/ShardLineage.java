@@ -16,7 +16,7 @@ import java.util.Set;
 /** Decides which shards of a stream are read: each one after its parent, and only once. */
 public final class ShardLineage {
     /** A shard that is no longer listed is remembered for twice the retention of a stream. */
-    private static final Duration MEMORY = Duration.ofHours(48);
+    private static final Duration MEMORY = Duration.ofDays(2);
 
     private final ShardListings listings;
     private final Set<String> open;
