@@ -123,7 +123,9 @@ final class EntryDigests {
         Range oldest = recent.remove();
         NavigableMap<Long, Range> ranges = rangesOf(oldest.entries.group());
         Range next = ranges.get(oldest.entries.lsn() + 1);
+        // The newest range stays apart, so that a copy of just its entries can be compared.
         if (next != null
+                && !next.equals(recent.peekLast())
                 && next.keys.equals(oldest.keys)
                 && Digests.continues(oldest.entries, next.entries)) {
             ranges.remove(next.entries.firstLsn());

@@ -77,6 +77,11 @@ class ArchiveModelTest {
         new History(1384679400355139289L).run();
     }
 
+    @Test
+    void theDigestOfAnEntryThatWasJustCompactedIsNotJoinedToAnEarlierOne() throws IOException {
+        new History(1509656041375070201L).changingPeriods().run();
+    }
+
     private record Deposed(Archiver archiver, ArchiveAssignment assignment) {}
 
     /** A read that goes on while the archiver merges and deletes. */
