@@ -36,7 +36,7 @@ function variable(name) {
 async function call(key, operation, members = {}) {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await send(key, operation, members);
+      return await callOnce(key, operation, members);
     } catch (error) {
       if (attempt === ATTEMPTS_MAX || !String(error).includes(NOTHING_DONE)) {
         throw error;
@@ -51,7 +51,7 @@ async function call(key, operation, members = {}) {
  * @param {object} members
  * @returns {Promise<any>}
  */
-function send(key, operation, members) {
+function callOnce(key, operation, members) {
   const headers = {
     'Content-Type': 'application/json',
     'X-Amz-Target': `StatorAdmin_20261221.${operation}`,
