@@ -2,6 +2,7 @@
 const { execFileSync } = require('node:child_process');
 const { randomInt } = require('node:crypto');
 const { request } = require('node:http');
+const { setTimeout: sleep } = require('node:timers/promises');
 const further = require('./further-accounts.cjs');
 
 /** @typedef {import('./types/testing.cjs').Account} Account */
@@ -12,6 +13,9 @@ const TIMEOUT_MILLIS = 60_000;
 /** A server that a busy machine has paused ends its refusal with these words. */
 const NOTHING_DONE = 'Nothing was done; try again.';
 const ATTEMPTS_MAX = 10;
+
+/** The attempts must outlast the 2 seconds for which such a server may refuse. */
+const RETRY_MILLIS = 300;
 
 const TEST_NAME_LENGTH_MAX = 1000;
 
@@ -41,6 +45,7 @@ async function call(key, operation, members = {}) {
       if (attempt === ATTEMPTS_MAX || !String(error).includes(NOTHING_DONE)) {
         throw error;
       }
+      await sleep(RETRY_MILLIS);
     }
   }
 }

@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
+from time import sleep
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -23,6 +24,8 @@ _TIMEOUT_SECONDS = 60
 # A server that a busy machine has paused ends its refusal with these words.
 _NOTHING_DONE = "Nothing was done; try again."
 _ATTEMPTS_MAX = 10
+# The attempts must outlast the 2 seconds for which such a server may refuse.
+_RETRY_SECONDS = 0.3
 
 
 class StatorError(Exception):
@@ -164,6 +167,7 @@ class Account:
             except StatorError as error:
                 if _NOTHING_DONE not in str(error):
                     raise
+            sleep(_RETRY_SECONDS)
         return self._send(operation, members)
 
     def _send(self, operation: str, members: dict[str, object]) -> Any:

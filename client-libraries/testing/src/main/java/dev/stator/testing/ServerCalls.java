@@ -21,6 +21,9 @@ record ServerCalls(URI endpoint, String region, String accessKeyId) {
 
     private static final int ATTEMPTS_MAX = 10;
 
+    /** The attempts must outlast the 2 seconds for which such a server may refuse. */
+    private static final long RETRY_MILLIS = 300;
+
     /**
      * @throws StatorException if the server answers with an error
      */
@@ -31,6 +34,12 @@ record ServerCalls(URI endpoint, String region, String accessKeyId) {
             } catch (StatorException e) {
                 if (attempt == ATTEMPTS_MAX
                         || !String.valueOf(e.getMessage()).contains(NOTHING_DONE)) {
+                    throw e;
+                }
+                try {
+                    Thread.sleep(RETRY_MILLIS);
+                } catch (InterruptedException interrupted) {
+                    Thread.currentThread().interrupt();
                     throw e;
                 }
             }

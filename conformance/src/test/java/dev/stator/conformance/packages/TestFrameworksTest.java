@@ -1,16 +1,21 @@
 package dev.stator.conformance.packages;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.stator.conformance.clients.Installed;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,6 +94,8 @@ class TestFrameworksTest {
         theServerEndsWithAKilled(project, "node_modules/.bin/jest");
         theServerEndsWithAKilled(project, "node_modules/.bin/vitest", "run");
 
+        aCallOutlastsAPause(
+                project, "node", "-e", "require('stator-db/testing').newAccount().reset()");
         jestTakesAProjectAsItIs(project);
         aFailureShowsItsFaults(project);
 
@@ -230,6 +237,11 @@ class TestFrameworksTest {
 
         assertThat(run(project, "../venv/bin/python", "-m", "pytest", "-n2")).contains("9 passed");
         theServerEndsWithAKilled(project, "../venv/bin/python", "-m", "pytest");
+        aCallOutlastsAPause(
+                project,
+                "../venv/bin/python",
+                "-c",
+                "import os, stator_db.testing as t; t.Account(os.environ['STATOR_TEST_ENDPOINT']).reset()");
 
         Files.writeString(
                 project.resolve("faulty.py"),
@@ -279,6 +291,36 @@ class TestFrameworksTest {
                                 "test",
                                 "-v"))
                 .contains("--- PASS: TestNoTestSeesAnother/c");
+    }
+
+    /** A mock refuses the program's calls for a second, as a server does after a pause. */
+    private static void aCallOutlastsAPause(Path project, String... program) throws Exception {
+        List<Long> callNanos = new CopyOnWriteArrayList<>();
+        HttpServer server =
+                HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext(
+                "/",
+                exchange -> {
+                    callNanos.add(System.nanoTime());
+                    boolean refuses = callNanos.getLast() - callNanos.getFirst() < 1_000_000_000;
+                    String answer =
+                            refuses ? "{\"message\":\"Nothing was done; try again.\"}" : "{}";
+                    exchange.getRequestBody().readAllBytes();
+                    exchange.sendResponseHeaders(refuses ? 503 : 200, answer.length());
+                    exchange.getResponseBody().write(answer.getBytes(UTF_8));
+                    exchange.close();
+                });
+        server.start();
+        try {
+            String endpoint =
+                    "STATOR_TEST_ENDPOINT=http://127.0.0.1:" + server.getAddress().getPort();
+            run(
+                    project,
+                    Stream.concat(Stream.of(endpoint), Stream.of(program)).toArray(String[]::new));
+            assertThat(callNanos).hasSizeGreaterThan(1);
+        } finally {
+            server.stop(0);
+        }
     }
 
     private static void theServerEndsWithAKilled(Path project, String... runner) throws Exception {

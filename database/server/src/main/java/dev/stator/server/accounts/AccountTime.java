@@ -11,6 +11,7 @@ import dev.stator.model.error.ApiError;
 import dev.stator.model.error.ApiException;
 import dev.stator.model.table.TableDescriptor;
 import dev.stator.model.table.TableSettings;
+import dev.stator.router.routing.Overload;
 import dev.stator.server.faults.Faults;
 import dev.stator.storagenode.partition.ExpiryClock;
 import java.time.Instant;
@@ -59,8 +60,8 @@ record AccountTime(List<RegionalAccount> regions, Faults faults) {
             try {
                 awaitExpiry(each.getKey(), each.getValue(), clock);
             } catch (ApiException e) {
-                // Its text may say that nothing was done, and a retry would move the time again.
-                throw e.error() instanceof ApiError.ServiceUnavailable
+                // Its text says that nothing was done, and a retry would move the time again.
+                throw Overload.of(e.error()).isPresent()
                         ? new ApiException(
                                 new ApiError.ServiceUnavailable(
                                         "The time has moved, but the server is too busy to tell whether the expired items are gone"))

@@ -165,8 +165,10 @@ public final class TestCallHandler implements ApiHandler, AutoCloseable {
                 yield new OperatorResponse<>(save, accounts.describe(id));
             }
             case TestCall.DeleteState delete -> {
+                // This can be refused, and a retry must still find the state.
+                TestCall.TestAccount account = accounts.describe(id);
                 accounts.deleteState(id, delete.name());
-                yield new OperatorResponse<>(delete, accounts.describe(id));
+                yield new OperatorResponse<>(delete, account);
             }
             case TestCall.EmptyTable empty -> {
                 seedIfNew(id);
