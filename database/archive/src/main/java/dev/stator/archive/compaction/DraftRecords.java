@@ -159,7 +159,7 @@ final class DraftRecords {
     /** Notes the first copy of some entries, and compares every other with it. */
     private boolean areNew(DraftTable table, DraftLog log, NodeId node, EntriesDigest entries) {
         if (log.addEntries(entries.firstLsn(), entries.lsn())) {
-            digests.remember(entries, log.range());
+            digests.remember(node, entries, log.range());
             return true;
         }
         compare(table, log, node, entries);

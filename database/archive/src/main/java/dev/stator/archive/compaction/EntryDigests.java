@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * one interval are joined, and then the oldest are evicted. So a very late copy is not compared.
  */
 final class EntryDigests {
-    /** The heap of a range, with the copies of two nodes. */
-    private static final int RANGE_BYTES = 256;
+    /** The heap of a range, with the copies of three nodes. */
+    static final int RANGE_BYTES = 320;
 
     private static final int RANGES_MIN = 32;
 
@@ -103,10 +103,12 @@ final class EntryDigests {
     /**
      * Remembers the first copies of some entries.
      *
+     * @param node has uploaded them. Its copies of the next entries continue these
      * @param keys contains the entries' keys
      */
-    void remember(EntriesDigest entries, KeyRange keys) {
+    void remember(NodeId node, EntriesDigest entries, KeyRange keys) {
         Range range = new Range(entries, keys);
+        range.put(new Copies(node, entries));
         byGroup.computeIfAbsent(entries.group(), _ -> new TreeMap<>())
                 .put(entries.firstLsn(), range);
         recent.add(range);

@@ -44,11 +44,26 @@ class EntryDigestsTest {
     }
 
     @Test
+    void aFormerLeadersWrongCopyIsFoundInAJoinedRange() {
+        EntryDigests digests = new EntryDigests(0);
+        digests.remember(TestArchive.node(0), entry(0, 1, false), KeyRange.ALL);
+        for (long lsn = 2; lsn <= 100; lsn++) {
+            digests.remember(TestArchive.node(1), entry(0, lsn, false), KeyRange.ALL);
+        }
+
+        assertThat(digests(0, 1, 100, 2))
+                .map(copies -> digests.compare(TestArchive.node(0), copies))
+                .singleElement()
+                .isNotNull();
+    }
+
+    @Test
     void eachWrongCopyIsFoundAndNoOther() {
         long seed = new Random().nextLong();
         Random random = new Random(seed);
         // That is an eighth of the ranges that come during the followers' lag.
-        EntryDigests digests = new EntryDigests(256L * GROUPS * LAG_SECONDS / 8);
+        EntryDigests digests =
+                new EntryDigests((long) EntryDigests.RANGE_BYTES * GROUPS * LAG_SECONDS / 8);
         long[][] reached = new long[3][GROUPS];
         long[] wrongLsns = random.longs(GROUPS, 1, 100L * ENTRIES_PER_SECOND).toArray();
         List<Long> found = new ArrayList<>();
@@ -66,7 +81,7 @@ class EntryDigestsTest {
                                     node == 2 ? wrongLsns[group] : 0)) {
                         reached[node][group] = each.lsn();
                         if (node == 0) {
-                            digests.remember(each, KeyRange.ALL);
+                            digests.remember(TestArchive.node(node), each, KeyRange.ALL);
                             continue;
                         }
                         EntryDigests.Difference difference =
