@@ -192,8 +192,10 @@ class CutoverTest extends TwoServers {
     @Test
     void theEndOfADisabledStreamReplacesTheComparison() throws Exception {
         follow().close();
-        run("cutover", "--no-compare", "--timeout=1")
-                .endsWith(1, "StreamEnabled=false", "has not been disabled");
+        ToolRun refused = run("cutover", "--no-compare").says("StreamEnabled=false");
+        source.put("forgotten", 1);
+        refused.endsWith(1, "is still written, last the item {\"id\":{\"S\":\"forgotten\"}}");
+        run("cutover", "--no-compare", "--timeout=1").endsWith(1, "There was no cut-over");
         source.put("1", 1);
         from.operations().clear();
         disableTheStreamOnceTheCutoverHasBegun();
@@ -209,14 +211,17 @@ class CutoverTest extends TwoServers {
                 "TagResource",
                 call -> {
                     if (call.body().contains(":begun")) {
-                        source.client()
-                                .updateTable(it ->
-                                        it.tableName(source.name())
-                                                .streamSpecification(
-                                                        stream -> stream.streamEnabled(false)));
+                        disableTheStream();
                     }
                     return call.pass();
                 });
+    }
+
+    private void disableTheStream() {
+        source.client()
+                .updateTable(it ->
+                        it.tableName(source.name())
+                                .streamSpecification(stream -> stream.streamEnabled(false)));
     }
 
     @Test
@@ -242,6 +247,14 @@ class CutoverTest extends TwoServers {
     }
 
     @Test
+    void aComparisonWithoutAStreamSaysWhatItCannotSee() throws Exception {
+        follow();
+        disableTheStreamOnceTheCutoverHasBegun();
+
+        run("cutover").endsWith(0, "are equal", "may have gone unseen");
+    }
+
+    @Test
     void aTagThatIsLeftBeforeTheProofIsTakenBack() throws Exception {
         follow();
         ApiProxy.Answer denied = ApiProxy.Answer.error(400, "AccessDeniedException");
@@ -255,8 +268,7 @@ class CutoverTest extends TwoServers {
         run("cutover").endsWith(0);
     }
 
-    @Test
-    void aTagThatIsLeftAfterTheProofIsCompleted() throws Exception {
+    private void cutOverWithoutTheLastTag() throws Exception {
         follow();
         to.on(
                 "TagResource",
@@ -265,6 +277,11 @@ class CutoverTest extends TwoServers {
                                 ? call.pass()
                                 : ApiProxy.Answer.error(400, "AccessDeniedException"));
         run("cutover").endsWith(0, "left to the next copy");
+    }
+
+    @Test
+    void aTagThatIsLeftAfterTheProofIsCompleted() throws Exception {
+        cutOverWithoutTheLastTag();
         to.pass("TagResource");
         target.put("1", 1);
 
@@ -281,19 +298,13 @@ class CutoverTest extends TwoServers {
 
     @Test
     void aRepeatedCutoverCompletesTheTagThatACopyMayNotSet() throws Exception {
-        follow();
-        to.on(
-                "TagResource",
-                call ->
-                        call.body().contains(":begun")
-                                ? call.pass()
-                                : ApiProxy.Answer.error(400, "AccessDeniedException"));
-        run("cutover").endsWith(0, "left to the next copy");
+        cutOverWithoutTheLastTag();
         run("copy", "--follow")
                 .endsWith(1, "has succeeded", "is the live table", "'stator cutover' again");
 
         to.pass("TagResource");
-        run("cutover").endsWith(1, "is the live table");
+        disableTheStream();
+        run("cutover", "--no-compare").endsWith(1, "is the live table");
 
         run("copy", "--overwrite", elsewhere()).endsWith(1, "is the live table");
     }

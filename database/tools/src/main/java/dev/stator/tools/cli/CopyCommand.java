@@ -33,7 +33,7 @@ final class CopyCommand implements Callable<Integer> {
                     PairOptions.LOSE_WRITES,
                     "Overwrite the target even after a cut-over to it. The application's writes to it are undone.");
     private final OptionSpec restart =
-            Flags.flag("--restart", "Start over, and ignore the checkpoint.");
+            Flags.flag("--restart", "Start over, and do not continue from the checkpoint.");
 
     CopyCommand(PrintStream out, PrintStream err, Map<String, String> environment) {
         this.out = out;

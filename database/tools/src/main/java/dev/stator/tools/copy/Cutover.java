@@ -1,5 +1,6 @@
 package dev.stator.tools.copy;
 
+import dev.stator.interchange.json.Json;
 import dev.stator.tools.transfer.TableKeys;
 import dev.stator.tools.transfer.TransferException;
 import java.io.IOException;
@@ -32,6 +33,9 @@ public final class Cutover {
     private static final int COMPARISONS_MAX = 3;
 
     private static final int KEYS_SHOWN = 20;
+
+    private static final String UNWATCHED =
+            ". Without the source's stream, a write during the comparison may have gone unseen";
 
     private final TablePair pair;
     private final StateFolder state;
@@ -66,23 +70,11 @@ public final class Cutover {
             // A running copy is stopped only for a cut-over that can succeed.
             Optional<Checkpoint> found = StateFolder.read(plan.state());
             if (!wasInterrupted(pair, found)) {
-                checkFollowing(pair, found);
-            }
-            if (!compares && !TableKeys.hasStream(pair.source.description())) {
-                throw new TransferException(
-                        "the source's stream is disabled already, so it cannot show what was written since."
-                                + " Cut over without --no-compare");
+                checkFollowing(pair, found, compares);
             }
             try (StateFolder state = StateFolder.takeOver(plan.state(), timeout, progress)) {
                 Optional<Checkpoint> saved = recover(pair, state);
-                checkFollowing(pair, saved);
-                String followed = saved.orElseThrow().stream().orElseThrow().arn();
-                if (!compares
-                        && !followed.equals(
-                                pair.source.description().member("LatestStreamArn").text())) {
-                    throw new TransferException(
-                            "the source's stream was disabled for a while. Let 'stator copy --follow' catch up, or cut over without --no-compare");
-                }
+                checkFollowing(pair, saved, compares);
                 return new Cutover(pair, state, saved.orElseThrow(), timeout).run(compares);
             }
         }
@@ -92,7 +84,7 @@ public final class Cutover {
         return saved.filter(it -> !it.tag().isEmpty() && it.isOfEitherDirection(pair)).isPresent();
     }
 
-    private static void checkFollowing(TablePair pair, Optional<Checkpoint> saved)
+    private static void checkFollowing(TablePair pair, Optional<Checkpoint> saved, boolean compares)
             throws InterruptedException, TransferException {
         pair.checkTargetIsNotLive(saved);
         if (saved.isEmpty() || !saved.get().isOf(pair)) {
@@ -104,6 +96,22 @@ public final class Cutover {
         if (saved.get().phase() != Checkpoint.Phase.FOLLOW) {
             throw new TransferException(
                     "the copy is not yet following the stream; let it catch up first");
+        }
+        if (!compares) {
+            checkStreamIsUnbroken(pair.source, saved.get().stream().orElseThrow());
+        }
+    }
+
+    private static void checkStreamIsUnbroken(RemoteTable source, StreamPosition followed)
+            throws TransferException {
+        if (!TableKeys.hasStream(source.description())) {
+            throw new TransferException(
+                    "the source's stream is disabled already, so it cannot show what was written since."
+                            + " Cut over without --no-compare");
+        }
+        if (!followed.arn().equals(source.description().member("LatestStreamArn").text())) {
+            throw new TransferException(
+                    "the source's stream was disabled for a while. Let 'stator copy --follow' catch up, or cut over without --no-compare");
         }
     }
 
@@ -217,12 +225,18 @@ public final class Cutover {
 
     private String awaitEnd() throws IOException, InterruptedException, TransferException {
         Follower follower = new Follower(pair, writer, state, start);
+        awaitQuiet(follower);
+        long writes = follower.applicationWrites();
         pair.progress.note(
                 ("now disable the source's stream: aws dynamodb update-table --table-name %s"
                                 + " --stream-specification StreamEnabled=false --endpoint-url %s")
                         .formatted(pair.source.name(), pair.source.endpoint().uri()));
         try {
-            follow(follower, () -> follower.reader().hasEnded() && follower.isSettled());
+            follow(
+                    follower,
+                    () ->
+                            follower.applicationWrites() > writes
+                                    || (follower.reader().hasEnded() && follower.isSettled()));
         } catch (RecordsLostException e) {
             throw e;
         } catch (TransferException e) {
@@ -231,6 +245,11 @@ public final class Cutover {
                             "the source's stream has not been disabled: " + e.getMessage(), e)
                     : e;
         }
+        if (follower.applicationWrites() > writes) {
+            throw new TransferException(
+                    "the source is still written, last the item %s. Every writer must stop first"
+                            .formatted(follower.lastWritten()));
+        }
         String latest = pair.source.describe().member("LatestStreamArn").text();
         if (!latest.isEmpty() && !latest.equals(start.stream().orElseThrow().arn())) {
             throw new RecordsLostException("it was disabled for a while");
@@ -238,16 +257,21 @@ public final class Cutover {
         return "the target has every write that the source took before its stream was disabled";
     }
 
+    private void awaitQuiet(Follower follower)
+            throws IOException, InterruptedException, TransferException {
+        follow(
+                follower,
+                () ->
+                        follower.reader().isQuiet()
+                                && follower.isSettled()
+                                && follower.sinceLastWrite().compareTo(QUIET) >= 0);
+    }
+
     private String awaitEqual() throws IOException, InterruptedException, TransferException {
         try {
             Follower follower = new Follower(pair, writer, state, start);
             for (int comparisons = 1; ; comparisons++) {
-                follow(
-                        follower,
-                        () ->
-                                follower.reader().isQuiet()
-                                        && follower.isSettled()
-                                        && follower.sinceLastWrite().compareTo(QUIET) >= 0);
+                awaitQuiet(follower);
                 Comparison comparison = new Comparison(pair, Expiry.of(pair));
                 try (Differences differences = compare(comparison)) {
                     if (differences.size() > 0) {
@@ -256,7 +280,7 @@ public final class Cutover {
                         long writes = follower.applicationWrites();
                         follow(follower, () -> follower.applicationWrites() > writes);
                     } else {
-                        return equal(comparison);
+                        return equal(comparison) + (isFollowedStreamEnabled() ? "" : UNWATCHED);
                     }
                 }
                 if (comparisons == COMPARISONS_MAX) {
@@ -276,9 +300,18 @@ public final class Cutover {
                 if (differences.size() > 0) {
                     throw unequal(comparison, differences);
                 }
-                return equal(comparison);
+                return equal(comparison) + UNWATCHED;
             }
         }
+    }
+
+    private boolean isFollowedStreamEnabled() throws InterruptedException, TransferException {
+        Json table = pair.source.describe();
+        return TableKeys.hasStream(table)
+                && start.stream()
+                        .orElseThrow()
+                        .arn()
+                        .equals(table.member("LatestStreamArn").text());
     }
 
     private Differences compare(Comparison comparison)
