@@ -125,9 +125,18 @@ record Progress(
                 Phase.BETWEEN, before, starts, changed, more, build, usual, baseline, reason);
     }
 
-    Progress withNonePassed() {
+    /** No node counts as passed, nor the watched one as restarted. */
+    Progress takenOver() {
         return new Progress(
-                phase, before, starts, changed, Map.of(), build, usual, baseline, reason);
+                phase == Phase.WATCHING ? Phase.RESTARTING : phase,
+                before,
+                starts,
+                changed,
+                Map.of(),
+                build,
+                usual,
+                baseline,
+                reason);
     }
 
     Progress withNotPassed(String node) {

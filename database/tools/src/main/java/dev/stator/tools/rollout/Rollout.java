@@ -209,7 +209,7 @@ public final class Rollout {
         } else if (takesOver) {
             log.accept(
                     "taking a rollout over; every node is restarted, since anyone may have written its progress");
-            table.save(context.progress().withNonePassed());
+            table.save(context.progress().takenOver());
         } else {
             log.accept("continuing a rollout that has begun");
             checkPassed();
