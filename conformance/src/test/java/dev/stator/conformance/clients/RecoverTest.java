@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.stator.server.config.Credential;
+import dev.stator.server.config.Settings;
 import dev.stator.server.recover.DirectoryVerification;
 import dev.stator.server.recover.ProgressReporter;
 import dev.stator.server.recover.Recovery;
@@ -83,6 +84,22 @@ class RecoverTest {
                 .content()
                 .contains("by-local", "by-global");
         assertThat(filesOf(old)).isEqualTo(before);
+    }
+
+    @Test
+    void theReportWarnsOfWritesThatOnlyThisReplicaOfAGlobalTableMayHave() throws Exception {
+        Path data = root.resolve("data");
+        try (Regions regions = new Regions(data, Settings.NONE, Regions.EAST, Regions.WEST)) {
+            new CopiedTable(regions.in(Regions.EAST), "orders").create("NEW_AND_OLD_IMAGES");
+            regions.addReplica("orders", Regions.EAST, Regions.WEST);
+        }
+
+        recover(
+                List.of(data.resolve("region-" + Regions.EAST)),
+                Optional.of(root.resolve("output")),
+                Optional.empty());
+
+        assertThat(lines).anyMatch(line -> line.contains("it was a global table"));
     }
 
     @Test

@@ -33,6 +33,11 @@ public final class Recovery {
      */
     private static final int FAILURES_IN_A_ROW_MAX = 3;
 
+    private static final RecoveryFinding WAS_GLOBAL =
+            new RecoveryFinding(
+                    Kind.NOTE,
+                    "it was a global table, and may have writes that no other region has received; compare it with a replica there before you delete it");
+
     private final RecoveryPlan plan;
     private final RecoveryReport report;
     private final ProgressReporter progress;
@@ -102,7 +107,7 @@ public final class Recovery {
         try (OutputFolder folder = OutputFolder.open(path, fingerprint)) {
             beginReport.run();
             for (FoundTable table : chosen) {
-                report.add(withIgnoredPolicy(recover(table, found, folder)));
+                report.add(withNotes(recover(table, found, folder)));
                 if (failuresInARow == FAILURES_IN_A_ROW_MAX) {
                     break;
                 }
@@ -125,8 +130,7 @@ public final class Recovery {
         return true;
     }
 
-    private static RecoveryReport.TableSection withIgnoredPolicy(
-            RecoveryReport.TableSection section) {
+    private static RecoveryReport.TableSection withNotes(RecoveryReport.TableSection section) {
         Optional<TableRecord> record = section.table().record();
         RecoveryReport.TableSection result = section;
         if (record.filter(it -> ResourcePolicy.isIgnored(it.policy())).isPresent()) {
@@ -135,6 +139,9 @@ public final class Recovery {
         if (record.filter(it -> ResourcePolicy.isIgnored(it.ofEnabledStream().policy()))
                 .isPresent()) {
             result = result.with(ignored("its stream's"));
+        }
+        if (record.filter(it -> it.table().settings().global() != null).isPresent()) {
+            result = result.with(WAS_GLOBAL);
         }
         return result;
     }
