@@ -64,7 +64,7 @@ public final class ImportExportOperations {
             throw Refusal.invalid(
                     "S3Prefix must have at most "
                             + EXPORT_PREFIX_BYTES_MAX
-                            + " bytes, so that the keys of the files fit");
+                            + " bytes with a final slash, so that the keys of the files fit");
         }
         ContinuousBackups.withTable(
                 name,
